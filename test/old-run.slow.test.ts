@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createPeer, type Peer } from '@murmuration/peer';
 import { checkShareProof, readLedgerEntry } from '@murmuration/protocol';
-import { backUp, proveShare, readLog, recover, restore, verify } from '@murmuration/run';
+import { backUp, proveShare, readLog, recover, restore, stallIn, verify } from '@murmuration/run';
 import { hashBytes, openStore, type Store, verifySignature } from '@murmuration/store';
 import { LedgerIndex } from '../packages/peer/src/ledger/ledger-index.ts';
 import { LedgerIndexer } from '../packages/peer/src/ledger/ledger-indexer.ts';
@@ -154,6 +154,7 @@ test(
     const away = await createPeer({ runId, config }, { onEvent });
     const missing = await Promise.race([until('entries-missing'), away.finished]).finally(() => away.stop());
     assert.equal(missing.round, 41);
+    assert.equal((await stallIn(at('away')))?.missingRound, 41);
     assert.deepEqual(
       withStore(at('away'), (store) => [...store.everyEntry()]),
       early,

@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { parseRunConfig } from '@murmuration/base';
 import { noteProtected } from '@murmuration/budget';
 import { defaultRendezvous } from '@murmuration/network/internal';
-import { privacyLedger, whyBudgetProtects } from '@murmuration/peer';
+import { whyBudgetProtects } from '@murmuration/peer';
 import { readSites, saveConfig } from '@murmuration/peer/internal';
 import { evaluateAllSites, join, peerOf, planTraining, train } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
@@ -98,7 +98,7 @@ test('a peer with data joins only with the list of the run, and with data that m
     await refused({ directory: 'b' }, 'forbidden', /"sums"/);
     await refused({ privacy }, 'bad-sites', /--sites and --privacy.*--privacy none/);
     assert.equal(whyBudgetProtects(site.data), undefined);
-    noteProtected(privacyLedger(), site.data, privacy);
+    noteProtected(process.env.MURMUR_PRIVACY_LEDGER, site.data, privacy);
     await refused({}, 'data-protected', /without noise/);
   } finally {
     await peer.stop();

@@ -71,7 +71,7 @@ const ownFindings: ReadonlySet<string> = new Set([
 function publicFinding(finding: Finding): Finding {
   if (finding.kind === 'amendment') return { kind: 'amendment', weight: finding.weight };
   if (finding.kind !== 'no-trainer') return finding;
-  const { own: _, ...others } = finding;
+  const { own: _, budgets: __, ...others } = finding;
   return { ...others, cause: 'no-deltas', invite: [] };
 }
 

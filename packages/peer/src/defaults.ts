@@ -313,3 +313,8 @@ export const cachedRevisionsMax = 2;
 
 /** How often members and observers ask the hosts about their pools, and how long a reply may take. */
 export const poolSurveyMs: number = 15 * second;
+
+/** A run without a delta for so long may be out of privacy budget. A budget's last delta is announced sooner. */
+export const quietRunMs: number = 10 * second;
+/** Of each list in a notice of spent budgets: about 14 kB. */
+export const idlePeersMax = 256;

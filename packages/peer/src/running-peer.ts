@@ -27,7 +27,7 @@ import { checkEntry, type EntryInit } from './running/check-entry.ts';
 import { CurrentRun, type CurrentRunInit } from './running/current-run.ts';
 import { attachFeatures } from './running/features.ts';
 import { Lifetime } from './running/lifetime.ts';
-import { linger } from './running/linger.ts';
+import { isLastRound, linger } from './running/linger.ts';
 import { PeerNetwork, type PeerNetworkInit } from './running/peer-network.ts';
 import { StatusReporter } from './running/status-reporter.ts';
 import { ignored } from './session/logged.ts';
@@ -252,7 +252,7 @@ export class RunningPeer implements Peer {
     // Whoever stops it now wants to go on with the same.
     if (event.kind === 'reading') this.#init.remember();
     if (event.kind === 'disconnected') this.#releases.lost(event.peer);
-    if ((event.kind === 'ended' || event.kind === 'converged') && this.#run && !this.#init.serves) {
+    if (isLastRound(event) && this.#run && !this.#init.serves) {
       const { sessions, scope } = this.#run;
       linger(event.round, sessions, scope, this.#scope).then(
         (isOver) => isOver && this.#finish.resolve(),

@@ -21,8 +21,9 @@ export function logStalls(peer: Peer, store: string, view: PeerView): void {
   async function look(): Promise<void> {
     lookedMs = performance.now();
     const stall = await stallIn(store);
-    // A pending amendment is logged as an event.
-    const lines = stall && stall.kind !== 'amendment' ? stallInWords(stall, store) : [];
+    // A pending amendment and a missing round are logged as events.
+    const lines =
+      stall && stall.kind !== 'amendment' && !('missingRound' in stall) ? stallInWords(stall, store) : [];
     const text = lines.join('\n');
     if (current?.text !== text) current = { text, sinceMs: lookedMs, isLogged: false };
     if (!stall || current.isLogged || lookedMs - current.sinceMs < delayOf(stall)) return;

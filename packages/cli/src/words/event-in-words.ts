@@ -13,6 +13,7 @@ import { isolationInWords, rendezvousInWords } from './rendezvous-in-words.ts';
 import { runPartInWords } from './run-part-in-words.ts';
 import { samplesInWords } from './samples-in-words.ts';
 import { sitesInWords, summedInWords } from './sites-in-words.ts';
+import { missingRoundInWords } from './stall-in-words.ts';
 
 type EventOf<Kind extends PeerEvent['kind']> = Extract<PeerEvent, { kind: Kind }>;
 
@@ -212,6 +213,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `the run is over: round ${event.round}, state root ${event.stateRoot}`;
     case 'converged':
       return `converged after round ${event.round}: no peer's validation loss is improving (early stopping)`;
+    case 'budgets-spent':
+      return `training is over after round ${event.round}, before the last one: too little privacy budget is left`;
     case 'resumed':
       return 'training resumes: a peer has joined, has new data, or is improving again';
     case 'fetching':
@@ -230,7 +233,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'checkpoints':
       return `saving a checkpoint of ${formatBytes(event.bytes)} every ${formatDuration(1_000 * event.intervalSeconds)}: a crash loses at most that much unsent training, and no certified round. --daily-writes changes this`;
     case 'entries-missing':
-      return `cannot catch up: no connected peer has round ${event.round}, and this peer keeps its whole ledger. Connect it to an --archive peer, or start it with --no-archive --retention bounded, which skips ahead and deletes its old rounds`;
+      return missingRoundInWords(event.round);
     case 'disk-low':
       return `the disk is nearly full: ${formatBytes(event.freeBytes)} free, and training is paused below ${formatBytes(event.restsBelow)}. Free up space, or limit this peer's disk use with \`murmur limits --disk\``;
     case 'limits':

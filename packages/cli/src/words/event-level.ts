@@ -62,6 +62,7 @@ export function levelOf(event: PeerEvent): Level {
     case 'trainer-lacks-replay':
     case 'loss-risen':
     case 'training-reset':
+    case 'budgets-spent':
     case 'entries-missing':
     case 'set-unreadable':
     case 'engine-restarted':

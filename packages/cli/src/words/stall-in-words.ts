@@ -9,6 +9,9 @@ import { exclusionInWords } from './rendezvous-in-words.ts';
 export const waitingForPeers = (missing: number): string =>
   `waiting for ${missing} more ${missing === 1 ? 'peer' : 'peers'}`;
 
+export const missingRoundInWords = (round: number): string =>
+  `cannot catch up: no connected peer has round ${round}, and this peer keeps its whole ledger. Connect it to an --archive peer, or start it with --no-archive --retention bounded, which skips ahead and deletes its old rounds`;
+
 const sinceInWords = (sinceMs: number | undefined): string =>
   sinceMs === undefined ? '' : ` since ${formatMoment(sinceMs)}`;
 
@@ -18,7 +21,15 @@ const privacyLines = (privacy: string | undefined): readonly string[] =>
 type NoTrainer = Extract<Stall, { kind: 'no-trainer' }>;
 
 function noTrainerLines(stall: NoTrainer, command: (...words: string[]) => string): readonly string[] {
-  const { cause, own, invite, sinceMs } = stall;
+  const { cause, own, invite, sinceMs, budgets } = stall;
+  if (budgets)
+    return [
+      `no round can be certified: the privacy budget is spent at ${budgets.spent.join(', ')}`,
+      budgets.awaited.length > 0
+        ? `the run waits for ${budgets.awaited.join(', ')}: start or resume these peers, or use the model as it is:`
+        : 'more training needs data of other people, or a weaker guarantee. To use the model as it is:',
+      command('export'),
+    ];
   const causes = {
     observer: 'no round can be certified: this peer is the only member, and it is an observer',
     resting: 'no round can be certified: training is paused on this peer, and no other member trains',
@@ -95,6 +106,7 @@ export function stallInWords(stall: Stall, store: string, isRunning = true): rea
     case 'no-trainer':
       return [...noTrainerLines(stall, command), ...privacyLines(stall.privacy)];
     case 'stalled':
+      if (stall.missingRound) return [missingRoundInWords(stall.missingRound)];
       return [
         `no round has been certified${sinceInWords(stall.sinceMs)}, though enough members are online`,
         'a member may be overloaded or lack bandwidth: run `murmur doctor` on each',

@@ -50,7 +50,13 @@ export interface PeerStatus {
     readonly sums: number;
     readonly complete: boolean;
     readonly missing: readonly PeerId[];
+    /** Sites whose privacy budget is spent; absent if none. */
+    readonly spent?: readonly PeerId[];
   };
+  /** While no delta comes: the peers whose privacy budget is spent, if any, and those that may still train. */
+  readonly budgets?: { readonly spent: readonly PeerId[]; readonly awaited: readonly PeerId[] };
+  /** The next round, if this peer must fetch it and no connected peer has it. */
+  readonly missingRound?: number;
   /** Of a public run: its shortest round, and what the hosts report. A volunteer does not ask them. */
   readonly pools?: { readonly roundMs: number; readonly hosts: readonly ReportedPool[] };
   /** Of a host. Its limits, or a pause, can leave fewer `places` than it has `offered`. */

@@ -44,6 +44,8 @@ export interface Attachment {
   blobs?(): Pick<SumBlobs, 'open' | 'wholeOf'> | undefined;
   /** Its keys of the status. */
   status?(): Partial<PeerStatus> | undefined;
+  /** Whether the run can make no further round, although it has not ended. */
+  isOver?(): boolean;
   /** How long a peer whose run is over stays for this feature, in all. */
   lingerMs?(): number;
   /** Once a second. */

@@ -7,6 +7,7 @@ import { OwnKeeper } from '../parts/own-keeper.ts';
 import { trainsWith } from '../peer-config.ts';
 import { PoolLink } from '../pool/pool-link.ts';
 import { hasHadPrivacy } from '../privacy/protected-data.ts';
+import { attachBudgets } from '../privacy/spent-budgets.ts';
 import { attachReleases } from '../releases/release-notices.ts';
 import { attachSums } from '../sums/attach-sums.ts';
 import type { FrozenRowsInit } from '../sums/frozen-rows.ts';
@@ -22,6 +23,7 @@ export const attachFeatures = (
   attachAdmission(admission, peer),
   attachSums(init, peer),
   attachReleases(peer),
+  attachBudgets(peer),
   attachClassOrder(peer),
   new OwnKeeper(peer),
   attachNicknames(init.runId, admission, peer),

@@ -1,8 +1,12 @@
 import { blobProtocol } from '@murmuration/network/internal';
 import { sleep } from '../clock.ts';
 import { lingerMs, newcomerLingerMs, servingBytesMin, servingLingerMs } from '../defaults.ts';
+import type { PeerEvent } from '../events/peer-event.ts';
 import type { Sessions } from '../session/sessions.ts';
 import type { PeerScope, RunScope } from './attachment.ts';
+
+export const isLastRound = (event: PeerEvent): event is PeerEvent & { readonly round: number } =>
+  ['ended', 'converged', 'budgets-spent'].includes(event.kind);
 
 /**
  * Stays after the last round: for the features, for peers that are behind or still downloading, and in a converged run
@@ -28,6 +32,7 @@ export async function linger(
     if (waitedMs < wantedMs) continue;
     const session = sessions.current;
     if (!session || session.view.phase === 'ended') return true;
+    if (peer.attachments().some((each) => each.isOver?.())) return true;
     const { head, members, guests = [] } = session.view;
     if (!session.hasConverged || head.height !== round) return false;
     const known = [...members, ...guests.map((guest) => guest.peer)];

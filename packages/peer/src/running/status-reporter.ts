@@ -28,6 +28,7 @@ export class StatusReporter {
   readonly #met: MetPeers;
   #view: Session['view'] | undefined;
   #contributors = 0;
+  #missingRound = 0;
   #savedMs = Number.NEGATIVE_INFINITY;
 
   constructor(components: StatusComponents) {
@@ -48,6 +49,7 @@ export class StatusReporter {
     if (event.kind === 'contributed' && this.#components.config.privacy) this.save('now');
     if (event.kind === 'final-metrics' || event.kind === 'isolated') this.save('now');
     if (event.kind === 'converged' || event.kind === 'ended') this.save('soon');
+    if (event.kind === 'entries-missing') this.#missingRound = event.round;
     if (event.kind === 'certified') this.#contributors = event.authors.length;
     if (event.kind === 'connected' || event.kind === 'disconnected') this.#met.note(event.peer, event.kind);
     if (event.kind === 'disconnected') this.wait.noteDisconnected(event.peer);
@@ -106,6 +108,7 @@ export class StatusReporter {
       membersConnected: members.filter((member) => member === peer || connected.includes(member)).length,
       connected: connected.length,
       wait: view && this.wait.look(view, connected, trusted !== undefined),
+      ...(view && this.#missingRound > view.known && { missingRound: this.#missingRound }),
       step: progress?.step ?? 0,
       loss: progress?.loss,
       tokensPerSecond: view?.phase === 'ended' || converged ? 0 : (progress?.tokensPerSecond ?? 0),

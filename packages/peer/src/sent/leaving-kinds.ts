@@ -327,14 +327,15 @@ export const leavingKinds = {
     fields: { unrelated: 'bytes run from count opening state epochs site' },
   },
   notice: {
-    what: "founders' amendments, exclusions and releases, peers' nicknames, a hash of class names, and lists of parts, their keepers and secure sums",
+    what: "founders' amendments, exclusions and releases, peers' nicknames, spent privacy budgets, a hash of class names, and lists of parts, their keepers and secure sums",
     hasLines: false,
     fields: {
-      unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note nickname keepers offers stays amending successor secret signatures.peer signatures.signature')}`,
+      unrelated: `run refused ${within('notices', 'run founder peer state number signature reviewed note nickname keepers offers stays budgets observers amending successor secret signatures.peer signatures.signature')}`,
       public: within(
         'notices',
         'height block tensors values transcripts statements.site statements.serial statements.key statements.blob',
       ),
+      noised: 'notices.spent',
       unprotected: 'notices.classOrder notices.holds',
     },
     notes: {

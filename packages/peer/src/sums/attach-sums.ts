@@ -38,7 +38,10 @@ export const attachSums = (init: FrozenRowsInit, peer: PeerScope): ProcessAttach
       blobs: () => study?.exchange.blobs,
       status: () => study && { secure: study.status },
       look: () => study?.look(),
-      handle: ({ kind }) => kind === 'summed' && peer.saveStatus('soon'),
+      handle(event) {
+        if (event.kind === 'summed') peer.saveStatus('soon');
+        if (event.kind === 'status' && event.status.rests?.reason === 'budget-spent') steps.announceSpent();
+      },
       lingerMs() {
         if (study && !study.status.complete) return Number.POSITIVE_INFINITY;
         return study?.exchange.isAhead ? newcomerLingerMs : 0;

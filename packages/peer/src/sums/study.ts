@@ -36,7 +36,7 @@ interface StudyComponents extends Pick<SumExchangeComponents, 'clock' | 'network
   /** Absent at a peer without data, which only relays. */
   readonly rows: Pick<FrozenRows, 'approveAnswer'> | undefined;
   session(): Pick<Session, 'finalRound' | 'rows' | 'hasFailed'> | undefined;
-  readonly steps: Pick<StepSums, 'absent' | 'missing' | 'changed'>;
+  readonly steps: Pick<StepSums, 'absent' | 'spent' | 'missing' | 'changed'>;
   onEvent(event: PeerEvent): void;
   onFailure(error: unknown): void;
 }
@@ -86,6 +86,7 @@ export class Study {
 
   get status(): NonNullable<PeerStatus['secure']> {
     const { sums, missing } = this.#sums;
+    const { spent } = this.#components.steps;
     const turn = this.#turn;
     const isOverdue = turn?.query && this.#components.clock.now() - turn.sinceMs > siteMissingMs;
     return {
@@ -93,6 +94,7 @@ export class Study {
       sums: sums.length,
       complete: !this.#init.data || isComplete(sums),
       missing: [...new Set([...(isOverdue ? missing : []), ...this.#missingInTraining()])],
+      ...(spent.length > 0 && { spent }),
     };
   }
 

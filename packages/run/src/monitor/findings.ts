@@ -48,11 +48,12 @@ interface Kinds {
     readonly own?: 'paused' | 'guest';
     /** Peers that a founder could make members. */
     readonly invite: readonly PeerId[];
+    readonly budgets?: PeerStatus['budgets'];
   } & RequiredPrivacy;
   /** A volunteer does not train: it is `queued`, or no host takes it. */
   readonly 'no-place': { readonly queued?: { readonly position: number; readonly rounds: number } };
-  /** No round has been certified for long. */
-  readonly stalled: { readonly sinceMs: number };
+  /** No round has been certified for long, or no connected peer has the `missingRound` that this one needs. */
+  readonly stalled: { readonly sinceMs: number; readonly missingRound?: number };
   /** Somebody started a copy of the folder; `address`: where others saw it, as a multiaddr. */
   readonly copied: { readonly address: string; readonly sinceMs: number };
   /** The owner, or a limit, lets it train nothing. */
@@ -190,6 +191,7 @@ function lackOfWork(facts: Facts, { status }: SavedStatus): Finding | undefined 
     cause,
     sinceMs: wait.sinceMs,
     ...(own && { own }),
+    ...(status.budgets && { budgets: status.budgets }),
     invite: works ? [status.peer] : facts.isFounder && !trusted && !status.pools ? wait.guests : [],
     ...privacy,
   };
@@ -271,9 +273,18 @@ function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[]
   ];
 }
 
+/** Causes that the peer knows for certain. Beside them, the remedies of other findings would mislead. */
+function deadEnd({ status: { budgets, missingRound, wait }, timeMs }: SavedStatus): Finding | undefined {
+  const stall = { weight: 'bad', sinceMs: wait?.sinceMs ?? timeMs } as const;
+  if (missingRound) return { kind: 'stalled', ...stall, missingRound };
+  if (budgets?.awaited.length !== 0) return undefined;
+  return { kind: 'no-trainer', ...stall, cause: 'no-deltas', invite: [], budgets };
+}
+
 function findingsOfRun(facts: Facts): readonly Finding[] {
   const { isRunning, saved } = facts;
   const isExcluded = saved?.status.surroundings?.isolation === 'excluded';
+  const end = saved && deadEnd(saved);
   if (!isRunning) {
     if (saved?.status.phase === 'ended' && saved.status.secure?.complete !== false)
       return [...heldBy(facts), { kind: 'ended', weight: 'good' }];
@@ -281,11 +292,16 @@ function findingsOfRun(facts: Facts): readonly Finding[] {
     const missing = saved?.status.phase === 'running' && !isExcluded ? missingOf(saved, facts) : undefined;
     return [
       { kind: 'stopped', weight: 'bad', ...(saved && { sinceMs: saved.timeMs }) },
-      ...(missing?.stops ? [missing] : []),
+      ...(end ? [end] : missing?.stops ? [missing] : []),
       ...heldBy(facts),
     ];
   }
   if (isExcluded) return [{ kind: 'alone', weight: 'bad', isExcluded }];
+  if (end)
+    return [
+      end,
+      ...findingsOfRunning(facts, saved).filter(({ kind }) => ['resting', 'held', 'copied'].includes(kind)),
+    ];
   const found = saved
     ? [...missingSites(saved), ...findingsOfRunning(facts, saved)]
     : [{ kind: 'starting', weight: 'notice' } as const];

@@ -29,6 +29,9 @@ function addWords(total: Int32Array, bytes: Uint8Array, sign: 1 | -1): void {
   for (let at = 0; at < total.length; at++) (total[at] as number) += sign * (words[at] as number);
 }
 
+const spentStart = 'budget-spent';
+const spentQuery = sha256(encodeCbor([spentStart]));
+
 export class StepSums {
   readonly sites: readonly PeerId[];
   readonly bytesMax: number;
@@ -121,6 +124,20 @@ export class StepSums {
     this.#key = this.#newKey();
     this.#usedKeys.clear();
     this.#publish(null);
+  }
+
+  /** Leaves the chain, with an answer that no sum of gradients can include. Call it repeatedly: an answer needs all keys. */
+  announceSpent(): void {
+    if (this.chain === undefined || this.spent.some((site) => site === this.#self?.peer)) return;
+    this.renew();
+    this.answer(spentStart, Int32Array.of(0));
+  }
+
+  /** The sites whose privacy budget is spent. */
+  get spent(): readonly PeerId[] {
+    return this.#newest().flatMap(({ site, answer }) =>
+      answer && areEqual(answer.query, spentQuery) ? [site] : [],
+    );
   }
 
   statementsOf(site: PeerId): readonly Uint8Array[] {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { inWorld } from '../../../../test/world/world.ts';
-import { createPeer, whyBudgetProtects } from '../../src/index.ts';
-import { collectEvents, createTinyRun, loopback } from '../tiny-run.ts';
+import { createPeer, whyBudgetProtects } from '@murmuration/peer';
+import { collectEvents, createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
+import { inWorld } from './world/world.ts';
 
 const privacy = { epsilon: 8, delta: 1e-6, unit: 'row' };
 
