@@ -53,7 +53,7 @@ export class Admission {
   /** The run's settings have come: from now on its founders are heard. */
   open(run: RunConfig): void {
     this.#exclusions = loadExclusions(this.#store, run);
-    void this.#changed();
+    this.#changed();
   }
 
   admits(peer: PeerId): boolean {
@@ -83,15 +83,15 @@ export class Admission {
       if (!(error instanceof ProtocolError)) throw error;
       return false;
     } finally {
-      if (isNew) void this.#changed();
+      if (isNew) this.#changed();
     }
   }
 
-  /** Keeps what is new and tells it, to the excluded as well, before they are disconnected. */
-  async #changed(): Promise<void> {
+  #changed(): void {
     const exclusions = this.#exclusions as Exclusions;
     const before = this.#excluded;
     this.#excluded = new Set(exclusions.peers());
+    void this.#spread();
     saveExclusions(this.#store, exclusions);
     for (const peer of before.symmetricDifference(this.#excluded))
       this.#onEvent({
@@ -100,6 +100,10 @@ export class Admission {
         excluded: this.#excluded.has(peer),
         by: exclusions.foundersAgainst(peer),
       });
+  }
+
+  /** To the excluded as well, before they are disconnected. */
+  async #spread(): Promise<void> {
     const connected = this.#network?.connected() ?? [];
     const [hit, others] = [
       [...connected, ...(this.#network?.volunteers?.() ?? [])].filter((peer) => !this.hears(peer)),
