@@ -5,9 +5,11 @@ import { removeMatching } from '@murmuration/files/internal';
 import { encodeState, genesisState } from '@murmuration/protocol/internal';
 import type { Successor } from '@murmuration/session/internal';
 import { importBlob, type Store, verifyBlob } from '@murmuration/store';
+import { loadExclusions, saveStatements } from '../connecting/stored-exclusions.ts';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';
 import type { PeerError } from '../errors.ts';
 import { pruneEarlierRuns } from '../pruning/prune-ledger.ts';
+import { withLateExclusions } from './late-exclusions.ts';
 import { stagedFolder, stagedPath, stageRound } from './own-amendment.ts';
 
 /** Settings and commands that are about one run's ledger. */
@@ -15,7 +17,6 @@ const lapsed = [
   'ledger-base',
   'opening*',
   'run-end',
-  'exclusions',
   'releases',
   'own-results',
   'agreed-results',
@@ -46,6 +47,9 @@ export async function moveStore(
   await store.putBlob(runId, encodeRunConfig(successor));
   if (store.hasBlob(run.model.graph)) await keepParameters(store, keptRound, tensors);
   store.forgetRounds?.(keptRound);
+  const exclusions = loadExclusions(store, run);
+  // They must survive a crash after their command's file is gone.
+  saveStatements(store, exclusions);
   removeMatching(store.directory, (name) => lapsedCommands.includes(name));
   removeMatching(join(store.directory, stagedFolder), (name) => /^round-\d+(\..*tmp)?$/.test(name));
   if (back !== undefined) removeTree(join(store.directory, 'engine', 'trainer'));
@@ -53,6 +57,7 @@ export async function moveStore(
   const isInvitedVolunteer = run.pools && successor.pools && invitedRoleIn(store) === 'guest';
   store.atomically(() => {
     pruneEarlierRuns(store, run);
+    saveStatements(store, withLateExclusions(store, exclusions, successor));
     store.moveTo?.({
       runId,
       height,

@@ -17,8 +17,11 @@ export function loadExclusions(store: Pick<Store, 'getSetting' | 'directory'>, r
   return exclusions;
 }
 
-export function saveExclusions(store: Pick<Store, 'putSetting'>, exclusions: Exclusions): void {
+export const saveStatements = (store: Pick<Store, 'putSetting'>, exclusions: Exclusions): void =>
   store.putSetting(statementsSetting, encodeCbor(exclusions.statements()));
+
+export function saveExclusions(store: Pick<Store, 'putSetting'>, exclusions: Exclusions): void {
+  saveStatements(store, exclusions);
   store.putSetting(peersSetting, encodeCbor(exclusions.peers()));
 }
 
