@@ -232,7 +232,8 @@ function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[]
     case 'ended':
       return [...heldBy(facts), { kind: 'ended', weight: 'good' }];
     case 'starting':
-      return [{ kind: 'starting', weight: 'notice' }];
+      // Between two runs it needs the others, for the successor's settings.
+      return [alone && status.members > 0 ? alone : { kind: 'starting', weight: 'notice' }];
     case 'syncing':
       if (alone) return [alone];
       // A founder that nobody has joined yet has only itself to catch up with.

@@ -131,6 +131,12 @@ test('findingsOf knows a peer that catches up from one that nobody can tell what
   ]);
 });
 
+test('findingsOf reports a peer that is left alone between two runs', () => {
+  const kindOf = (members: number) =>
+    findingsOf(facts({ phase: 'starting', role: 'guest', connected: 0, members }))[0].kind;
+  assert.deepEqual([kindOf(1), kindOf(0)], ['alone', 'starting']);
+});
+
 test('findingsOf names who was missing when the peer was stopped, if the run waits for them', () => {
   const met = [
     { peer: ada, isConnected: true, sinceMs: 1 },
