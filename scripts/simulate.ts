@@ -3,7 +3,7 @@
  * runs the simulator's suite, or one scenario or broken build of it by its name. Progress goes to stderr. A resume file
  * gets one line of JSON per finished task; what is in it already is not run again, so a long suite may be stopped at
  * any time, and a file of another source is refused. A failing seed is shrunk and printed with the command that replays
- * it. The exit code is 1 when something broke, or a mutant was not caught.
+ * it. The exit code is 1 when something broke, or a mutant was not caught. `--suite owners` runs whole peers instead.
  */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
@@ -22,17 +22,22 @@ import {
   tasksOf,
 } from '@murmuration/simulator';
 import { mutants } from '../test/mutants/mutants.ts';
+import { ownerMutants } from '../test/owners/mutants.ts';
+import { replay, runOwners } from './simulate/owners.ts';
 import { hashSource, openResumeFile } from './simulate/resume-file.ts';
 import { isNamed, runMutant } from './simulate/suite.ts';
 
 const usage =
-  'usage: npm run -s simulate -- --suite sample|nightly [--only NAME] [--seeds A..B] [--resume FILE] [--workers N] [--json]';
+  'usage: npm run -s simulate -- --suite sample|nightly [--only NAME] [--seeds A..B] [--resume FILE] [--workers N] [--json]\n' +
+  '       npm run -s simulate -- --suite owners [--only MUTANT] [--seeds A..B | --replay SEQUENCE] [--workers N] [--json]';
 /** Failing seeds that are shrunk: each costs hundreds of simulations. */
 const shrunkMax = 3;
 const progressEveryMs = 2_000;
 
 interface Settings {
   readonly selection: SuiteSelection;
+  readonly isOwners: boolean;
+  readonly sequence: string | undefined;
   readonly resume: string | undefined;
   readonly workers: number;
   readonly json: boolean;
@@ -45,22 +50,32 @@ function readSettings(): Settings {
       only: { type: 'string' },
       seeds: { type: 'string' },
       resume: { type: 'string' },
+      replay: { type: 'string' },
       workers: { type: 'string', default: String(Math.min(8, availableParallelism())) },
       json: { type: 'boolean', default: false },
     },
   });
-  const { suite, only, resume, json } = values;
+  const { suite, only, resume, json, replay: sequence } = values;
+  const isOwners = suite === 'owners';
   const seeds = values.seeds === undefined ? undefined : /^(\d+)(?:\.\.(\d+))?$/.exec(values.seeds);
   const workers = Number(values.workers);
   if (
-    !['sample', 'nightly'].includes(suite) ||
+    !['sample', 'nightly', 'owners'].includes(suite) ||
+    (isOwners ? resume : sequence) !== undefined ||
     seeds === null ||
-    !(only === undefined || isNamed(only)) ||
+    !(only === undefined || (isOwners ? ownerMutants.some(({ name }) => name === only) : isNamed(only))) ||
     !(workers >= 1)
   )
     throw new Error(usage);
   const range = seeds && { from: Number(seeds[1]), to: Number(seeds[2] ?? seeds[1]) };
-  return { selection: { suite: suite as SuiteName, only, seeds: range }, resume, workers, json };
+  return {
+    selection: { suite: suite as SuiteName, only, seeds: range },
+    isOwners,
+    sequence,
+    resume,
+    workers,
+    json,
+  };
 }
 
 const keyOf = ({ kind, name, seed }: Task): string => `${kind} ${name} ${seed}`;
@@ -118,8 +133,19 @@ function announce(tasks: readonly Task[]): void {
   if (ranges.length > 0) console.error(`seeds: ${ranges.join(', ')}`);
 }
 
-async function main(): Promise<void> {
-  const { selection, resume, workers, json } = readSettings();
+function print(summary: object, json: boolean): void {
+  const lines = Object.entries(summary).map(([key, value]) => `${key.padEnd(18)}${value}`);
+  console.log(json ? JSON.stringify(summary) : lines.join('\n'));
+}
+
+async function simulateOwners({ selection, sequence, workers, json }: Settings): Promise<boolean> {
+  if (sequence !== undefined) return replay(sequence, selection.only);
+  const { summary, isBroken } = await runOwners(selection, workers);
+  print(summary, json);
+  return !isBroken;
+}
+
+async function simulateScenarios({ selection, resume, workers, json }: Settings): Promise<boolean> {
   const tasks = tasksOf(selection, mutants);
   announce(tasks);
   const chosen = new Set(tasks.map(keyOf));
@@ -149,15 +175,13 @@ async function main(): Promise<void> {
   for (const { name } of missed) console.error(`BROKEN mutant not caught: ${name}`);
   for (const what of idle) console.error(`BROKEN nothing tested: ${what}`);
   explain(failed);
-  const summary = summarize(results);
-  console.log(
-    json
-      ? JSON.stringify(summary)
-      : Object.entries(summary)
-          .map(([key, value]) => `${key.padEnd(18)}${value}`)
-          .join('\n'),
-  );
-  if (failed.length + missed.length + idle.length > 0) process.exitCode = 1;
+  print(summarize(results), json);
+  return failed.length + missed.length + idle.length === 0;
+}
+
+async function main(): Promise<void> {
+  const settings = readSettings();
+  if (!(await (settings.isOwners ? simulateOwners : simulateScenarios)(settings))) process.exitCode = 1;
 }
 
 if (isMainThread)

@@ -3,7 +3,6 @@ import { mkdirSync } from 'node:fs';
 import { createRandom } from '@murmuration/base';
 import { saveFolder } from '@murmuration/checkpoints';
 
-const width = 64;
 const special = ['<unk>', '<user>', '<assistant>', '<end>'];
 const chat =
   "{% for m in messages %}<{{ m['role'] }}>{{ m['content'] }}<end>{% endfor %}{% if add_generation_prompt %}<assistant>{% endif %}";
@@ -30,7 +29,11 @@ export function tokenizerOf(text: string) {
   return { file: Buffer.from(JSON.stringify(json)), vocabulary: words.length, end: 3, chat };
 }
 
-export async function writeTinyChatModel(folder: string, text: string): Promise<void> {
+export async function writeTinyChatModel(
+  folder: string,
+  text: string,
+  { width = 64, layers = 2 } = {},
+): Promise<void> {
   const tokenizer = tokenizerOf(text);
   const random = createRandom('tiny');
   const tensor = (shape: number[], draw: () => number) => {
@@ -47,7 +50,7 @@ export async function writeTinyChatModel(folder: string, text: string): Promise<
     ['model.norm.weight', gain()],
     ['lm_head.weight', matrix(tokenizer.vocabulary, 0.5)],
   ]);
-  for (const layer of ['model.layers.0', 'model.layers.1']) {
+  for (const layer of Array.from({ length: layers }, (_, at) => `model.layers.${at}`)) {
     for (const name of products) tensors.set(`${layer}.${name}_proj.weight`, matrix(width, 0.15));
     for (const name of ['input', 'post_attention']) tensors.set(`${layer}.${name}_layernorm.weight`, gain());
   }
@@ -56,7 +59,7 @@ export async function writeTinyChatModel(folder: string, text: string): Promise<
     vocab_size: tokenizer.vocabulary,
     hidden_size: width,
     intermediate_size: width,
-    num_hidden_layers: 2,
+    num_hidden_layers: layers,
     num_attention_heads: 4,
     max_position_embeddings: 64,
     tie_word_embeddings: false,

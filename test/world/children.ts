@@ -74,7 +74,8 @@ export function simulateChildren(
   calls.replace(runtime().InferenceSession, 'create', (caller, real) => async (...inputs) => {
     const session = await real(...inputs);
     const run = session.run.bind(session);
-    const delayMs = session.outputNames.includes('engine.noTensor') ? gradientMs : 1;
+    const hasGradients = session.outputNames.includes('engine.noTensor') && session.outputNames.length > 2;
+    const delayMs = hasGradients ? gradientMs : 1;
     session.run = (...feeds: unknown[]) =>
       new Promise<void>((resolve) => caller.after(delayMs, resolve)).then(() => run(...feeds));
     // It may have been released already.

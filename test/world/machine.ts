@@ -20,6 +20,7 @@ export class Machine {
   freeBytes: number = diskBytes;
   /** Then other machines reach it only through the DHT. */
   isBehindNat = false;
+  hasUsedDht = false;
   #nextPid = firstPid;
   #sleptMs = 0;
   #sleep: { readonly sinceMs: number; readonly waiting: (() => void)[] } | undefined;

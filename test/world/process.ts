@@ -49,9 +49,11 @@ export class Process {
     this.deliver(delayMs, attempt);
   }
 
-  /** Never settles if the process is killed first. */
+  /** Settles in an event of its own, so that the caller never acts in the midst of one. Never, if the process is killed. */
   run<Result>(work: () => Result | Promise<Result>): Promise<Result> {
-    return new Promise((resolve) => this.deliver(0, () => resolve((async () => work())())));
+    return new Promise<Result>((resolve) => this.deliver(0, () => resolve((async () => work())()))).finally(
+      () => this.machine.world.wait(0),
+    );
   }
 
   kill(end: number | string = 'SIGKILL'): void {

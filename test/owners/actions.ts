@@ -1,0 +1,104 @@
+/** What owners do. An action that makes no sense at the moment does nothing and returns false, so any sequence can run. */
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { MiB } from '@murmuration/base';
+import { type AmendmentPlan, acceptAmendment, amend, backUp, exclude, restore } from '@murmuration/run';
+import { diskBytes } from '../world/machine.ts';
+import type { Owner } from './owner.ts';
+import type { Action } from './sequence.ts';
+
+const backupOf = ({ machine }: Owner): string => join(machine.home, 'backup.tar');
+
+const reviewBy = ({ directory, witness }: Owner) => ({
+  directory,
+  async confirm({ lost }: AmendmentPlan): Promise<boolean> {
+    if (lost) witness.forfeitedFrom = lost.from;
+    return true;
+  },
+});
+
+async function setExcluded(owner: Owner, isExcluded: boolean): Promise<boolean> {
+  const [founder, peer] = [owner.group.owners[0] as Owner, owner.witness.id];
+  if (!peer || founder.hasVanished || founder.machine.isAsleep || owner.isExcluded === isExcluded)
+    return false;
+  const isDone = await founder.command(() =>
+    exclude({ directory: founder.directory, peer, readmit: !isExcluded }),
+  );
+  if (isDone) [owner.isExcluded, owner.wasExcluded] = [isExcluded, true];
+  return isDone;
+}
+
+function setFreeBytes({ machine }: Owner, bytes: number): boolean {
+  const before = machine.freeBytes;
+  machine.freeBytes = bytes;
+  return bytes !== before;
+}
+
+export const actions: Record<
+  Exclude<Action, 'wait'>,
+  (owner: Owner, variant?: string) => boolean | Promise<boolean>
+> = {
+  async start(owner, variant) {
+    const { link, owners, setting } = owner.group;
+    if ((owner.peer && !variant) || (!link && owner !== owners[0])) return false;
+    await owner.stop();
+    await owner.start({ ...(variant && setting.privacy), ...(variant === 'spent' && { privacySpent: 7.9 }) });
+    return true;
+  },
+  stop: (owner) => owner.peer !== undefined && owner.stop().then(() => true),
+  crash(owner) {
+    const wasRunning = owner.peer !== undefined;
+    owner.crash();
+    return wasRunning;
+  },
+  vanish(owner) {
+    owner.hasVanished = true;
+    return actions.crash(owner);
+  },
+  sleep({ machine, peer }) {
+    machine.sleep();
+    return peer !== undefined;
+  },
+  wake: ({ machine }) => machine.isAsleep && machine.wake().then(() => true),
+  edit: (owner, variant = 'original') =>
+    owner.machine.freeBytes > 0 && owner.command(() => owner.data.edit(variant)),
+  /** A stopped founder that is refused follows the advice, and starts its peer. */
+  async amend(owner, variant = 'rate') {
+    const wish = {
+      rate: { learningRate: 0.0007 },
+      weights: { weights: owner.group.setting.run.pool ? 'text' : 'samples' } as const,
+      back: { fromRound: Math.max(0, owner.witness.round - 1) },
+    }[variant];
+    const sign = (): Promise<boolean> =>
+      owner.command(async () => {
+        owner.group.successor = (await amend({ ...wish, ...reviewBy(owner) })).successor?.runId;
+      });
+    return (await sign()) || ((await actions.start(owner)) && sign());
+  },
+  accept: (owner) =>
+    owner.witness.status?.amendment?.needs === 'consent' &&
+    owner.command(() => acceptAmendment(reviewBy(owner))),
+  exclude: (owner) => setExcluded(owner, true),
+  readmit: (owner) => setExcluded(owner, false),
+  fill: (owner, variant) => setFreeBytes(owner, variant === 'nearly' ? 100 * MiB : 0),
+  free: (owner) => setFreeBytes(owner, diskBytes),
+  backup: (owner) =>
+    owner.command(() => backUp({ directory: owner.directory, file: backupOf(owner), replaces: true })),
+  /** The data directory is lost; the machine's privacy ledger is not. */
+  async restore(owner) {
+    const { directory, witness, machine, group } = owner;
+    if (!existsSync(backupOf(owner)) || machine.freeBytes < diskBytes) return false;
+    owner.crash();
+    rmSync(directory, { recursive: true, force: true });
+    const isRestored = await owner.command(() => restore({ directory, file: backupOf(owner) }));
+    group.journal.check('key', isRestored, `${owner.name} cannot restore its backup`);
+    witness.round = Math.min(witness.round, witness.storedRound());
+    if (owner === group.owners[0]) {
+      // Its newest signatures may have reached nobody.
+      group.successor = undefined;
+      for (const each of group.owners) each.isExcluded = each.wasExcluded;
+    }
+    await owner.start();
+    return true;
+  },
+};

@@ -1,0 +1,49 @@
+import { existsSync, mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { noteProtected } from '@murmuration/budget';
+import { privacyLedger } from '../../packages/peer/src/privacy/ledger-folder.ts';
+import type { Setting } from './setting.ts';
+
+/** An owner's training data. */
+export class DataFolder {
+  readonly path: string;
+  readonly #name: string;
+  readonly #setting: Setting;
+  isOriginal = true;
+
+  constructor(home: string, name: string, setting: Setting) {
+    this.path = join(home, 'data');
+    this.#name = name;
+    this.#setting = setting;
+    mkdirSync(this.path);
+    this.edit('original');
+  }
+
+  /** Whether it has a copy of a file that an earlier, private run on this machine has trained on. */
+  get hasProtectedCopy(): boolean {
+    return existsSync(this.#file('copy'));
+  }
+
+  /** `protected` must be called on the owner's machine. */
+  edit(variant: string): void {
+    const { records, unusable, privacy } = this.#setting;
+    this.isOriginal = variant === 'original';
+    if (variant === 'more') this.#write('more', records(`more of ${this.#name}`));
+    else if (variant === 'protected') {
+      for (const name of ['../patients', 'copy']) this.#write(name, records('patients'));
+      noteProtected(privacyLedger(), [this.#file('../patients')], privacy.privacy!);
+    } else {
+      for (const name of readdirSync(this.path)) rmSync(join(this.path, name));
+      this.#write('own', this.isOriginal ? records(this.#name) : unusable);
+    }
+  }
+
+  #file(name: string): string {
+    return join(this.path, `${name}.${this.#setting.extension}`);
+  }
+
+  #write(name: string, text: string): void {
+    writeFileSync(this.#file(name), text);
+    utimesSync(this.#file(name), new Date(), new Date());
+  }
+}

@@ -1,0 +1,59 @@
+/** Random sequences. The generator knows what undoes each action, and nothing about any fault of the product. */
+import { createRandom } from '@murmuration/base';
+import { allowedPairs, ownersOf, type Sequence } from './sequence.ts';
+
+/** From within a write to beyond a reload of the data, in seconds. */
+const pauses = [0.003, 0.02, 0.1, 0.6, 1.5, 4, 7];
+
+/** An action, and what follows it later. Being away and changing the data are what owners do most. */
+function episodesOf(features: Sequence['features'], who: string): readonly (readonly string[])[] {
+  const common = [
+    [`stop ${who}`, `start ${who}`],
+    [`crash ${who}`, `start ${who}`],
+    [`sleep ${who}`, `wake ${who}`],
+    [`edit ${who} unusable`, `edit ${who} original`],
+    [`edit ${who} protected`, `edit ${who} original`],
+  ];
+  return [
+    ...common,
+    ...common,
+    [`vanish ${who}`],
+    [`edit ${who} more`],
+    [`fill ${who} nearly`, `free ${who}`],
+    [`fill ${who} wholly`, `free ${who}`],
+    [`backup ${who}`, `restore ${who}`],
+    ['exclude friend', 'readmit friend'],
+    [`start ${who} ${features.includes('privacy') ? 'spent' : 'private'}`],
+  ];
+}
+
+/** Consecutive seeds take these in turn. Pairs that cost several times as much come less often. */
+const turns = [[], ['secure'], ['secure', 'study'], ['secure', 'study', 'parts']].flatMap((dear: string[]) =>
+  allowedPairs.filter(({ features }) => !features.some((feature) => dear.includes(feature))),
+);
+
+export function generate(seed: number): Sequence {
+  const random = createRandom(`owners ${seed}`);
+  const pick = <Item>(items: readonly Item[]): Item => items[random.below(items.length)] as Item;
+  const features: Sequence['features'][number][] = [...(turns[seed % turns.length]?.features ?? [])];
+  if (!features.includes('pools') && random.below(3) > 0) features.push('always-on');
+  if (!features.includes('secure') && random.below(16) === 0) features.push('three');
+  const owners = ownersOf(features);
+  const episodes = Array.from({ length: features.includes('amend') ? 3 : 2 + random.below(2) }, () =>
+    pick(episodesOf(features, pick(owners))),
+  );
+  if (features.includes('amend'))
+    episodes.push([`amend founder ${pick(['rate', 'weights', 'back'])}`, 'accept friend']);
+  const joins = owners.slice(1).map((who) => `start ${who}`);
+  const steps = ['start founder'];
+  if (random.below(4) === 0) episodes.push(joins);
+  else steps.push(...joins, `wait ${pick([4, 7, 10])}`);
+  // Episodes mostly overlap, and an amendment tends to fall into the others. It takes a round, as does a sleep that matters.
+  const placed = episodes.flatMap((episode) => {
+    const begin = random.unit() + (episode[0]?.startsWith('amend') ? 0.25 : 0);
+    return episode.map((step, at) => ({ step, place: begin + at * 2 * random.unit() }));
+  });
+  for (const { step } of placed.sort((a, b) => a.place - b.place))
+    steps.push(step, `wait ${pick(/^(amend|sleep)/.test(step) ? pauses.slice(-2) : pauses)}`);
+  return { features, seed, steps };
+}

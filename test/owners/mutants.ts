@@ -1,0 +1,98 @@
+/** Faults that version 0.7.0 had. They lie in private methods, so they come back as edits of the source while it loads. */
+import { readFileSync } from 'node:fs';
+import { registerHooks } from 'node:module';
+import type { Feature } from '@murmuration/base/internal';
+import type { Invariant } from './sequence.ts';
+
+/** The module is under `packages/`, and contains the text once. */
+type Edit = readonly [module: string, text: string, replacement: string];
+
+export interface OwnerMutant {
+  readonly name: string;
+  readonly breaks: Invariant;
+  /** Of a random sequence that has caught it. It is tried first, to save time; then all with the feature `needs`. */
+  readonly seed: number;
+  readonly needs?: Feature;
+  readonly edits: readonly Edit[];
+}
+
+const trainingData = 'peer/src/session/training-data.ts';
+const forgetsDataInSuccessor: Edit = [
+  trainingData,
+  'this.isStale = false;',
+  "$& if (this.runId !== store.runId) this.#state = 'first'; this.runId = store.runId;",
+];
+
+export const ownerMutants: readonly OwnerMutant[] = [
+  {
+    name: 'deleted directory',
+    breaks: 'key',
+    seed: 708,
+    needs: 'amend',
+    edits: [forgetsDataInSuccessor, ['run/src/operate/remove-folder.ts', 'if (isUsed) return;', '']],
+  },
+  {
+    name: 'erased rounds',
+    breaks: 'rounds',
+    seed: 286,
+    needs: 'amend',
+    edits: [
+      [
+        'run/src/amend/held-head.ts',
+        'const [request, startedMs]',
+        'return use({ ...fork, unconfirmed: [] }); $&',
+      ],
+      ['session/src/amendment/follower.ts', 'if (lost > 0)', 'if (lost > 64)'],
+    ],
+  },
+  {
+    name: 'leak during a wait',
+    breaks: 'noise',
+    seed: 54,
+    needs: 'amend',
+    edits: [
+      forgetsDataInSuccessor,
+      [
+        trainingData,
+        'this.#check = check;',
+        "this.#check = async () => this.#state === 'changed' && check();",
+      ],
+    ],
+  },
+  {
+    name: 'redial flood',
+    breaks: 'retries',
+    seed: 5,
+    edits: [
+      ['network/src/node/dial-floor.ts', 'atMs - last.atMs < this.#floorMs(last)', 'false'],
+      ['network/src/connections/redial.ts', '(isAdmitted && briefInRow <= 1)', 'true'],
+    ],
+  },
+];
+
+/** By URL. Throws if an edit no longer fits the source. */
+export function editedSources({ name, edits }: OwnerMutant): ReadonlyMap<string, string> {
+  const sources = new Map<string, string>();
+  for (const [module, text, replacement] of edits) {
+    // @reads packages/{network,peer,run,session}/src/**
+    const url = new URL(`../../packages/${module}`, import.meta.url);
+    const source = sources.get(url.href) ?? readFileSync(url, 'utf8');
+    if (source.split(text).length !== 2)
+      throw new Error(
+        `The mutant "${name}" expects "${text}" once in ${module}. Update test/owners/mutants.ts.`,
+      );
+    sources.set(url.href, source.replace(text, replacement));
+  }
+  return sources;
+}
+
+/** Before the product is loaded. */
+export function breakBuild(mutant: OwnerMutant): void {
+  const sources = editedSources(mutant);
+  registerHooks({
+    load(url, context, next) {
+      const source = sources.get(url);
+      return source ? { format: 'module-typescript', source, shortCircuit: true } : next(url, context);
+    },
+  });
+}

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { runOwners } from '../../scripts/simulate/owners.ts';
+import { slowTest } from '../thorough.ts';
+import { generate } from './generate.ts';
+import { editedSources, ownerMutants } from './mutants.ts';
+import { runSequence } from './run-sequence.ts';
+import { formatSequence, parseSequence } from './sequence.ts';
+import { shrink } from './shrink.ts';
+
+async function holds(text: string) {
+  const outcome = await runSequence(parseSequence(text));
+  assert.equal(outcome.violation, undefined, `${outcome.violation?.problem}\n--replay '${text}'`);
+  return outcome;
+}
+
+test('a replay repeats every event, whatever has run before', async () => {
+  const text = 'privacy+pools 1: start founder; start friend; wait 14; crash friend';
+  const first = await holds(text);
+  for (const name of ['privacy+pools', 'crash', 'epsilon', 'noise'])
+    assert.ok(first.exercised.includes(name), name);
+  assert.deepEqual(await holds(text), first);
+});
+
+for (const seed of [9, 16, 54])
+  test(`the random sequence ${seed} keeps all invariants`, () => holds(formatSequence(generate(seed))));
+
+/** What random sequences have found, shortened. */
+const regressions = {
+  'a readmission just after an amendment counts in its successor':
+    'pools 1: start founder; start friend; wait 4; stop friend; exclude friend; amend founder rate; readmit friend; wait 4',
+  'an exclusion on a full disk is no uncaught error':
+    'pools 1: start founder; start friend; wait 1.5; exclude friend; fill founder wholly; wait 1',
+};
+for (const [name, text] of Object.entries(regressions)) test(name, () => holds(text));
+
+test('an exclusion just after an amendment counts in its successor', async () => {
+  const { trace } = await holds(
+    'pools 1: start founder; start friend; wait 4; amend founder rate; exclude friend; wait 7',
+  );
+  assert.match(trace.join('\n'), /founder {"kind":"amended"/);
+  assert.match(
+    trace.findLast((line) => line.includes('founder {"kind":"excluded"')),
+    /"excluded":true/,
+  );
+});
+
+test('shrink keeps only what a failure needs', async () => {
+  const long = parseSequence(
+    'pools+amend 1: start founder; wait 1; crash friend; wait 2; stop founder; wait 3; backup friend',
+  );
+  const short = await shrink(long, async (each) => /amend.*crash.*backup/.test(formatSequence(each)));
+  assert.equal(formatSequence(short), 'amend 1: start founder; crash friend; backup friend');
+});
+
+test('parseSequence names what it cannot read', () => {
+  for (const step of ['dance founder', 'stop third', 'wait soon', 'fill friend'])
+    assert.throws(() => parseSequence(`pools 1: ${step}`), new RegExp(step));
+});
+
+for (const mutant of ownerMutants) {
+  test(`the mutant "${mutant.name}" fits the source`, () => void editedSources(mutant));
+  slowTest(`a random sequence catches the mutant "${mutant.name}"`, async () =>
+    assert.equal((await runOwners({ only: mutant.name }, 1)).summary.mutantsCaught, 1),
+  );
+}

@@ -1,0 +1,57 @@
+/** Once the faults have ended, each peer certifies another round, or its status gives a true reason why it cannot. */
+import type { Finding } from '@murmuration/run';
+import { openStore } from '@murmuration/store';
+import { readFindings } from '../../packages/run/src/monitor/read-findings.ts';
+import { readStatus } from '../../packages/run/src/monitor/status.ts';
+import { runOf } from '../../packages/run/src/run-of.ts';
+import type { Owner } from './owner.ts';
+
+/** What `murmur status` reports. */
+export async function findingsOf({ directory }: Owner): Promise<readonly Finding[]> {
+  const store = openStore({ directory, readOnly: true });
+  try {
+    const { run, runId } = await runOf(store);
+    return readFindings(store, run, readStatus(store, runId, run));
+  } finally {
+    store.close();
+  }
+}
+
+/** A private peer declines rendezvous, so behind a NAT it is cut off. */
+const isAway = ({ hasVanished, isExcluded, machine, witness }: Owner): boolean =>
+  hasVanished || isExcluded || (machine.isBehindNat && witness.status?.privacy !== undefined);
+const cannotTrain = (owner: Owner): boolean =>
+  isAway(owner) || owner.witness.status?.privacy?.roundsLeft === 0;
+
+/** To name a peer that is online and willing explains nothing. */
+function isTrue(finding: Finding, owner: Owner): boolean {
+  const { owners } = owner.group;
+  const named = owners.filter(({ witness }) => 'peers' in finding && finding.peers.includes(witness.id!));
+  switch (finding.kind) {
+    case 'members-missing':
+      return finding.stops && named.some(isAway);
+    case 'sites-missing':
+      return named.some(isAway);
+    case 'alone':
+    case 'too-few-peers':
+      return owners.some(isAway);
+    case 'no-place':
+      return cannotTrain(owners[0] as Owner);
+    case 'no-trainer':
+      return owners.every((each) => cannotTrain(each) || each.witness.status?.volunteer);
+    default:
+      return false;
+  }
+}
+
+export async function isSettled(owner: Owner, newestRound: number): Promise<boolean> {
+  const { witness, group } = owner;
+  const hasFollowed = !group.successor || witness.runId === group.successor || group.owners.some(isAway);
+  if (isAway(owner) || witness.hasFinished || (hasFollowed && witness.round > newestRound)) return true;
+  // A restored host gets no rounds from its volunteers, whose status then reports the fork.
+  if (witness.status?.volunteer?.isForked) return group.journal.exercised.has('restore');
+  if (!group.owners.some(cannotTrain)) return false;
+  // A newcomer that has reached nobody lacks the run's settings. Its status lists the addresses that it dials.
+  if (witness.status?.phase === 'starting' && witness.round === 0) return isAway(group.owners[0] as Owner);
+  return (await findingsOf(owner).catch(() => [])).some((finding) => isTrue(finding, owner));
+}

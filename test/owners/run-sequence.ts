@@ -1,0 +1,124 @@
+/** Each owner gets a machine and a witness. After the steps, the owners end all faults, and the run must recover. */
+import { minute, second } from '@murmuration/base';
+import { peerOf } from '@murmuration/run';
+import { replaceHyperDht } from '../world/dht.ts';
+import { inWorld, type World } from '../world/world.ts';
+import { actions } from './actions.ts';
+import { Journal, Violation } from './journal.ts';
+import { type Group, Owner } from './owner.ts';
+import { findingsOf, isSettled } from './progress.ts';
+import { allowedPairs, type Outcome, ownersOf, type Sequence } from './sequence.ts';
+import { settingOf } from './setting.ts';
+import { randomTrainer } from './trainer.ts';
+
+const gradientMs = 3 * second;
+const lookEveryMs = second / 4;
+/** Longer than `status` takes to report a stall. */
+const recoveryMs = 3 * minute;
+
+replaceHyperDht();
+
+async function gather(world: World, sequence: Sequence): Promise<Group> {
+  const { features } = sequence;
+  const group: Group = {
+    world,
+    journal: new Journal(world),
+    setting: await settingOf(sequence, world.folder),
+    owners: [],
+  };
+  group.owners.push(...ownersOf(features).map((name) => new Owner(name, group)));
+  const sites = features.includes('secure') && group.owners.map(({ directory }) => peerOf(directory));
+  for (const [at, { name, options, machine, witness }] of group.owners.entries()) {
+    Object.assign(
+      options,
+      sites && { sites },
+      name === 'friend' && features.includes('always-on') && { alwaysOn: true },
+    );
+    if (sites) witness.id = sites[at];
+    if (!features.includes('rendezvous')) continue;
+    machine.env.MURMUR_RENDEZVOUS = '127.0.0.1:1';
+    machine.isBehindNat = !sites && !features.includes('privacy');
+  }
+  return group;
+}
+
+async function perform({ world, journal, owners }: Group, step: string): Promise<boolean> {
+  const [action, who, variant] = step.split(' ');
+  if (action === 'wait') return world.wait(Math.round(Number(who) * second)).then(() => true);
+  const owner = owners.find(({ name }) => name === who) as Owner;
+  if (owner.hasVanished) return false;
+  // Who uses a laptop opens it first.
+  if (!['sleep', 'wake', 'exclude', 'readmit'].includes(action as string)) await actions.wake(owner);
+  const isDone = await actions[action as keyof typeof actions](owner, variant);
+  if (!isDone) journal.log('  (no effect)');
+  owner.witness.look();
+  return isDone;
+}
+
+async function recover({ world, journal, owners }: Group): Promise<void> {
+  journal.log('> the faults end');
+  let waiting = owners.filter(({ hasVanished }) => !hasVanished);
+  for (const owner of waiting) {
+    await actions.wake(owner);
+    await actions.free(owner);
+    if (!owner.data.isOriginal) await actions.edit(owner);
+  }
+  const [present, healedMs] = [waiting, world.timeline.nowMs];
+  const newestRound = Math.max(...present.map(({ witness }) => witness.round));
+  while (waiting.length > 0 && world.timeline.nowMs < healedMs + recoveryMs) {
+    for (const owner of present) {
+      if (!owner.witness.hasFinished) await actions.start(owner);
+      await actions.accept(owner);
+    }
+    await world.wait(second);
+    const settled = await Promise.all(waiting.map((owner) => isSettled(owner, newestRound)));
+    waiting = waiting.filter((_, at) => !settled[at]);
+  }
+  for (const owner of owners) owner.witness.checkStore();
+  const reports = waiting.map(
+    async (owner) => `${owner.name} is stuck with ${JSON.stringify(await findingsOf(owner).catch(String))}`,
+  );
+  journal.check('progress', waiting.length === 0, (await Promise.all(reports)).join('; '));
+}
+
+/** Where one feature turns the other off, both must have been asked for, and only the first seen. */
+function pairsSeen({ owners }: Group, { features: asked }: Sequence): readonly string[] {
+  const seen = new Set(owners.flatMap(({ witness }) => [...witness.features]));
+  const isOff = (feature: string): boolean =>
+    !seen.has(feature) && !owners.some(({ machine }) => machine.hasUsedDht);
+  return allowedPairs
+    .filter(({ features }) => features.every((feature) => asked.includes(feature)))
+    .filter(
+      ({ features: [first, other], verdict }) =>
+        seen.has(first) && (verdict === 'off' ? isOff(other) : seen.has(other)),
+    )
+    .map(({ features }) => features.join('+'));
+}
+
+export async function runSequence(sequence: Sequence): Promise<Outcome> {
+  let group: Group | undefined;
+  const story = async (world: World): Promise<undefined> => {
+    group = await gather(world, sequence);
+    const { journal, owners } = group;
+    for (const { witness } of owners) setInterval(() => witness.look(), lookEveryMs);
+    for (const step of sequence.steps) {
+      journal.log(`> ${step}`);
+      if (await perform(group, step)) journal.exercised.add(step.split(' ').toSpliced(1, 1).join(' '));
+    }
+    await recover(group);
+  };
+  const programs = { 'random-trainer': randomTrainer(gradientMs) };
+  const error = await inWorld(story, {
+    seed: `${sequence.seed}`,
+    gradientMs,
+    programs,
+    timeoutMs: 10 * minute,
+  }).catch((thrown: Error) => thrown);
+  if (!group) throw error;
+  const violation =
+    error instanceof Violation
+      ? { invariant: error.invariant, problem: error.message }
+      : error && { invariant: 'survival' as const, problem: `uncaught: ${error.stack}` };
+  const { exercised, trace } = group.journal;
+  return { ...(violation && { violation }), exercised: [...exercised, ...pairsSeen(group, sequence)], trace };
+}

@@ -1,0 +1,88 @@
+/** The data, the model and the options that turn a sequence's features on. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createRandom } from '@murmuration/base';
+import type { PeerRequest, TrainRequest } from '@murmuration/run';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { peerOptions } from '../train/local-peer.ts';
+import type { Sequence } from './sequence.ts';
+
+export interface Setting {
+  readonly run: Partial<TrainRequest>;
+  readonly peer: Partial<PeerRequest>;
+  readonly privacy: Required<Pick<PeerRequest, 'privacy' | 'privacyUnits'>>;
+  readonly extension: string;
+  /** Different for each name. */
+  records(name: string): string;
+  readonly unusable: string;
+}
+
+const words = 'swift wren heron crane robin finch raven stork eagle swan owl lark'.split(' ');
+
+const lines =
+  (count: number, line: (below: (limit: number) => number) => string) =>
+  (name: string): string => {
+    const random = createRandom(name);
+    return Array.from({ length: count }, () => `${line((limit) => random.below(limit))}\n`).join('');
+  };
+const documents = lines(12, (below) =>
+  JSON.stringify({ text: `${Array.from({ length: 10 }, () => words[below(words.length)]).join(' ')} .` }),
+);
+const rows = lines(
+  60,
+  (below) => `${below(9_000) / 100},${below(9_000) / 100},${below(2) ? 'sick' : 'well'}`,
+);
+const tooLong = ['user', 'assistant'].map((role) => ({ role, content: 'owl lark '.repeat(300) }));
+const header = 'age,weight,outcome\n';
+
+/** Tables are cheapest, but study material, parts and rendezvous by default need a language model. */
+function taskOf({ features, seed }: Sequence): 'table' | 'pretrain' | 'fine-tune' {
+  if (features.includes('study') || (features.includes('parts') && seed % 3 === 0)) return 'fine-tune';
+  const needsText = features.includes('parts') || features.includes('rendezvous');
+  return needsText || seed % 2 === 0 ? 'pretrain' : 'table';
+}
+
+export async function settingOf(sequence: Sequence, folder: string): Promise<Setting> {
+  const has = (feature: Sequence['features'][number]): boolean => sequence.features.includes(feature);
+  const [task, model, schema] = [taskOf(sequence), join(folder, 'model'), join(folder, 'example.csv')];
+  const isTable = task === 'table';
+  if (isTable) writeFileSync(schema, header + rows('example'));
+  if (task === 'fine-tune')
+    await writeTinyChatModel(model, `${words.join(' ')} . ?`, { width: 8, layers: 1 });
+  const models = {
+    table: { label: 'outcome', schema },
+    pretrain: { width: 4, layers: 1, heads: 1, context: 8, ...(has('parts') && { parts: 0.5, width: 8 }) },
+    'fine-tune': {
+      model,
+      ...(has('parts') && { name: 'birds', part: {} }),
+      ...(!has('study') && { replay: 0 }),
+    },
+  };
+  const privacy = {
+    privacy: { epsilon: 8, delta: 1e-6, unit: isTable ? 'row' : 'document' },
+    privacyUnits: isTable ? 60 : 12,
+  };
+  return {
+    run: {
+      ...models[task],
+      rounds: 40,
+      grace: 2,
+      steps: 1,
+      batch: 4,
+      accumulate: 1,
+      ...(has('pools') && { pool: 4, minRound: 3 }),
+    },
+    peer: {
+      ...peerOptions,
+      device: 'cpu',
+      ...(has('privacy') && privacy),
+      ...(has('trainer') && { trainer: ['random-trainer'] }),
+      // The defaults: a peer that is confined to loopback declines rendezvous for that reason alone.
+      ...(has('rendezvous') && { listen: undefined, mdns: undefined, mapPort: false }),
+    },
+    privacy,
+    extension: isTable ? 'csv' : 'jsonl',
+    records: isTable ? (name) => header + rows(name) : documents,
+    unusable: { table: header, pretrain: '', 'fine-tune': JSON.stringify({ messages: tooLong }) }[task],
+  };
+}

@@ -1,0 +1,171 @@
+/** Checks the safety invariants of one owner, by its peer's events, its engines' calls, its files and its dials. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type PeerId, second } from '@murmuration/base';
+import { createEngine, type EngineInit } from '@murmuration/engine';
+import type { SiteEngine } from '@murmuration/engine/internal';
+import type { PeerEvent, PeerStatus } from '@murmuration/peer';
+import type { PeerRequest } from '@murmuration/run';
+import { openStore } from '@murmuration/store';
+import { diskBytes } from '../world/machine.ts';
+import type { Owner } from './owner.ts';
+import type { Invariant } from './sequence.ts';
+
+/** Dials of one address by one process, and starts of engines. */
+const retries = { windowMs: 10 * second, max: 12 };
+
+export class Witness {
+  readonly #owner: Owner;
+  readonly #engineStartsMs: number[] = [];
+  /** The features that were seen at work. */
+  readonly features = new Set<string>();
+  id: PeerId | undefined;
+  status: PeerStatus | undefined;
+  /** The newest that was certified here. */
+  round = 0;
+  /** Rounds from this one on may go: a review has named them, and the owner has agreed. */
+  forfeitedFrom = Number.POSITIVE_INFINITY;
+  runId: string | undefined;
+  hasFinished = false;
+
+  #key: string | undefined;
+  #spent = 0;
+  #life = { hasOpened: false, hadOtherData: false, hadFullDisk: false, triesPrivacy: false };
+
+  constructor(owner: Owner) {
+    this.#owner = owner;
+  }
+
+  get #nowMs(): number {
+    return this.#owner.group.world.timeline.nowMs;
+  }
+
+  #check(invariant: Invariant, holds: boolean, problem: string): void {
+    this.#owner.group.journal.check(invariant, holds, `${this.#owner.name} ${problem}`);
+  }
+
+  starting({ privacy }: Partial<PeerRequest>): void {
+    this.#life = {
+      hasOpened: false,
+      hadOtherData: false,
+      hadFullDisk: false,
+      triesPrivacy: Boolean(privacy),
+    };
+    this.status = undefined;
+    this.hasFinished = false;
+    this.look();
+  }
+
+  /** A start may be refused for its data or options. Later, only a full disk may end a peer, or other rows a site. */
+  exited(error: unknown): void {
+    const { name, group, options } = this.#owner;
+    group.journal.log(`${name} exits ${(error as Error)?.message ?? ''}`);
+    this.look();
+    this.checkStore();
+    const { hasOpened, hadOtherData, hadFullDisk, triesPrivacy } = this.#life;
+    const hasCause =
+      hadFullDisk || (hasOpened ? hadOtherData && 'sites' in options : hadOtherData || triesPrivacy);
+    this.#check(
+      'survival',
+      !error || (hasCause && 'facts' in Object(error)),
+      `exits: ${(error as Error)?.stack}`,
+    );
+  }
+
+  readonly onEvent = (event: PeerEvent): void => {
+    if (event.kind === 'status') this.#noteStatus(event.status);
+    else this.#owner.group.journal.log(`${this.#owner.name} ${JSON.stringify(event)}`);
+    if (event.kind === 'listening') this.id = event.peer;
+    if (event.kind === 'listening' || event.kind === 'amended') this.runId = event.runId;
+    if (event.kind === 'opened') this.#life.hasOpened = true;
+    if (['ended', 'converged', 'budgets-spent'].includes(event.kind)) this.hasFinished = true;
+    if (event.kind === 'documents' && JSON.stringify(event).includes('"study"')) this.features.add('study');
+    if (event.kind === 'connected' && this.#owner.machine.isBehindNat) this.features.add('rendezvous');
+    if (event.kind === 'certified') {
+      this.#key ??= this.#readKey();
+      this.round = Math.max(this.round, event.round);
+    }
+    if (event.kind === 'amended') {
+      const isKept = event.round > this.round || event.round >= this.forfeitedFrom;
+      this.#check(
+        'rounds',
+        isKept,
+        `has lost rounds ${event.round} to ${this.round} to an amendment, unasked`,
+      );
+      [this.round, this.forfeitedFrom] = [Math.min(this.round, event.round - 1), Number.POSITIVE_INFINITY];
+      this.features.add('amend');
+    }
+  };
+
+  #noteStatus(status: PeerStatus): void {
+    this.status = status;
+    if ((status.volunteer ?? status.pool)?.mergedDeltas) this.features.add('pools');
+    if (status.secure && status.round > 0) this.features.add('secure');
+    if (!status.privacy) return;
+    const { spent } = status.privacy;
+    if (this.#spent > 0)
+      this.#check('epsilon', spent >= this.#spent - 1e-9, `reports ε ${spent} after ${this.#spent}`);
+    if (spent > 0) this.features.add('privacy');
+    this.#spent = spent;
+  }
+
+  /** Stricter than what leaves: no gradient of protected data is computed without noise. */
+  readonly createEngine = async (init: EngineInit): Promise<SiteEngine> => {
+    const { data } = this.#owner;
+    const hadCopy = data.hasProtectedCopy;
+    this.#engineStartsMs.push(this.#nowMs);
+    const engine = (await createEngine(init)) as SiteEngine;
+    const isProtected =
+      this.#spent > 0 || 'privacy' in this.#owner.options || (hadCopy && data.hasProtectedCopy);
+    const watched =
+      <Inputs extends unknown[], Result>(call: (...inputs: Inputs) => Promise<Result>) =>
+      async (...inputs: Inputs): Promise<Result> => {
+        if (isProtected)
+          this.#check('noise', Boolean(init.privacy), 'trains on protected data without noise');
+        const result = await call(...inputs);
+        if (init.trainer) this.features.add('trainer');
+        if (init.run.partOf || init.run.delta.localFrom) this.features.add('parts');
+        return result;
+      };
+    return init.data.length === 0
+      ? engine
+      : { ...engine, train: watched(engine.train), siteGradient: watched(engine.siteGradient) };
+  };
+
+  /** After each step, and several times a second. */
+  look(): void {
+    const { machine, data } = this.#owner;
+    this.#life.hadFullDisk ||= machine.freeBytes < (this.#life.hasOpened ? 1 : diskBytes);
+    this.#life.hadOtherData ||= !data.isOriginal;
+    const sinceMs = this.#nowMs - retries.windowMs;
+    const attempts = [
+      ...machine.dials
+        .filter(({ atMs }) => atMs > sinceMs)
+        .map(({ pid, to }) => `dials ${to} from process ${pid}`),
+      ...this.#engineStartsMs.filter((atMs) => atMs > sinceMs).map(() => 'starts an engine'),
+    ];
+    for (const [what, { length }] of Map.groupBy(attempts, String))
+      if (length > 1)
+        this.#check('retries', length <= retries.max, `${what} ${length} times in ${retries.windowMs} ms`);
+  }
+
+  checkStore(): void {
+    if (this.#key === undefined) return;
+    const hasKey = this.#readKey() === this.#key;
+    this.#check('key', hasKey, 'has lost its key');
+    const kept = Math.min(this.round, this.forfeitedFrom - 1);
+    if (hasKey) this.#check('rounds', this.storedRound() >= kept, `no longer has round ${kept}`);
+  }
+
+  storedRound(): number {
+    const store = openStore({ directory: this.#owner.directory, readOnly: true });
+    const round = store.lastHeight() ?? 0;
+    store.close();
+    return round;
+  }
+
+  #readKey(): string | undefined {
+    const path = join(this.#owner.directory, 'key');
+    return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+  }
+}
