@@ -5,6 +5,8 @@ import type { Outcome, Sequence } from '../../test/owners/sequence.ts';
 
 /** In real time: code that loops without a timer stops virtual time. */
 const hangMs = 5 * minute;
+/** A crashed peer never leaves the global tables of its libraries, so a process grows. */
+const sequencesPerProcess = 175;
 /** Every core has a worker, and with the default sizes a fifth of its time goes into full collections. */
 const collectorFlags = [
   '--single-threaded-gc',
@@ -32,7 +34,12 @@ export async function withWorker<Result>(
     ...collectorFlags,
   ];
   let child: ChildProcess | undefined;
+  let count = 0;
   const run: RunSequence = async (sequence) => {
+    if (++count % sequencesPerProcess === 0) {
+      child?.disconnect();
+      child = undefined;
+    }
     child ??= fork(new URL('../../test/owners/worker.ts', import.meta.url), [mutant], { execArgv });
     const exited = new AbortController();
     const onExit = (): void => exited.abort();

@@ -42,7 +42,10 @@ export const actions: Record<
     const { link, owners, setting } = owner.group;
     if ((owner.peer && !variant) || (!link && owner !== owners[0])) return false;
     await owner.stop();
-    await owner.start({ ...(variant && setting.privacy), ...(variant === 'spent' && { privacySpent: 7.9 }) });
+    await owner.start({
+      ...(variant && setting.privacy),
+      ...(variant === 'spent' && { privacySpent: 7.99 }),
+    });
     return true;
   },
   stop: (owner) => owner.peer !== undefined && owner.stop().then(() => true),

@@ -55,5 +55,6 @@ export function generate(seed: number): Sequence {
   });
   for (const { step } of placed.sort((a, b) => a.place - b.place))
     steps.push(step, `wait ${pick(/^(amend|sleep)/.test(step) ? pauses.slice(-2) : pauses)}`);
-  return { features, seed, steps };
+  // The recovery takes the place of the last wait.
+  return { features, seed, steps: steps.slice(0, -1) };
 }

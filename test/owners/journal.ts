@@ -10,6 +10,10 @@ export class Violation extends Error {
   }
 }
 
+/** Whether the CLI has a remedy for it: the product's own errors, and a full disk. */
+export const isExplained = (error: unknown): boolean =>
+  'facts' in Object(error) || Object(error).code === 'ENOSPC';
+
 /** What has happened in a sequence. The first violation ends its world. */
 export class Journal {
   readonly trace: string[] = [];

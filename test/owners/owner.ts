@@ -7,7 +7,7 @@ import { startPeer } from '../../packages/run/src/train/start-peer.ts';
 import type { Machine } from '../world/machine.ts';
 import type { World } from '../world/world.ts';
 import { DataFolder } from './data-folder.ts';
-import type { Journal } from './journal.ts';
+import { isExplained, type Journal } from './journal.ts';
 import type { Setting } from './setting.ts';
 import { Witness } from './witness.ts';
 
@@ -104,7 +104,7 @@ export class Owner {
         journal.log(`${this.name} is refused: ${error.message}`);
         journal.check(
           'survival',
-          'facts' in error,
+          isExplained(error),
           `a command of ${this.name} fails without a remedy: ${error.stack}`,
         );
         return false;

@@ -27,6 +27,12 @@ for (const seed of [9, 16, 54])
 
 /** What random sequences have found, shortened. */
 const regressions = {
+  'a peer that still lacks the settings of its run can be backed up and restored':
+    'pools 1: start founder; stop founder; start friend; backup friend; restore friend',
+  'a refused private start leaves the data usable':
+    'secure 1: start founder; start friend; start third private; wait 1',
+  'a masked run finishes when the budget of one site ends early':
+    'privacy+secure 1: start founder; start friend; start third spent; wait 10',
   'a readmission just after an amendment counts in its successor':
     'pools 1: start founder; start friend; wait 4; stop friend; exclude friend; amend founder rate; readmit friend; wait 4',
   'an exclusion on a full disk is no uncaught error':

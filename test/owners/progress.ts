@@ -38,6 +38,7 @@ function isTrue(finding: Finding, owner: Owner): boolean {
     case 'no-place':
       return cannotTrain(owners[0] as Owner);
     case 'no-trainer':
+      if (finding.budgets && 'sites' in owner.options) return owners.some(cannotTrain);
       return owners.every((each) => cannotTrain(each) || each.witness.status?.volunteer);
     default:
       return false;

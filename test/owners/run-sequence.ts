@@ -115,6 +115,7 @@ export async function runSequence(sequence: Sequence): Promise<Outcome> {
     timeoutMs: 10 * minute,
   }).catch((thrown: Error) => thrown);
   if (!group) throw error;
+  for (const owner of group.owners) owner.crash();
   const violation =
     error instanceof Violation
       ? { invariant: error.invariant, problem: error.message }

@@ -8,6 +8,7 @@ import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import type { PeerRequest } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { diskBytes } from '../world/machine.ts';
+import { isExplained } from './journal.ts';
 import type { Owner } from './owner.ts';
 import type { Invariant } from './sequence.ts';
 
@@ -65,11 +66,7 @@ export class Witness {
     const { hasOpened, hadOtherData, hadFullDisk, triesPrivacy } = this.#life;
     const hasCause =
       hadFullDisk || (hasOpened ? hadOtherData && 'sites' in options : hadOtherData || triesPrivacy);
-    this.#check(
-      'survival',
-      !error || (hasCause && 'facts' in Object(error)),
-      `exits: ${(error as Error)?.stack}`,
-    );
+    this.#check('survival', !error || (hasCause && isExplained(error)), `exits: ${(error as Error)?.stack}`);
   }
 
   readonly onEvent = (event: PeerEvent): void => {

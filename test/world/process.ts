@@ -6,6 +6,8 @@ const running = new AsyncLocalStorage<Process>();
 /** The simulated process whose code is running, if any. */
 export const currentProcess = (): Process | undefined => running.getStore();
 
+export const outsideProcesses = <Result>(work: () => Result): Result => running.exit(work);
+
 /** Code runs only in events of a process. So a killed one stops where it is, and no `finally` of it runs. */
 export class Process {
   readonly machine: Machine;

@@ -14,6 +14,11 @@ export class Timeline {
     this.#events.splice(this.#events.findLastIndex((event) => event.atMs > atMs) + 1, 0, { atMs, run });
   }
 
+  /** Libraries keep references to ended worlds, and events refer to whole peers. */
+  clear(): void {
+    this.#events.length = 0;
+  }
+
   /** An event begins when all promises of the one before have settled. */
   runUntil(isDone: () => boolean): Promise<void> {
     return new Promise((resolve) => {

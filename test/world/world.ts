@@ -10,6 +10,7 @@ import { GiB, hour } from '@murmuration/base';
 import { type Program, simulateChildren } from './children.ts';
 import { simulateDisk } from './disk.ts';
 import { Machine } from './machine.ts';
+import { outsideProcesses } from './process.ts';
 import { simulateRandomness } from './randomness.ts';
 import { SystemCalls } from './system-calls.ts';
 import { simulateTcp } from './tcp.ts';
@@ -41,11 +42,20 @@ function fastFolder(): string {
   return mkdtempSync(join(bavail * bsize > GiB ? '/dev/shm' : tmpdir(), 'murmuration-world-'));
 }
 
-/** Runs `story` as a process on a machine of its own, and then kills all processes. One world at a time. */
-export async function inWorld<Result>(
+/** Worlds take turns: after an uncaught error, `node:test` starts the next test while a world is still ending. */
+let lastWorld: Promise<unknown> = Promise.resolve();
+
+/** Runs `story` as a process on a machine of its own, and then kills all processes. */
+export function inWorld<Result>(
   story: (world: World) => Promise<Result>,
   init: WorldInit = {},
 ): Promise<Result> {
+  const result = lastWorld.then(() => outsideProcesses(() => runWorld(story, init)));
+  lastWorld = result.catch(() => undefined);
+  return result;
+}
+
+async function runWorld<Result>(story: (world: World) => Promise<Result>, init: WorldInit): Promise<Result> {
   const { seed = '', gradientMs = 500, programs = {}, timeoutMs = hour } = init;
   const [timeline, calls, machines] = [new Timeline(), new SystemCalls(), new Map<string, Machine>()];
   let outcome: { readonly value: Result } | { readonly error: unknown } | undefined;
@@ -83,6 +93,7 @@ export async function inWorld<Result>(
     throw outcome?.error;
   } finally {
     for (const machine of machines.values()) machine.crash();
+    timeline.clear();
     calls.restore();
     process.off('unhandledRejection', world.fail).off('uncaughtException', world.fail);
     rmSync(world.folder, { recursive: true, force: true });
