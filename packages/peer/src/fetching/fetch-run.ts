@@ -9,6 +9,7 @@ import {
 } from '@murmuration/base';
 import { setBytesMax } from '@murmuration/evaluations';
 import { type DownloadProgress, type Network, NetworkError } from '@murmuration/network';
+import type { PoolNetwork } from '@murmuration/network/internal';
 import { DownloadMeter, type DownloadReport, retryDelayMs } from '@murmuration/session';
 import { diskOf, type Store, StoreError, verifyBlob } from '@murmuration/store';
 import { sleep } from '../clock.ts';
@@ -22,7 +23,7 @@ import { importCachedWeights } from './cached-weights.ts';
 interface FetchComponents {
   readonly store: Pick<Store, 'getBlob' | 'pinBlob' | 'blobPath' | 'wholeOf' | 'openDownload' | 'directory'> &
     Partial<Pick<Store, 'adoptSnapshot'>>;
-  readonly network: Pick<Network, 'downloadBlob'>;
+  readonly network: Pick<Network, 'downloadBlob'> & Partial<Pick<PoolNetwork, 'volunteers'>>;
   /** Called before anything else is downloaded; what it throws ends the fetch. */
   onSettings?(run: RunConfig): void;
   onWait(what: RunPart): void;
@@ -85,7 +86,10 @@ async function download(
     onWait(part);
     for (let asks = 1; ; asks++)
       try {
-        await network.downloadBlob(cid, file, { bytesMax: bytes, signal, onProgress: report });
+        // A host that was restored from before an amendment finds the successor only at its volunteers.
+        const volunteers = (asks > 1 && network.volunteers?.()) || [];
+        const from = volunteers.filter((_, at) => at === asks % volunteers.length);
+        await network.downloadBlob(cid, file, { from, bytesMax: bytes, signal, onProgress: report });
         return await file.finish(0);
       } catch (error) {
         if (signal.aborted || !(error instanceof NetworkError)) throw error;
