@@ -33,6 +33,9 @@ function isTrue(finding: Finding, owner: Owner): boolean {
     case 'sites-missing':
       return named.some(isAway);
     case 'alone':
+      // A restored founder cannot take back an exclusion that it has yet to learn of.
+      if (finding.isExcluded) return owner.wasExcluded && owner.group.journal.exercised.has('restore');
+      return owners.some(isAway);
     case 'too-few-peers':
       return owners.some(isAway);
     case 'no-place':
@@ -51,7 +54,7 @@ export async function isSettled(owner: Owner, newestRound: number): Promise<bool
   if (isAway(owner) || witness.hasFinished || (hasFollowed && witness.round > newestRound)) return true;
   // A restored host gets no rounds from its volunteers, whose status then reports the fork.
   if (witness.status?.volunteer?.isForked) return group.journal.exercised.has('restore');
-  if (!group.owners.some(cannotTrain)) return false;
+  if (!owner.wasExcluded && !group.owners.some(cannotTrain)) return false;
   // A newcomer that has reached nobody lacks the run's settings. Its status lists the addresses that it dials.
   if (witness.status?.phase === 'starting' && witness.round === 0) return isAway(group.owners[0] as Owner);
   return (await findingsOf(owner).catch(() => [])).some((finding) => isTrue(finding, owner));

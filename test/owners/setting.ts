@@ -29,7 +29,7 @@ const documents = lines(12, (below) =>
   JSON.stringify({ text: `${Array.from({ length: 10 }, () => words[below(words.length)]).join(' ')} .` }),
 );
 const rows = lines(
-  60,
+  150,
   (below) => `${below(9_000) / 100},${below(9_000) / 100},${below(2) ? 'sick' : 'well'}`,
 );
 const tooLong = ['user', 'assistant'].map((role) => ({ role, content: 'owl lark '.repeat(300) }));
@@ -60,7 +60,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
   };
   const privacy = {
     privacy: { epsilon: 8, delta: 1e-6, unit: isTable ? 'row' : 'document' },
-    privacyUnits: isTable ? 60 : 12,
+    privacyUnits: isTable ? 150 : 12,
   };
   return {
     run: {
