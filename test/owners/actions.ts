@@ -1,13 +1,10 @@
 /** What owners do. An action that makes no sense at the moment does nothing and returns false, so any sequence can run. */
 import { existsSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { MiB } from '@murmuration/base';
 import { type AmendmentPlan, acceptAmendment, amend, backUp, exclude, restore } from '@murmuration/run';
 import { diskBytes } from '../world/machine.ts';
 import type { Owner } from './owner.ts';
 import type { Action } from './sequence.ts';
-
-const backupOf = ({ machine }: Owner): string => join(machine.home, 'backup.tar');
 
 const reviewBy = ({ directory, witness }: Owner) => ({
   directory,
@@ -86,14 +83,14 @@ export const actions: Record<
   fill: (owner, variant) => setFreeBytes(owner, variant === 'nearly' ? 100 * MiB : 0),
   free: (owner) => setFreeBytes(owner, diskBytes),
   backup: (owner) =>
-    owner.command(() => backUp({ directory: owner.directory, file: backupOf(owner), replaces: true })),
+    owner.command(() => backUp({ directory: owner.directory, file: owner.backup, replaces: true })),
   /** The data directory is lost; the machine's privacy ledger is not. */
   async restore(owner) {
     const { directory, witness, machine, group } = owner;
-    if (!existsSync(backupOf(owner)) || machine.freeBytes < diskBytes) return false;
+    if (!existsSync(owner.backup) || machine.freeBytes < diskBytes) return false;
     owner.crash();
     rmSync(directory, { recursive: true, force: true });
-    const isRestored = await owner.command(() => restore({ directory, file: backupOf(owner) }));
+    const isRestored = await owner.command(() => restore({ directory, file: owner.backup }));
     group.journal.check('key', isRestored, `${owner.name} cannot restore its backup`);
     witness.round = Math.min(witness.round, witness.storedRound());
     if (owner === group.owners[0]) {

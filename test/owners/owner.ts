@@ -1,3 +1,4 @@
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createNetwork } from '@murmuration/network';
 import type { Peer } from '@murmuration/peer';
@@ -28,6 +29,7 @@ export class Owner {
   readonly group: Group;
   readonly machine: Machine;
   readonly directory: string;
+  readonly backup: string;
   readonly data: DataFolder;
   readonly witness: Witness;
   /** Those of its `train` or `join`. */
@@ -43,6 +45,7 @@ export class Owner {
     this.group = group;
     this.machine = group.world.machine(name);
     this.directory = join(this.machine.home, 'peer');
+    this.backup = join(this.machine.home, 'backup.tar');
     this.data = new DataFolder(this.machine.home, name, group.setting);
     this.options = { ...group.setting.peer, directory: this.directory, data: [this.data.path] };
     this.witness = new Witness(this);
@@ -55,6 +58,7 @@ export class Owner {
       this.peer = this.#stop = undefined;
       witness.exited(error);
       process.kill(error ? 1 : 0);
+      if (this === this.group.owners[0] && !existsSync(this.directory)) this.#forgetRun();
     };
     const ports = {
       createEngine: witness.createEngine,
@@ -84,6 +88,15 @@ export class Owner {
     const { link, peer } = await train({ ...group.setting.run, ...options, ...request });
     group.link = link;
     return peer;
+  }
+
+  /** `train` takes back a run whose data fail before the first round. Everybody then needs the link of the next one. */
+  #forgetRun(): void {
+    delete this.group.link;
+    for (const owner of this.group.owners) {
+      owner.crash();
+      for (const path of [owner.directory, owner.backup]) rmSync(path, { recursive: true, force: true });
+    }
   }
 
   async stop(): Promise<void> {

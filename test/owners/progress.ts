@@ -19,7 +19,9 @@ export async function findingsOf({ directory }: Owner): Promise<readonly Finding
 
 /** A private peer declines rendezvous, so behind a NAT it is cut off. */
 const isAway = ({ hasVanished, isExcluded, machine, witness }: Owner): boolean =>
-  hasVanished || isExcluded || (machine.isBehindNat && witness.status?.privacy !== undefined);
+  hasVanished ||
+  isExcluded ||
+  (machine.isBehindNat && witness.status?.surroundings.isolation === 'rendezvous-off');
 const cannotTrain = (owner: Owner): boolean =>
   isAway(owner) || owner.witness.status?.privacy?.roundsLeft === 0;
 
@@ -51,7 +53,8 @@ function isTrue(finding: Finding, owner: Owner): boolean {
 export async function isSettled(owner: Owner, newestRound: number): Promise<boolean> {
   const { witness, group } = owner;
   const hasFollowed = !group.successor || witness.runId === group.successor || group.owners.some(isAway);
-  if (isAway(owner) || witness.hasFinished || (hasFollowed && witness.round > newestRound)) return true;
+  if (!group.link || isAway(owner) || witness.hasFinished || (hasFollowed && witness.round > newestRound))
+    return true;
   // A restored host gets no rounds from its volunteers, whose status then reports the fork.
   if (witness.status?.volunteer?.isForked) return group.journal.exercised.has('restore');
   if (!owner.wasExcluded && !group.owners.some(cannotTrain)) return false;
