@@ -27,6 +27,8 @@ for (const seed of [9, 16, 54])
 
 /** What random sequences have found, shortened. */
 const regressions = {
+  'a peer that inherits the vote from a vanished founder reports that it is alone':
+    'parts+study+always-on 772: start founder; start friend; wait 0.6; sleep friend; wait 7; vanish founder; wait 7; wake friend',
   'a host that is restored from before an amendment gets it from its volunteer':
     'pools 1: start founder; start friend; wait 4; backup founder; amend founder rate; wait 4; restore founder',
   'a peer that still lacks the settings of its run can be backed up and restored':

@@ -236,6 +236,8 @@ function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[]
       return [alone && status.members > 0 ? alone : { kind: 'starting', weight: 'notice' }];
     case 'syncing':
       if (alone) return [alone];
+      // It has inherited the only vote, and lacks the deltas of that round.
+      if (status.connected === 0 && facts.isFounder === false) return [{ kind: 'alone', weight: 'bad' }];
       // A founder that nobody has joined yet has only itself to catch up with.
       return status.connected === 0
         ? [{ kind: 'starting', weight: 'notice' }]
