@@ -1,5 +1,6 @@
 import { type Cid, decodeRunConfig, type RunConfig } from '@murmuration/base';
-import { openStore, type Store } from '@murmuration/store';
+import type { Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from './errors.ts';
 
 /** The run of a folder, and its settings. Throws `RunError` `no-store` for a folder that has none. */
@@ -18,10 +19,5 @@ export async function runOf(store: Store): Promise<{ readonly run: RunConfig; re
 
 /** The settings of the run in a data directory, whose peer may be running. Throws as `runOf`, and `StoreError`. */
 export async function settingsOf(directory: string): Promise<RunConfig> {
-  const store = openStore({ directory, readOnly: true });
-  try {
-    return (await runOf(store)).run;
-  } finally {
-    store.close();
-  }
+  return readStore(directory, async (store) => (await runOf(store)).run);
 }

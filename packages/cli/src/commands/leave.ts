@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { second } from '@murmuration/base';
 import { leaveWaitMs, removeFolder, stopPeer } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
@@ -75,10 +76,5 @@ const questionFor = (store: string, deletes: boolean): string =>
 /** Whether the peer of a folder has ever run as a member. */
 async function wasMember(directory: string): Promise<boolean> {
   const { lastStatus } = await import('@murmuration/peer');
-  const store = openStore({ directory, readOnly: true });
-  try {
-    return lastStatus(store)?.status.role === 'member';
-  } finally {
-    store.close();
-  }
+  return readStore(directory, (store) => lastStatus(store)?.status.role === 'member');
 }

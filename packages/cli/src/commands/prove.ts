@@ -2,7 +2,7 @@ import { unitOf } from '@murmuration/base';
 import type { ProvenReceipts } from '@murmuration/protocol/internal';
 import { checkProofFile, proveShare, writeProofFile } from '@murmuration/run';
 import { checkReceiptFile, proveReceipts } from '@murmuration/run/internal';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import type { Command } from 'commander';
 import { printError } from '../print-error.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
@@ -58,9 +58,7 @@ async function writeReceipts(file: string, { store, json }: ProveOptions): Promi
 }
 
 async function prove(options: ProveOptions): Promise<void> {
-  const own = openStore({ directory: options.store, readOnly: true });
-  const self = own.identity.peer;
-  own.close();
+  const self = readStore(options.store, ({ identity }) => identity.peer);
   const { store, json, peer = self, out } = options;
   const file = out ?? `share-${peer.slice(-8)}.proof`;
   if (peer === self && (await writeReceipts(file, options))) return;

@@ -1,5 +1,6 @@
 import type { PeerStatus, SavedStatus } from '@murmuration/peer';
-import { openStore, processUsing } from '@murmuration/store';
+import { processUsing } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 
 /** What is quickly known of a peer's folder. */
 export interface RunGlance {
@@ -24,15 +25,12 @@ function lastStatus(bytes: Uint8Array | undefined): SavedStatus | undefined {
 export function readRun(store: string): RunGlance {
   try {
     const isRunning = processUsing(store) !== undefined;
-    const opened = openStore({ directory: store, readOnly: true });
-    try {
+    return readStore(store, (opened) => {
       if (!opened.runId)
         return { store, isRunning, round: 0, problem: 'has a key, but has not joined a run yet' };
       const saved = lastStatus(opened.getSetting('status'));
       return { store, isRunning, round: opened.lastHeight() ?? 0, saved };
-    } finally {
-      opened.close();
-    }
+    });
   } catch (error) {
     return { store, isRunning: false, round: 0, problem: (error as Error).message };
   }

@@ -15,7 +15,8 @@ import {
   type Surroundings,
 } from '@murmuration/network';
 import { isRendezvousNode } from '@murmuration/network/internal';
-import { lockFolder, openStore, type Store } from '@murmuration/store';
+import { lockFolder, type Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { sleep, systemClock } from '../clock.ts';
 import { trialAddressesMax, trialLookMs, trialMaxMs, trialRouterMs, trialSearchMs } from '../defaults.ts';
 import { type PeerConfig, parsePeerConfig, savedConfig } from '../peer-config.ts';
@@ -61,8 +62,7 @@ export async function tryNetwork(init: NetworkTrialInit): Promise<NetworkTrial> 
     });
   const lock = lockFolder(directory);
   try {
-    const store = openStore({ directory, readOnly: true });
-    try {
+    return await readStore(directory, async (store) => {
       const config = parsePeerConfig({ ...savedConfig(store), directory });
       const admission = new Admission({ allow: config.allow, store, onEvent: () => undefined });
       return await tryWith(
@@ -74,9 +74,7 @@ export async function tryNetwork(init: NetworkTrialInit): Promise<NetworkTrial> 
           admits: (peer) => admission.admits(peer),
         },
       );
-    } finally {
-      store.close();
-    }
+    });
   } finally {
     lock.release();
   }

@@ -1,12 +1,10 @@
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { PeerError } from '../errors.ts';
 import { savedConfig } from '../peer-config.ts';
 
 /** Throws `PeerError` `no-best` for a peer with differential privacy: which round is its best must not leave. */
 export function checkBestMayLeave(directory: string): void {
-  const store = openStore({ directory, readOnly: true });
-  const { privacy } = savedConfig(store);
-  store.close();
+  const { privacy } = readStore(directory, savedConfig);
   if (privacy)
     throw new PeerError(
       `Cannot use the best round: ${directory} trains with --privacy, and the best round is chosen by a ` +

@@ -5,20 +5,18 @@
 import { join } from 'node:path';
 import { decodeRunConfig } from '@murmuration/base';
 import { checkpointSteps } from '@murmuration/engine';
-import { openStore, processUsing } from '@murmuration/store';
+import { processUsing } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { PeerError } from '../errors.ts';
 import { hasHadPrivacy } from './protected-data.ts';
 
 /** The run's id, if the directory trains a local part with differential privacy. */
 async function privateRunIn(directory: string) {
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { runId } = store;
     const settings = runId && (await store.getBlob(runId));
     return settings && decodeRunConfig(settings).delta.localFrom && hasHadPrivacy(store) ? runId : undefined;
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /** For the ways on which a model leaves at any moment. Throws `PeerError` `data-protected`. */

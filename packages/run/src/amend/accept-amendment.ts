@@ -1,5 +1,5 @@
 import { decodeRunConfig } from '@murmuration/base';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import type { AmendmentPlan } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
@@ -15,8 +15,7 @@ export async function acceptAmendment({ directory, confirm }: AcceptOptions): Pr
   const { lastStatus } = await import('@murmuration/peer');
   const { noteAmendment } = await import('@murmuration/peer/internal');
   const { reviewOf } = await import('./review.ts');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run, runId } = await runOf(store);
     const pending = lastStatus(store)?.status.amendment;
     const [accepted] = pending?.needs === 'consent' ? pending.successors : [];
@@ -29,7 +28,5 @@ export async function acceptAmendment({ directory, confirm }: AcceptOptions): Pr
     if (!(await confirm(plan))) throw new RunError('Nothing was accepted.', { code: 'not-confirmed' });
     noteAmendment(directory, { run: runId, accepted });
     return plan;
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -28,7 +28,8 @@ import {
   successorOf,
   whyUnamendable,
 } from '@murmuration/protocol/internal';
-import { openStore, type Store } from '@murmuration/store';
+import type { Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { toString as toText } from 'uint8arrays/to-string';
 import type { AmendmentPlan } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';
@@ -165,8 +166,7 @@ export async function amend(options: AmendOptions): Promise<SignedAmendment> {
   );
   if (statement !== undefined && Object.keys(wish).length > 0)
     throw badOption("Cannot change another founder's amendment. Pass either the statement or changes.");
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run, runId } = await runOf(store);
     checkFounder(store, run, runId);
     const draft = await (statement === undefined
@@ -177,7 +177,5 @@ export async function amend(options: AmendOptions): Promise<SignedAmendment> {
         removeFile(stagedPath(store, draft.back.round));
       throw error;
     });
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -1,4 +1,4 @@
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { runOf } from '../run-of.ts';
 import type { RunEvaluations } from './evaluations-of.ts';
 
@@ -8,10 +8,5 @@ import type { RunEvaluations } from './evaluations-of.ts';
  */
 export async function evaluationsIn(directory: string): Promise<RunEvaluations | undefined> {
   const { evaluationsOf } = await import('./evaluations-of.ts');
-  const store = openStore({ directory, readOnly: true });
-  try {
-    return evaluationsOf(store, (await runOf(store)).run);
-  } finally {
-    store.close();
-  }
+  return readStore(directory, async (store) => evaluationsOf(store, (await runOf(store)).run));
 }

@@ -14,7 +14,8 @@ import { decodeDelta, deltaLimits } from '@murmuration/delta';
 import { parametersOf, readModel } from '@murmuration/onnx';
 import type { StoredRun } from '@murmuration/peer/internal';
 import { type Contribution, readLedgerEntry } from '@murmuration/protocol';
-import { openStore, type SentLine, type Store } from '@murmuration/store';
+import type { SentLine, Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
@@ -143,8 +144,7 @@ async function openDelta(
  * is none, or several.
  */
 export async function openSent(directory: string, hash: string): Promise<OpenedThing> {
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const name = nameIn(store, hash);
     const lines = store.sent().filter((line) => line.name === name);
     const isDelta =
@@ -152,7 +152,5 @@ export async function openSent(directory: string, hash: string): Promise<OpenedT
     const bytes = isDelta ? await store.getBlob(name) : undefined;
     const round = lines.find((line) => line.round !== undefined)?.round;
     return { name, lines, delta: bytes && (await openDelta(store, name, bytes, round)) };
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -1,7 +1,8 @@
 import { decodeCbor, type PeerId } from '@murmuration/base';
 import { checkShareProof } from '@murmuration/protocol';
 import { encodeReceiptProof, genesisState, parseReceipt, type Receipt } from '@murmuration/protocol/internal';
-import { hashBytes, openStore } from '@murmuration/store';
+import { hashBytes } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { proveUpTo } from './prove-share.ts';
@@ -30,8 +31,7 @@ async function proveMember(
 /** Nothing unless the directory's peer is a volunteer. Throws `RunError` `bad-ledger` if it has nothing to prove. */
 export async function proveReceipts(directory: string): Promise<ReceiptProof | undefined> {
   const { lastStatus } = await import('@murmuration/peer');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run } = await runOf(store);
     const first = genesisState(run).members.map(({ peer }) => peer);
     if (!run.pools || (lastStatus(store)?.roster ?? first).includes(store.identity.peer)) return undefined;
@@ -52,7 +52,5 @@ export async function proveReceipts(directory: string): Promise<ReceiptProof | u
         : 'Nothing to prove yet: no host has sent this peer a receipt. Try again once `murmur status` shows merged work.',
       { code: 'bad-ledger' },
     );
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -1,5 +1,6 @@
 import type { Cid, PeerId } from '@murmuration/base';
-import { openStore, type SentLine } from '@murmuration/store';
+import type { SentLine } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 
 export interface SentOptions {
   /** Folder of a peer, which may be running. */
@@ -21,8 +22,7 @@ export interface SentReport {
 
 /** Reads what ever left the peer of a folder, the oldest first. */
 export function readSent({ directory, sinceMs, to }: SentOptions): SentReport {
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, (store) => {
     const has = ({ to: readers }: SentLine): boolean =>
       to === undefined || readers === 'all' || readers.some((peer) => peer.endsWith(to));
     return {
@@ -31,7 +31,5 @@ export function readSent({ directory, sinceMs, to }: SentOptions): SentReport {
       notedSince: store.sentNotedSince(),
       lines: store.sent(sinceMs).filter(has),
     };
-  } finally {
-    store.close();
-  }
+  });
 }

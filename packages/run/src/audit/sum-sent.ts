@@ -1,4 +1,5 @@
-import { openStore, type SentSum } from '@murmuration/store';
+import type { SentSum } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import type { SentReport } from './read-sent.ts';
 
 /** How much of each kind has left, the kinds in the order of the list of all that can. */
@@ -10,8 +11,7 @@ export interface SentSums extends Pick<SentReport, 'notedSince'> {
 /** Adds up all that ever left the peer of a folder, quickly also where that is much. */
 export async function sumSent(directory: string): Promise<SentSums> {
   const { leavingKinds } = await import('@murmuration/peer');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, (store) => {
     const sums = store.sentSums();
     return {
       notedSince: store.sentNotedSince(),
@@ -19,7 +19,5 @@ export async function sumSent(directory: string): Promise<SentSums> {
         sums.filter(({ kind }) => kind === name).map((sum) => ({ ...sum, what })),
       ),
     };
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -1,7 +1,7 @@
 import { type PeerId, publicKeyOf, type RunConfig, runDigest } from '@murmuration/base';
 import type { SavedStatus } from '@murmuration/peer';
 import { type Exclusions, type ExclusionTerms, signExclusion } from '@murmuration/protocol';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
@@ -36,8 +36,7 @@ export async function exclude({ directory, peer, readmit = false }: ExcludeOptio
   publicKeyOf(peer);
   const excluded = peer as PeerId;
   const { lastStatus, loadExclusions, writeCommand } = await import('@murmuration/peer');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run, runId } = await runOf(store);
     const { identity } = store;
     const founder = identity.peer;
@@ -77,9 +76,7 @@ export async function exclude({ directory, peer, readmit = false }: ExcludeOptio
       needed: run.invitationSignatures,
       mayStall: mayStall(run, lastStatus(store), exclusions.peers()),
     };
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /** Where a folder does not say who the members are, all who are excluded count as if they were. */

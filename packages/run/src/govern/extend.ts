@@ -1,5 +1,5 @@
 import type { PeerId, RunConfig } from '@murmuration/base';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
@@ -55,8 +55,7 @@ function checkRounds(rounds: number, before: number, round: number, floor: Exten
  */
 export async function extend({ directory, rounds }: ExtendOptions): Promise<Extension> {
   const { knownEnd, writeCommand } = await import('@murmuration/peer');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run } = await runOf(store);
     const founder = store.identity.peer;
     if (!run.founders.includes(founder))
@@ -79,7 +78,5 @@ export async function extend({ directory, rounds }: ExtendOptions): Promise<Exte
       needed: run.invitationSignatures,
       floor,
     };
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -1,7 +1,7 @@
 import { DigestError, decodeRunConfig, type PeerId, publicKeyOf } from '@murmuration/base';
 import { originOf } from '@murmuration/base/internal';
 import { createInvitation, type InvitedRole, parseInvitation, signInvitation } from '@murmuration/protocol';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import { linkOf } from '../join/current-link.ts';
 import { formatRunLink } from '../join/link-url.ts';
@@ -55,8 +55,7 @@ export async function invite(options: InviteOptions): Promise<InvitedLink> {
   const { knownEnd, lastStatus } = await import('@murmuration/peer');
   checkPeerId(guest);
   const given = link === undefined ? undefined : parseRunLink(link);
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { invitation, ...place } = given ?? (await linkOf(store));
     const runId = place.amended ?? place.runId;
     if (store.runId !== runId)
@@ -106,7 +105,5 @@ export async function invite(options: InviteOptions): Promise<InvitedLink> {
       needed: isFounder ? run.invitationSignatures : 1,
       ...(run.pools && { invitedAs: isVolunteer ? volunteer : 'member' }),
     };
-  } finally {
-    store.close();
-  }
+  });
 }

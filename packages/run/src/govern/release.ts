@@ -11,7 +11,8 @@ import {
   releaseTextBytesMax,
   signRelease,
 } from '@murmuration/protocol';
-import { openStore, type Store } from '@murmuration/store';
+import type { Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import type { ReleasedRound } from '../audit/evaluations-of.ts';
 import { resultInWords } from '../audit/result-in-words.ts';
 import { RunError } from '../errors.ts';
@@ -159,8 +160,7 @@ export async function release(options: ReleaseOptions): Promise<Release> {
   const { directory, withdraw = false } = options;
   const { loadReleases, writeCommand } = await import('@murmuration/peer');
   const { evaluationsOf } = await import('../audit/evaluations-of.ts');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const ofRun = await runOf(store);
     const { run, runId } = ofRun;
     const { identity } = store;
@@ -183,7 +183,5 @@ export async function release(options: ReleaseOptions): Promise<Release> {
       release: found ?? null,
       isKept: store.evaluatedState(said.height) !== undefined,
     };
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -1,6 +1,7 @@
 import type { Cid } from '@murmuration/base';
 import { type Checkpoint, readLedgerEntry } from '@murmuration/protocol';
-import { openStore, type Store } from '@murmuration/store';
+import type { Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { linkOf } from './current-link.ts';
@@ -22,8 +23,7 @@ function newestCheckpoint(store: Store, runId: Cid, snapshotEvery: number): Chec
  * a folder without a run, `no-checkpoint` before the first snapshot.
  */
 export async function checkpointLink(directory: string): Promise<string> {
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const link = await linkOf(store);
     const { snapshotEvery } = (await runOf(store)).run;
     const checkpoint = newestCheckpoint(store, link.amended ?? link.runId, snapshotEvery);
@@ -34,7 +34,5 @@ export async function checkpointLink(directory: string): Promise<string> {
         { code: 'no-checkpoint', directory, snapshotEvery },
       );
     return formatRunLink({ ...link, checkpoint });
-  } finally {
-    store.close();
-  }
+  });
 }

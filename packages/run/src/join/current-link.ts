@@ -1,5 +1,6 @@
 import type { LinkAddresses, LinkAddressOptions } from '@murmuration/peer';
-import { openStore, type Store } from '@murmuration/store';
+import type { Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import type { RunLink } from './run-link.ts';
 
@@ -38,10 +39,5 @@ export async function linkOf(store: Store, options: LinkAddressOptions = {}): Pr
  * those of peers that it met lately. Throws `RunError` `no-store`.
  */
 export async function currentLink(directory: string, options: LinkAddressOptions = {}): Promise<CurrentLink> {
-  const store = openStore({ directory, readOnly: true });
-  try {
-    return await linkOf(store, options);
-  } finally {
-    store.close();
-  }
+  return readStore(directory, (store) => linkOf(store, options));
 }

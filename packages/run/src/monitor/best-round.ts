@@ -1,6 +1,7 @@
 import { type RunConfig, unitOf } from '@murmuration/base';
 import type { MeasuredRound } from '@murmuration/peer';
-import { type BestState, openStore } from '@murmuration/store';
+import type { BestState } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { Participants } from './participants.ts';
@@ -28,8 +29,7 @@ export interface BestRound {
 export async function bestRound(directory: string): Promise<BestRound> {
   const { bestOf, measuredRounds } = await import('@murmuration/peer');
   const { bestReplay } = await import('@murmuration/peer/internal');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run } = await runOf(store);
     const rounds = measuredRounds(store);
     const best = bestOf(rounds);
@@ -53,7 +53,5 @@ export async function bestRound(directory: string): Promise<BestRound> {
       available,
       ...(participants.arePooled && { isPooled: true }),
     };
-  } finally {
-    store.close();
-  }
+  });
 }

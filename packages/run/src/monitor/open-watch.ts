@@ -1,6 +1,7 @@
 /** Opens a data directory for monitoring. The modules that read it are loaded on first use: most commands need none. */
 import { type Cid, decodeRunConfig } from '@murmuration/base';
 import { openStore, type Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import { type Stall, stallOf } from './stall.ts';
 import type { RunStatus } from './status.ts';
@@ -29,13 +30,10 @@ function runIdIn({ runId }: Store, directory: string): Cid {
 /** One look at the run of a data directory, whose peer may be running. Throws as `watchRun`. */
 export async function pictureOf(directory: string): Promise<RunPicture> {
   const { openWatch } = await import('./watch-run.ts');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     runIdIn(store, directory);
     return (await openWatch(store)).look();
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /**
@@ -44,14 +42,11 @@ export async function pictureOf(directory: string): Promise<RunPicture> {
  */
 export async function statusOf(directory: string): Promise<RunStatus> {
   const { readStatus } = await import('./status.ts');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const runId = runIdIn(store, directory);
     const settings = await store.getBlob(runId);
     return readStatus(store, runId, settings && decodeRunConfig(settings));
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /** Why the run of a data directory cannot progress; `undefined` if it can, or its settings have not arrived. */
@@ -60,14 +55,11 @@ export async function stallIn(directory: string): Promise<Stall | undefined> {
     import('./status.ts'),
     import('./read-findings.ts'),
   ]);
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { runId } = store;
     const settings = runId && (await store.getBlob(runId));
     if (!settings) return undefined;
     const run = decodeRunConfig(settings);
     return stallOf(readFindings(store, run, readStatus(store, runId, run)));
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -1,7 +1,8 @@
 import type { Cid } from '@murmuration/base';
 import type { LimitsChange, OwnersWish, PeerLimits, Rest } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
-import { openStore, processUsing, type Store } from '@murmuration/store';
+import { processUsing, type Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { runOf } from '../run-of.ts';
 import type { LimitCost, RoundPace } from './limit-costs.ts';
 
@@ -59,8 +60,7 @@ export async function limitsOf(
   );
   const { costsOf } = await import('./limit-costs.ts');
   checkLimitsIn(directory, change);
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     // A keeper has limits, but no training to pause.
     const { run, runId } = (paused === undefined && (await runOrTrunkOf(store))) || (await runOf(store));
     const changed = (stored: OwnersWish): OwnersWish => ({
@@ -78,7 +78,5 @@ export async function limitsOf(
       rests: (isRunning && !isNew && status?.rests) || null,
       costs: store.runId ? costsOf(wish.limits, run, paceOf(store, runId), status, wish.paused) : [],
     };
-  } finally {
-    store.close();
-  }
+  });
 }

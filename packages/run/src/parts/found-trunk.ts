@@ -7,6 +7,7 @@ import { Catalog } from '@murmuration/parts';
 import { checkRunIn, draftRun, freshNonce, type RunModel } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { checkRun } from '@murmuration/training';
 import { RunError } from '../errors.ts';
 import { modelFromFile } from '../prepare/model-from-file.ts';
@@ -95,8 +96,7 @@ export async function foundTrunk(options: FoundTrunkOptions): Promise<Trunk> {
 
 /** What `found` takes as the model of a part, from a directory that has the trunk. */
 export async function modelOfTrunk(directory: string, { run }: Trunk): Promise<RunModel> {
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const named = tokenizerFileOf(run.data);
     const tokenizer = named && (await store.getBlob(named.file));
     const graph = await store.getBlob(run.model.graph);
@@ -107,7 +107,5 @@ export async function modelOfTrunk(directory: string, { run }: Trunk): Promise<R
         code: 'no-store',
       },
     );
-  } finally {
-    store.close();
-  }
+  });
 }

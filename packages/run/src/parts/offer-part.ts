@@ -11,6 +11,7 @@ import {
 } from '@murmuration/peer';
 import { partsMax, signOffer } from '@murmuration/protocol';
 import { openSentBook, openStore, type Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { proveUpTo } from '../audit/prove-share.ts';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
@@ -133,8 +134,7 @@ export async function offerPart(options: OfferOptions): Promise<Offered> {
   // A restored backup of the key has no ledger yet.
   if (withdraw && existsSync(join(directory, 'key')) && !existsSync(join(directory, 'ledger.sqlite')))
     openStore({ directory }).close();
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const hasSettings = store.runId !== undefined && store.hasBlob(store.runId);
     const own = withdraw && !hasSettings ? undefined : (await runOf(store)).run;
     if (own) checkFounder(own, store);
@@ -165,7 +165,5 @@ export async function offerPart(options: OfferOptions): Promise<Offered> {
         better: part.state ? betterThan(store, part.state.round) : undefined,
       };
     });
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -19,7 +19,8 @@ import {
   saveLinkAddresses,
   trunkFilesOf,
 } from '@murmuration/peer';
-import { openStore, type Store, StoreError, verifyBlob } from '@murmuration/store';
+import { openStore, StoreError, verifyBlob } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import type { RunLink } from '../join/run-link.ts';
 import { runOf, settingsOf } from '../run-of.ts';
@@ -58,26 +59,17 @@ export async function waitFor(condition: () => boolean, timeoutMs: number): Prom
   return true;
 }
 
-async function reading<Result>(
-  directory: string,
-  read: (store: Store) => Result | Promise<Result>,
-): Promise<Result> {
-  const store = openStore({ directory, readOnly: true });
-  try {
-    return await read(store);
-  } finally {
-    store.close();
-  }
-}
-
 /** The trunk that the directory's run is a part of: `null` for another run, nothing without a run's settings. */
-const trunkOfRun = (directory: string): Promise<string | null | undefined> =>
-  reading(directory, async (store) =>
-    store.runId && store.hasBlob(store.runId) ? ((await runOf(store)).run.partOf ?? null) : undefined,
-  ).catch((error: unknown) => {
+async function trunkOfRun(directory: string): Promise<string | null | undefined> {
+  try {
+    return await readStore(directory, async (store) =>
+      store.runId && store.hasBlob(store.runId) ? ((await runOf(store)).run.partOf ?? null) : undefined,
+    );
+  } catch (error) {
     if (error instanceof StoreError && error.code === 'missing') return undefined;
     throw error;
-  });
+  }
+}
 
 /** The catalog of the directory's model, if that has parts. */
 export const catalogIn = async (directory: string): Promise<Catalog | undefined> =>
@@ -153,7 +145,7 @@ export class PartsAccess {
    */
   static async open(place: PartsPlace, { isAsked, limits }: Visit): Promise<PartsAccess> {
     const { directory, link } = place;
-    const saved = (await trunkOfRun(directory)) === undefined ? {} : await reading(directory, savedConfig);
+    const saved = (await trunkOfRun(directory)) === undefined ? {} : readStore(directory, savedConfig);
     const mdns = place.mdns ?? saved.mdns;
     const nodes = modelRendezvous(place, saved);
     if (nodes.length > 0) place.onRendezvous?.(rendezvousHosts(nodes));
@@ -285,8 +277,7 @@ export class PartsAccess {
     const { directory, onDownload } = this.#place;
     const { trunk } = this.catalog;
     const files = [trunk.runId, ...trunkFilesOf(trunk)];
-    if (await reading(directory, (store) => files.every((file) => store.blobPath(file) !== undefined)))
-      return;
+    if (readStore(directory, (store) => files.every((file) => store.blobPath(file) !== undefined))) return;
     const stalled = new AbortController();
     const giveUp = (): void =>
       stalled.abort(

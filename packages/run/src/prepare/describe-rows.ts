@@ -1,5 +1,5 @@
 import type { CountedRows } from '@murmuration/datasets';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { runOf } from '../run-of.ts';
 import type { TextsOptions } from './describe-texts.ts';
 
@@ -7,13 +7,10 @@ async function settingsIn(
   directory: string,
 ): Promise<{ readonly isText: boolean; readonly unit: string | undefined }> {
   const { savedConfig } = await import('@murmuration/peer');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run } = await runOf(store);
     return { isText: run.data.kind === 'text', unit: savedConfig(store).privacy?.unit };
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /**

@@ -1,6 +1,6 @@
 import { type DataSettings, dataSettingsOf, EngineError, type SettingsOf } from '@murmuration/base';
 import type { TableReport, TableSchema } from '@murmuration/datasets';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { badOption } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
@@ -36,16 +36,13 @@ const patientOf = ({ patient }: Pick<TableSchema, 'patient'>): Pick<TableSchema,
 
 async function savedIn(directory: string): Promise<Saved | undefined> {
   const { savedConfig } = await import('@murmuration/peer');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { data } = (await runOf(store)).run;
     const config = savedConfig(store);
     return data.kind === 'table'
       ? { data, ...dataSettingsOf(config), unit: config.privacy?.unit }
       : undefined;
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /**

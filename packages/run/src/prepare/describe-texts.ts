@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
 import { originOf } from '@murmuration/base/internal';
 import type { CheckedRun, ReadingProgress, TextsReport, TextTaker } from '@murmuration/datasets';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { withThinking } from '@murmuration/tokenizer/internal';
 import { RunError } from '../errors.ts';
@@ -54,8 +54,7 @@ interface Reader {
 }
 
 async function readerOf(directory: string, { paths, field }: TextsOptions): Promise<Reader> {
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run, runId } = await runOf(store);
     const { data } = run;
     if (data.kind !== 'text')
@@ -81,9 +80,7 @@ async function readerOf(directory: string, { paths, field }: TextsOptions): Prom
       studies: run.fineTuning !== undefined,
       unit: savedConfig(store).privacy?.unit,
     };
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /** With thinking as `murmur train` would choose it. */

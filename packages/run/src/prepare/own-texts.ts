@@ -1,5 +1,5 @@
 import { join, sep } from 'node:path';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 
 /** What the peer of a folder learns from. */
 export interface OwnTexts {
@@ -21,8 +21,7 @@ const isIn = (file: string, path: string): boolean => {
 export async function ownTexts(directory: string): Promise<OwnTexts> {
   const { savedConfig } = await import('@murmuration/peer');
   const { filesRead } = await import('@murmuration/datasets');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, (store) => {
     const { data: paths = [] } = savedConfig(store);
     // Files of earlier paths stay for a while.
     const files = filesRead(join(directory, 'engine', 'texts'))?.filter(
@@ -30,7 +29,5 @@ export async function ownTexts(directory: string): Promise<OwnTexts> {
     );
     if (!files || paths.length === 0) return { paths };
     return { paths, read: { files: files.length, bytes: files.reduce((sum, { bytes }) => sum + bytes, 0) } };
-  } finally {
-    store.close();
-  }
+  });
 }

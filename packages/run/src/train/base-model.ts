@@ -6,6 +6,7 @@ import { KiB, nameBlob } from '@murmuration/base';
 import { type HubName, parseHubName } from '@murmuration/hub';
 import { getJson, putJson } from '@murmuration/peer/internal';
 import { hashBytes, openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 
 const setting = 'base-model';
 
@@ -58,9 +59,7 @@ export function rememberBaseModel(directory: string, model: string, path: string
 
 /** `undefined` if the directory has no record: its peer joined the run, or an earlier release created it. */
 export function isBaseModel(directory: string, model: string): boolean | undefined {
-  const store = openStore({ directory, readOnly: true });
-  const known = getJson<BaseModel>(store, setting);
-  store.close();
+  const known = readStore(directory, (store) => getJson<BaseModel>(store, setting));
   if (!known) return undefined;
   const fingerprint = fingerprintOf(model);
   return fingerprint ? fingerprint === known.fingerprint : isDeepStrictEqual(sourceOf(model), known.source);

@@ -9,7 +9,8 @@ import {
   savedConfig,
 } from '@murmuration/peer';
 import { rendezvousOf } from '@murmuration/peer/internal';
-import { openStore, StoreError } from '@murmuration/store';
+import { StoreError } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import * as z from 'zod';
 import { settledDataPaths } from '../create/data-paths.ts';
 import { notify } from '../create/progress.ts';
@@ -20,10 +21,7 @@ import type { RunLink } from '../join/run-link.ts';
 /** `createPeer` reports a data directory that cannot be opened. */
 function wasObserver(directory: string): boolean {
   try {
-    const store = openStore({ directory, readOnly: true });
-    const { role } = savedConfig(store);
-    store.close();
-    return role === 'observer';
+    return readStore(directory, savedConfig).role === 'observer';
   } catch (error) {
     if (error instanceof StoreError) return false;
     throw error;

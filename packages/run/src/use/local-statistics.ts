@@ -1,4 +1,4 @@
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { runOf } from '../run-of.ts';
 
 /**
@@ -8,12 +8,9 @@ import { runOf } from '../run-of.ts';
 export async function hasLocalStatistics(directory: string): Promise<boolean> {
   const { parametersOf, readModel } = await import('@murmuration/onnx');
   const { certifiesStatistics } = await import('@murmuration/training');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run } = await runOf(store);
     const graph = certifiesStatistics(run) ? undefined : await store.getBlob(run.model.graph);
     return graph !== undefined && parametersOf(readModel(graph)).some(({ update }) => update);
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -23,7 +23,8 @@ import {
 } from '@murmuration/peer';
 import { runAt, type StoredRun, storedChain } from '@murmuration/peer/internal';
 import { genesisBlockId } from '@murmuration/protocol';
-import { lockFolder, openStore, processUsing, type Store } from '@murmuration/store';
+import { lockFolder, processUsing, type Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../../errors.ts';
 import { runOf } from '../../run-of.ts';
 import {
@@ -248,8 +249,7 @@ async function trainIn(store: Store, options: TrainAloneOptions): Promise<boolea
 /** As `trainAlone` says. */
 export async function trainBeside(options: TrainAloneOptions): Promise<AloneResult> {
   const { directory, signal } = options;
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run } = await runOf(store);
     const folder = aloneFolder(directory);
     mkdirSync(folder, { recursive: true });
@@ -263,7 +263,5 @@ export async function trainBeside(options: TrainAloneOptions): Promise<AloneResu
       lock.release();
     }
     return { unit: unitOf(run), curves: new SetCurvesReader(store).read() };
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -3,7 +3,8 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { decodeRunConfig, MiB } from '@murmuration/base';
 import { diskError, removeFile } from '@murmuration/files';
-import { copyLedger, openStore, type Store } from '@murmuration/store';
+import { copyLedger, type Store } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { noteFile } from '../../audit/note-file.ts';
 import { RunError } from '../../errors.ts';
 import { linkOf } from '../../join/current-link.ts';
@@ -176,8 +177,7 @@ export async function backUp(options: BackupOptions): Promise<Backup> {
   const file = resolve(options.file);
   const { checkWay } = await import('@murmuration/peer');
   checkWay(directory, 'backup');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const facts = await factsOf(store, keyOnly);
     const next = { ...facts, runs: store.lineage?.().map(({ runId }) => runId) ?? [] };
     await checkTarget(file, next, replaces);
@@ -208,7 +208,5 @@ export async function backUp(options: BackupOptions): Promise<Backup> {
     const bytes = statSync(file).size;
     noteFile(directory, 'backup', { path: file });
     return { ...told, isOnlyMember: await isOnlyMember(store), bytes };
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, renameSync, rmdirSync, statSync } from 'node:f
 import { open } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { flushFile, flushFolder, makeFolder, removeTree, whenFree } from '@murmuration/files';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../../errors.ts';
 import type { BackupFacts } from './backup-format.ts';
 import { BackupReader } from './backup-reader.ts';
@@ -65,15 +65,6 @@ export interface Restored extends BackupFacts {
   readonly isOnlyMember: boolean;
 }
 
-async function isWholeOfOnlyMember(directory: string): Promise<boolean> {
-  const store = openStore({ directory, readOnly: true });
-  try {
-    return await isOnlyMember(store);
-  } finally {
-    store.close();
-  }
-}
-
 /**
  * Makes a folder of a backup. Its peer is a copy: it votes by a new key, and must not run beside the original. Throws
  * `RunError` `store-exists` for a folder in which something is, `bad-file` for what is no whole backup. Then nothing
@@ -92,7 +83,7 @@ export async function restore({ file, directory, signal }: RestoreOptions): Prom
     removeTree(workplace);
     makeFolder(workplace, 0o700);
     await unpack(reader, workplace);
-    const isAlone = facts.kind === 'whole' && (await isWholeOfOnlyMember(workplace));
+    const isAlone = facts.kind === 'whole' && (await readStore(workplace, isOnlyMember));
     const { noteRestored } = await import('@murmuration/peer');
     noteRestored(workplace);
     checkPlace(place);

@@ -2,7 +2,7 @@
 import { type ClassMap, foldName } from '@murmuration/base';
 import { isNeutralClass } from '@murmuration/base/internal';
 import { savedConfig } from '@murmuration/peer';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import type { Request } from '../../create/request.ts';
 
 const mappedName = (name: string, map: ClassMap = {}): string =>
@@ -17,12 +17,9 @@ const chainedMaps = (first: ClassMap, second: ClassMap): ClassMap => ({
 /** A request's map replaces the saved one, but the command that created a run must also resume it. */
 export function resumedClassMap({ directory, classMap }: Request): ClassMap | undefined {
   if (!classMap) return undefined;
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, (store) => {
     const saved = Object.entries(savedConfig(store).classMap ?? {});
     const neutral = saved.filter(([, name]) => isNeutralClass(name));
     return neutral.length > 0 ? chainedMaps(classMap, Object.fromEntries(neutral)) : undefined;
-  } finally {
-    store.close();
-  }
+  });
 }

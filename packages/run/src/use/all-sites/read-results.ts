@@ -2,7 +2,7 @@ import type { RunConfig } from '@murmuration/base';
 import { summedMetrics } from '@murmuration/evaluator/internal';
 import { checkWay } from '@murmuration/peer';
 import { summedDataOf } from '@murmuration/secure';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { storedFindings } from '../../audit/stored-findings.ts';
 import { badOption, RunError } from '../../errors.ts';
 import { runOf } from '../../run-of.ts';
@@ -33,8 +33,7 @@ function whyNoSums({ sites, privacy }: RunConfig): string {
 }
 
 export async function readResults({ directory, report }: AllSitesOptions): Promise<AllSitesResults> {
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run, runId } = await runOf(store);
     const { sites = [] } = run;
     const data = summedDataOf(run);
@@ -52,7 +51,5 @@ export async function readResults({ directory, report }: AllSitesOptions): Promi
       );
     }
     return results;
-  } finally {
-    store.close();
-  }
+  });
 }

@@ -3,7 +3,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { taskTraitsOf } from '@murmuration/base/internal';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { runOf } from '../../run-of.ts';
 import type { SaveModelOptions } from './save-model.ts';
 
@@ -15,8 +15,7 @@ import type { SaveModelOptions } from './save-model.ts';
 export async function exportKindsOf(
   directory: string,
 ): Promise<readonly SaveModelOptions['kind'][] | undefined> {
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const { run } = await runOf(store);
     const task = taskTraitsOf(run.data);
     const kinds = task.exports.filter((kind) => kind !== 'onnx');
@@ -39,9 +38,7 @@ export async function exportKindsOf(
       'gguf-adapter': hasAdapters && hasGguf,
     };
     return kinds.filter((kind) => fits[kind]);
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /** The round of the model that `saveModel` wrote to a folder or GGUF file; `undefined` for anything else. */

@@ -9,7 +9,7 @@ import {
   readLedgerEntry,
   readLedgerState,
 } from '@murmuration/protocol';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
 import { amendmentsOf, type PastAmendment } from '../../audit/amendments-of.ts';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { readLog } from '../../audit/read-log.ts';
@@ -66,8 +66,7 @@ async function notesOf(
   height: number,
 ): Promise<Pick<RunFacts, 'heldOut' | 'outcome' | 'rounds' | 'evaluation'>> {
   const { hasHadPrivacy, knownEnd, measuredRounds } = await import('@murmuration/peer');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, async (store) => {
     const heldOut =
       hasHadPrivacy(store) || run.sites
         ? undefined
@@ -83,9 +82,7 @@ async function notesOf(
       rounds: run.trusted?.earlyStopping ? height : knownEnd(store, run).rounds,
       evaluation,
     };
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /** What outlives the pruning of the ledger and amendments: the round's own run and root, and a snapshot's totals. */
@@ -95,8 +92,7 @@ async function keptFacts(
   needsTotals: boolean,
 ): Promise<Partial<RunFacts>> {
   const { recordedRound } = await import('@murmuration/peer/internal');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, (store) => {
     const recorded = recordedRound(store, height);
     if (!recorded) return {};
     const { runId, stateRoot } = recorded;
@@ -112,9 +108,7 @@ async function keptFacts(
       tokens,
       loss: meanLoss(readLedgerEntry(past.entry, runId).contributions),
     };
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /** A guarantee holds for the model only if each run that has led to it required the same. */
@@ -123,15 +117,12 @@ async function chainFacts(
   height: number,
 ): Promise<Pick<RunFacts, 'amendments' | 'privacy'>> {
   const { storedChain } = await import('@murmuration/peer/internal');
-  const store = openStore({ directory, readOnly: true });
-  try {
+  return readStore(directory, (store) => {
     const runs = storedChain(store).filter(({ first }) => first <= height);
     const [asked, ...later] = runs.map(({ run }) => run.privacy?.asked ?? undefined);
     const holds = runs[0]?.first === 0 && later.every((other) => isDeepStrictEqual(other, asked));
     return { amendments: amendmentsOf(runs), privacy: holds ? asked : undefined };
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /** Of the last stretch of stored rounds up to a height. */
