@@ -5,9 +5,9 @@
  */
 
 import type { PeerId, RunConfig } from '@murmuration/base';
-import type { Network, NetworkComponents } from '@murmuration/network';
+import type { Network, Notices } from '@murmuration/network';
 import type { PoolNetwork } from '@murmuration/network/internal';
-import { type Exclusions, ProtocolError, parseExclusion } from '@murmuration/protocol';
+import { type Exclusions, parseExclusion } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { noticeTargetsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
@@ -15,6 +15,7 @@ import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { AllowList } from './allow-list.ts';
 import { withinRun } from './other-runs.ts';
+import { takeStatements } from './read-notices.ts';
 import { excludedPeers, loadExclusions, saveExclusions } from './stored-exclusions.ts';
 
 type AdmissionNetwork = Pick<Network, 'connected' | 'dropRefused' | 'exchangeNotices'> &
@@ -66,7 +67,7 @@ export class Admission {
   }
 
   /** What founders have said, for the network to exchange. */
-  readonly notices: NonNullable<NetworkComponents['notices']> = {
+  readonly notices: Notices = {
     list: () => this.#exclusions?.statements() ?? [],
     take: (_, notices) => this.take(notices),
   };
@@ -74,17 +75,7 @@ export class Admission {
   /** Takes statements from another peer or from the command `exclusions`. Returns whether they are valid. */
   take(notices: readonly Uint8Array[]): boolean {
     const exclusions = this.#exclusions;
-    if (!exclusions) return true;
-    let isNew = false;
-    try {
-      for (const notice of notices.filter(isExclusion)) isNew = exclusions.take(notice) || isNew;
-      return true;
-    } catch (error) {
-      if (!(error instanceof ProtocolError)) throw error;
-      return false;
-    } finally {
-      if (isNew) this.#changed();
-    }
+    return !exclusions || takeStatements(notices, parseExclusion, exclusions, () => this.#changed());
   }
 
   #changed(): void {
@@ -136,17 +127,6 @@ export class Admission {
 
   #tellList({ path, size }: AllowList, problem?: string): void {
     this.#onEvent({ kind: 'allow-list', path, peers: size, ...(problem !== undefined && { problem }) });
-  }
-}
-
-/** A later release may have notices of other kinds. */
-function isExclusion(notice: Uint8Array): boolean {
-  try {
-    parseExclusion(notice);
-    return true;
-  } catch (error) {
-    if (error instanceof ProtocolError) return false;
-    throw error;
   }
 }
 

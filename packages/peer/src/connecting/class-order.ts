@@ -3,11 +3,12 @@
  * compare a hash of their names. The notice is not signed or forwarded: the connection authenticates its sender.
  */
 
-import { decodeCbor, encodeCbor, namesInWords, type PeerId } from '@murmuration/base';
+import { encodeCbor, namesInWords, type PeerId } from '@murmuration/base';
 import type { SamplesReport } from '@murmuration/datasets';
 import type { Network, Notices } from '@murmuration/network';
 import { PeerError } from '../errors.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
+import { fieldsOf } from './read-notices.ts';
 
 interface ClassOrderInit {
   readonly self: PeerId;
@@ -30,12 +31,8 @@ const noticeBytes = encodeCbor({ classOrder: '0'.repeat(64) }).length;
 /** `undefined` for a notice of another kind. */
 function hashIn(notice: Uint8Array): string | undefined {
   if (notice.length !== noticeBytes) return undefined;
-  try {
-    const { classOrder } = decodeCbor(notice) as { readonly classOrder?: unknown };
-    return typeof classOrder === 'string' ? classOrder : undefined;
-  } catch {
-    return undefined;
-  }
+  const { classOrder } = fieldsOf(notice);
+  return typeof classOrder === 'string' ? classOrder : undefined;
 }
 
 const otherClasses = (founder: PeerId, { classes = [] }: SamplesReport): PeerError =>

@@ -1,6 +1,6 @@
 /** An auditor's way from a link's first run to the newest one, by the successions that peers pass on. */
 import { type Cid, encodeCbor, type PeerId, type RunConfig } from '@murmuration/base';
-import type { Network, NetworkComponents } from '@murmuration/network';
+import type { Network, Notices } from '@murmuration/network';
 import { type Succession, Successions, successionIn } from '@murmuration/protocol/internal';
 import { verifySignature } from '@murmuration/store';
 import { noticeTargetsMax } from '../defaults.ts';
@@ -12,7 +12,7 @@ export class RemoteChain {
   /** Those that were followed. */
   readonly successions: Uint8Array[] = [];
 
-  readonly notices: NonNullable<NetworkComponents['notices']> = {
+  readonly notices: Notices = {
     list: () => [],
     take: (from, notices) => {
       if (this.#heard.size < noticeTargetsMax)

@@ -5,15 +5,10 @@
 
 import { type Cid, type PeerId, problemOfNickname, runDigest } from '@murmuration/base';
 import type { Network, Notices } from '@murmuration/network';
-import {
-  isNicknameAuthentic,
-  type Nickname,
-  ProtocolError,
-  parseNickname,
-  signNickname,
-} from '@murmuration/protocol';
+import { isNicknameAuthentic, type Nickname, parseNickname, signNickname } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
 import type { Admission } from '../connecting/admission.ts';
+import { statementIn } from '../connecting/read-notices.ts';
 import { nicknameBytesPerLook, nicknameChecksPerLook, nicknamesMax } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
@@ -40,14 +35,8 @@ interface Known extends Nickname {
 
 /** `undefined` for a notice of another kind. */
 function read(bytes: Uint8Array): Known | undefined {
-  try {
-    // A copy: a view would keep the whole message in memory.
-    const own = Uint8Array.from(bytes);
-    return { ...parseNickname(own), bytes: own };
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined;
-    throw error;
-  }
+  // A copy: a view would keep the whole message in memory.
+  return statementIn(Uint8Array.from(bytes), (own) => ({ ...parseNickname(own), bytes: own }));
 }
 
 export class NicknameNotices {

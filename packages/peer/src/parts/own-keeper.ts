@@ -3,11 +3,12 @@
  * network is from the other peers of the part, by a notice that is neither signed nor forwarded.
  */
 
-import { DigestError, decodeCbor, decodeRunConfig, encodeCbor, type RunConfig } from '@murmuration/base';
+import { decodeRunConfig, encodeCbor, type RunConfig } from '@murmuration/base';
 import type { Notices } from '@murmuration/network';
 import { Catalog } from '@murmuration/parts';
 import { isPartOf } from '@murmuration/protocol';
 import { linkAddresses } from '../connecting/link-addresses.ts';
+import { fieldsOf } from '../connecting/read-notices.ts';
 import { consentedNodes } from '../connecting/rendezvous.ts';
 import { addressLengthMax, defaults, modelAddressesMax, noticeTargetsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
@@ -33,14 +34,9 @@ function besides([first]: readonly string[]): readonly string[] {
 }
 
 function addressesIn(notice: Uint8Array): readonly string[] {
-  try {
-    const { keepers } = Object(decodeCbor(notice));
-    const isAddress = (each: unknown): boolean => typeof each === 'string' && each.length <= addressLengthMax;
-    return Array.isArray(keepers) ? keepers.filter(isAddress) : [];
-  } catch (error) {
-    if (error instanceof DigestError) return [];
-    throw error;
-  }
+  const { keepers } = fieldsOf(notice);
+  const isAddress = (each: unknown): boolean => typeof each === 'string' && each.length <= addressLengthMax;
+  return Array.isArray(keepers) ? keepers.filter(isAddress) : [];
 }
 
 /** A part cannot be amended, so its run is the only one of the process. */

@@ -2,8 +2,9 @@
  * A round needs a delta, so a run whose privacy budgets end early never reaches its last round. Peers then tell their
  * neighbors who cannot train, and finish as in a converged run. Sites announce it in their sums, where one is enough.
  */
-import { type Cid, DigestError, decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
+import { type Cid, encodeCbor, type PeerId } from '@murmuration/base';
 import { z } from 'zod';
+import { fieldsOf } from '../connecting/read-notices.ts';
 import { idlePeersMax, quietRunMs } from '../defaults.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
@@ -13,13 +14,8 @@ const noticeSchema = z.object({ budgets: z.string(), spent: peers, observers: pe
 type Idle = Omit<z.infer<typeof noticeSchema>, 'budgets'>;
 
 function idleIn(notice: Uint8Array, runId: Cid): readonly Idle[] {
-  try {
-    const { data } = noticeSchema.safeParse(decodeCbor(notice));
-    return data?.budgets === runId ? [data] : [];
-  } catch (error) {
-    if (error instanceof DigestError) return [];
-    throw error;
-  }
+  const { data } = noticeSchema.safeParse(fieldsOf(notice));
+  return data?.budgets === runId ? [data] : [];
 }
 
 export const attachBudgets = (peer: PeerScope): ProcessAttachment => ({

@@ -1,10 +1,11 @@
 /** What founders say of releases while a peer runs: kept, told to others, and to the owner once the ledger agrees. */
 
 import type { RunConfig } from '@murmuration/base';
-import type { Network, NetworkComponents } from '@murmuration/network';
-import { ProtocolError, parseRelease, type ReleasedState, type ReleasedStates } from '@murmuration/protocol';
+import type { Network, Notices } from '@murmuration/network';
+import { parseRelease, type ReleasedState, type ReleasedStates } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { withinRun } from '../connecting/other-runs.ts';
+import { takeStatements } from '../connecting/read-notices.ts';
 import { noticeTargetsMax } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
@@ -14,17 +15,6 @@ interface ReleaseNoticesComponents {
   readonly store: Pick<Store, 'directory' | 'getSetting' | 'putSetting' | 'entries'>;
   network(): Pick<Network, 'connected' | 'exchangeNotices'> | undefined;
   onEvent(event: PeerEvent): void;
-}
-
-/** A notice of another kind is somebody else's. */
-function isRelease(notice: Uint8Array): boolean {
-  try {
-    parseRelease(notice);
-    return true;
-  } catch (error) {
-    if (error instanceof ProtocolError) return false;
-    throw error;
-  }
 }
 
 export class ReleaseNotices {
@@ -42,7 +32,7 @@ export class ReleaseNotices {
   }
 
   /** For the network to exchange. */
-  readonly notices: NonNullable<NetworkComponents['notices']> = {
+  readonly notices: Notices = {
     list: () => this.#releases.statements(),
     take: (_, notices) => this.take(notices),
   };
@@ -83,17 +73,7 @@ export class ReleaseNotices {
 
   /** Takes statements from another peer or from the command `releases`. Returns whether they are valid. */
   take(notices: readonly Uint8Array[]): boolean {
-    const releases = this.#releases;
-    let isNew = false;
-    try {
-      for (const notice of notices.filter(isRelease)) isNew = releases.take(notice) || isNew;
-      return true;
-    } catch (error) {
-      if (!(error instanceof ProtocolError)) throw error;
-      return false;
-    } finally {
-      if (isNew) this.#changed(releases);
-    }
+    return takeStatements(notices, parseRelease, this.#releases, () => this.#changed(this.#releases));
   }
 
   #changed(releases: ReleasedStates): void {
