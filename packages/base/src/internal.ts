@@ -3,7 +3,6 @@
 export { type ByteQuantizer, createByteQuantizer, doubles } from './byte-quantizer.ts';
 export { applicableMap, isNeutralClass } from './class-names.ts';
 export {
-  type Choices,
   choiceNames,
   choicePairs,
   choicesOfRun,

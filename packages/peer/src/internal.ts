@@ -12,14 +12,12 @@ export {
   stagedPath,
   stageRound,
 } from './amendment/own-amendment.ts';
-export { type Clock, systemClock } from './clock.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
 export { afterHold, shortestRoundSeconds } from './founding/pool-settings.ts';
 export { applyStored } from './history/apply-stored.ts';
 export { chosenRound } from './history/chosen-round.ts';
 export { noRound } from './history/read-round.ts';
 export { recordedRound } from './history/round-sources.ts';
-export { writeRound } from './history/write-round.ts';
 export { getJson, putJson } from './json-settings.ts';
 export { restartOf, startBefore } from './ledger/ledger-base.ts';
 export { openLedgerNear } from './ledger/ledger-source.ts';

@@ -10,7 +10,7 @@ export { checkReceiptFile } from './audit/proof-file.ts';
 export { proveReceipts } from './audit/prove-receipts.ts';
 export { readVolunteers } from './audit/read-volunteers.ts';
 export { settledDataPaths } from './create/data-paths.ts';
-export { adapterDeltas, adapterOptimizer, adapterOptions, optimizers } from './create/defaults.ts';
+export { adapterDeltas, adapterOptimizer, adapterOptions } from './create/defaults.ts';
 export { type InitializedRun, initRun } from './create/init-run.ts';
 export { isSetting } from './create/request.ts';
 export { resolveModelOptions } from './create/resolve-model.ts';

@@ -9,8 +9,8 @@ import {
   type VolunteerPorts,
 } from '@murmuration/session/internal';
 import { type Store, verifySignature } from '@murmuration/store';
+import { attempt } from '../connecting/attempt.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
-import { hostTransportOf, volunteerTransportOf } from './pool-transport.ts';
 import { VolunteerScores, type VolunteerScoresComponents } from './volunteer-scores.ts';
 
 export interface PoolComponents extends Partial<Pick<HostPorts, 'rates'>> {
@@ -42,7 +42,9 @@ export const hostPortsOf = (
   onMerged: new VolunteerScores(scoring).onMerged,
   register: storedAs(store, registerSetting),
   ...storedAs(store, 'pool-totals'),
-  ...hostTransportOf(network),
+  pull: (from, blob, bytesMax, cancellation) =>
+    attempt(cancellation, (signal) => network.pull(from, blob, { bytesMax, signal })),
+  addressesOf: (volunteer) => network.addressesOf(volunteer),
 });
 
 export const volunteerPortsOf = (
@@ -54,5 +56,8 @@ export const volunteerPortsOf = (
   handOver: (blob) => engine.handOver(blob),
   onStatus: (status) => onEvent({ kind: 'volunteer', ...status }),
   ...storedAs(store, 'receipts'),
-  ...volunteerTransportOf(network),
+  ask: (member, request, cancellation) =>
+    attempt(cancellation, (signal) => network.askPool(member, request, { signal })),
+  useSources: (sources) => network.useSources(sources),
+  onOtherRun: (member) => void network.exchangeNotices(member).catch(() => undefined),
 });

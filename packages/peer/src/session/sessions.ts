@@ -24,8 +24,7 @@ import type { StatusReporter } from '../running/status-reporter.ts';
 import { type EngineMemory, engineMemory, lessMemory } from './engine-memory.ts';
 import { InterimSession } from './interim-session.ts';
 import type { WantedEnd } from './run-end.ts';
-import type { SessionExtension } from './session.ts';
-import { Session, type SessionComponents, type SessionInit } from './session.ts';
+import { Session, type SessionComponents, type SessionExtension, type SessionInit } from './session.ts';
 import type { TrainingData } from './training-data.ts';
 
 /** What a session leaves to all later ones of the process. */

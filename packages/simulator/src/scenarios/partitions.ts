@@ -4,7 +4,7 @@ import { calm, type Fault } from './scenario.ts';
 
 const usual = { sample: 15, nightly: 220 };
 
-const cut = (side: readonly number[], fromMs: number, untilMs: number): Fault => ({
+export const cut = (side: readonly number[], fromMs: number, untilMs: number): Fault => ({
   kind: 'partition',
   side,
   fromMs,

@@ -1,4 +1,6 @@
 /** Epochs that lose their quorum: survivors go on provisionally, or founders reopen the run. */
+
+import { cut } from './partitions.ts';
 import type { Plan } from './plan.ts';
 import { calm, type Fault, type Scenario } from './scenario.ts';
 
@@ -19,13 +21,6 @@ const minute = 60_000;
 
 const away = (peers: readonly number[], fromMs: number, untilMs: number): Fault[] =>
   peers.map((peer) => ({ kind: 'away', peer, fromMs, untilMs }));
-
-const cut = (side: readonly number[], fromMs: number, untilMs: number): Fault => ({
-  kind: 'partition',
-  side,
-  fromMs,
-  untilMs,
-});
 
 /** The peers come back with all that they had, and a new vote key: their folders are copies. */
 const restored = (peers: readonly number[], atMs: number): Fault[] =>
