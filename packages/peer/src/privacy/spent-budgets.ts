@@ -3,7 +3,7 @@
  * neighbors who cannot train, and finish as in a converged run. Sites announce it in their sums, where one is enough.
  */
 import { type Cid, encodeCbor, type PeerId } from '@murmuration/base';
-import { z } from 'zod';
+import * as z from 'zod';
 import { fieldsOf } from '../connecting/read-notices.ts';
 import { idlePeersMax, quietRunMs } from '../defaults.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
