@@ -57,7 +57,16 @@ export const attachBudgets = (peer: PeerScope): ProcessAttachment => ({
       return { spent, awaited: counted.filter((one) => !is('spent', one) && !is('observers', one)) };
     }
 
+    function forget(absent: PeerId): void {
+      const { members = [], guests = [] } = peer.view() ?? {};
+      const isKnown = members.includes(absent) || guests.some((guest) => guest.peer === absent);
+      if (!isKnown || !told.get(absent)?.spent.length) told.delete(absent);
+    }
+
     function look(status: PeerStatus): void {
+      // Volunteers and visitors send notices, too, and no event reports that they have left.
+      const present = new Set([self, ...network.connected()]);
+      for (const sender of told.keys()) if (!present.has(sender)) forget(sender);
       const { phase, round, head, wait, secure, trusted, trains } = status;
       const awaitsJoiners = trusted?.peersMissing && !trains && !run.sites;
       if (phase !== 'running' || head > round || wait?.deltas || awaitsJoiners) busyMs = peer.clock.now();
@@ -83,10 +92,7 @@ export const attachBudgets = (peer: PeerScope): ProcessAttachment => ({
       handle(event) {
         if (event.kind === 'status') look(event.status);
         if (event.kind === 'certified') busyMs = peer.clock.now();
-        if (event.kind !== 'disconnected') return;
-        const { members = [], guests = [] } = peer.view() ?? {};
-        const isKnown = members.includes(event.peer) || guests.some((guest) => guest.peer === event.peer);
-        if (!isKnown || !told.get(event.peer)?.spent.length) told.delete(event.peer);
+        if (event.kind === 'disconnected') forget(event.peer);
       },
     };
   },
