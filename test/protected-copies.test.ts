@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { createRandom, type Random } from '@murmuration/base';
 import { noteProtected, openBudget } from '@murmuration/budget';
+import { pendingProtection } from '@murmuration/budget/internal';
 import { encodeTable, risingOnce } from '@murmuration/datasets';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import sharp from 'sharp';
@@ -210,6 +211,17 @@ test('noteContents gives a copy with other marks no new budget', async (t) => {
     budget.charge(1);
   }
   assert.deepEqual(spent, [false, true, false]);
+});
+
+test('noteContents gives no new budget to a copy of data whose protection is pending', async (t) => {
+  const [ledger, original] = [temporaryFolder(t), saved(t, { 'a.csv': csvOf(cohort) })];
+  const { folder } = pendingProtection(ledger, temporaryFolder(t), original);
+  noteProtected(folder, [original], guarantee);
+  await noteContents(ledger, [original], undefined, folder);
+  (await budgetOf(t, ledger, original)).charge(1);
+  const copy = saved(t, { 'a.csv': csvOf(cohort.map((row) => [...row, 'site'])) });
+  await noteContents(ledger, [copy]);
+  assert.ok((await budgetOf(t, ledger, copy)).spent > 0);
 });
 
 test('a sketch holds few rows of long texts', async (t) => {

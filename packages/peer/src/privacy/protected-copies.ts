@@ -44,9 +44,11 @@ export async function noteContents(
   const contents = new ProtectedContents(ledger);
   new ProtectedContents(keptIn).keep(data, sketch.stored);
   // A budget compares marks by itself.
-  const originals = contents.originals((known) =>
-    known instanceof BigUint64Array ? undefined : sketch.fileSharing(known),
-  );
+  const originals = withPending(ledger).flatMap((each) => [
+    ...new ProtectedContents(each).originals((known) =>
+      known instanceof BigUint64Array ? undefined : sketch.fileSharing(known),
+    ),
+  ]);
   for (const { path } of originals) contents.shareBudget(path, data);
   return sketch.stored;
 }
