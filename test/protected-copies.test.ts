@@ -224,6 +224,22 @@ test('noteContents gives no new budget to a copy of data whose protection is pen
   assert.ok((await budgetOf(t, ledger, copy)).spent > 0);
 });
 
+for (const order of ['slice', 'toReversed'])
+  test(`copies that are noted before either has a budget share one (${order})`, async (t) => {
+    const ledger = temporaryFolder(t);
+    const paths = [cohort, cohort.map((row) => [...row, 'site'])].map((rows) =>
+      saved(t, { 'a.csv': csvOf(rows) }),
+    );
+    for (const path of paths) {
+      noteProtected(ledger, [path], guarantee);
+      await noteContents(ledger, [path]);
+    }
+    const budgets = [];
+    for (const path of paths[order]()) budgets.push(await budgetOf(t, ledger, path));
+    for (const budget of budgets) budget.charge(2);
+    for (const budget of budgets) assert.throws(() => budget.charge(1), { code: 'budget-spent' });
+  });
+
 test('a sketch holds few rows of long texts', async (t) => {
   const folder = saved(t, { 'a.csv': csvOf(Array(100).fill([1, 'word '.repeat(400)])) });
   const [{ rows }] = await tablesIn(join(folder, 'a.csv'), 1_000);

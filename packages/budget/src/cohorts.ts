@@ -26,6 +26,21 @@ export const linksOf = (folder: string, id: string): JsonLines<Link> =>
       'Delete the line. The next start restores it from the copy in the data directory or the privacy ledger.',
   });
 
+type Copies = Required<Pick<Link, 'paths'>>;
+
+/** Each line has paths whose contents were recognized as the same. */
+export const copiesIn = (ledger: string): JsonLines<Copies> =>
+  new JsonLines<Copies>(join(ledger, 'copies.jsonl'), {
+    isValid: ({ paths }) => Array.isArray(paths),
+    remedy: 'Delete the line. The next start of each private peer restores it.',
+  });
+
+function withCopies(ledger: string, paths: readonly string[]): readonly string[] {
+  const overlaps = overlapWith(paths);
+  const lines = copiesIn(ledger).read();
+  return [...paths, ...lines.flatMap((line) => (line.paths.some(overlaps) ? line.paths : []))];
+}
+
 /** Changes whenever a collection or a link is added. */
 export const versionOf = (ledger: string): string =>
   collectionIds(ledger)
@@ -77,7 +92,7 @@ export function cohortOf({ ledger, collections, marks, paths, own, isNew }: Coho
   const unmatched = (ids: Iterable<string>): readonly string[] =>
     [...new Set(ids)].filter((id) => !matched.has(id)).sort();
 
-  const overlaps = overlapWith(paths);
+  const overlaps = overlapWith(withCopies(ledger, paths));
   const fromPaths = links.filter((link) => link.paths?.some(overlaps)).map(({ id }) => id);
   const isOfUnknownOrigin =
     matched.size === 0 && fromPaths.length === 0 && unlinkedPaths(ledger).some(overlaps);

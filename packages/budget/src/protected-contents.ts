@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { linksOf } from './cohorts.ts';
-import { collectionIds, readCollections } from './collections.ts';
+import { copiesIn, linksOf } from './cohorts.ts';
+import { readCollections } from './collections.ts';
 import { namesOf } from './data-paths.ts';
 import { diskError } from './errors.ts';
 import {
@@ -76,22 +76,20 @@ export class ProtectedContents {
     }
   }
 
-  /** Makes the spending of a protected path count for a copy, whose records may have other marks. */
+  /** Gives one budget to a protected path and its copy, whose records may have other marks. Neither needs to have one yet. */
   shareBudget(original: string, copy: readonly string[]): void {
     if (namesOf(copy).includes(original)) return;
-    for (const id of collectionIds(this.#ledger))
-      if (this.#linkedTo(id).includes(original))
-        linksOf(this.#ledger, id).include([{ paths: namesOf(copy) }]);
-  }
-
-  #linkedTo(id: string): readonly string[] {
-    return linksOf(this.#ledger, id)
-      .read()
-      .flatMap(({ paths = [] }) => paths);
+    try {
+      copiesIn(this.#ledger).include([{ paths: [original, ...namesOf(copy)] }]);
+    } catch (error) {
+      throw diskError(error, this.#ledger);
+    }
   }
 
   #pathsOf(id: string): readonly string[] {
-    const linked = this.#linkedTo(id);
+    const linked = linksOf(this.#ledger, id)
+      .read()
+      .flatMap(({ paths = [] }) => paths);
     return linked.length > 0 ? linked : unlinkedPaths(this.#ledger);
   }
 
