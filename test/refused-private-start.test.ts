@@ -8,8 +8,8 @@ import { inWorld } from './world/world.ts';
 
 const privacy = { epsilon: 8, delta: 1e-6, unit: 'row' };
 
-async function prepare() {
-  const run = await createTinyRun({ rounds: 1_000 });
+async function prepare(settings = {}) {
+  const run = await createTinyRun({ rounds: 1_000, ...settings });
   const [data, copy] = ['notes.jsonl', 'copy.jsonl'].map((name) => join(run.directory, name));
   const rows = Array.from(
     { length: 200 },
@@ -37,23 +37,32 @@ const refusals = [
   [{ privacy: { ...privacy, unit: 'nobody' } }, /nobody/],
 ] as const;
 
-test('a refused start with privacy neither protects its data nor unprotects them', () =>
+test('a refused start with privacy neither protects its data on the machine nor unprotects them', () =>
   inWorld(async () => {
     const { run, data, open } = await prepare();
     for (const [config, reason] of refusals) {
       await assert.rejects(open(config), reason);
       assert.equal(whyBudgetProtects([data]), undefined, `${reason}`);
     }
-    await open({});
+    await assert.rejects(open({}), { code: 'data-protected' });
+    await open({ privacy: null });
     await open({ privacy });
     for (const [config, reason] of refusals) await assert.rejects(open(config), reason);
     await assert.rejects(open({ directory: run.store(1) }), { code: 'data-protected' });
   }));
 
+test('a peer can join without privacy after the run has ruled it out', () =>
+  inWorld(async () => {
+    const { data, open } = await prepare({ trusted: { earlyStopping: true } });
+    await assert.rejects(open({ privacy }), /early stopping/);
+    assert.equal(whyBudgetProtects([data]), undefined);
+    await open({});
+  }));
+
 test('the data of a peer that waits, or was killed while it waited, are protected', () =>
   inWorld(async (world) => {
     const machine = world.machine('laptop');
-    const { run, data, copy, begin, open } = await machine.command(prepare);
+    const { run, data, copy, begin, open } = await machine.command(() => prepare());
     const directory = run.store(1);
     const isRefused = (config: object) =>
       assert.rejects(

@@ -15,8 +15,10 @@ export function withPending(ledger: string): readonly string[] {
 
 export interface PendingProtection {
   readonly folder: string;
-  /** Leaves it, and the peer's own list, as they were before this start. */
+  /** Leaves the machine's ledger as it was before this start. */
   withdraw(): void;
+  /** The same for the peer's own list, which otherwise refuses a later start that omits the option. */
+  withdrawOwn(): void;
 }
 
 /** Starts with the same `terms` share a folder, so that restarts add none. */
@@ -30,6 +32,8 @@ export function pendingProtection(ledger: string, own: string, terms: unknown): 
     folder,
     withdraw() {
       if (!existed) removeTree(folder);
+    },
+    withdrawOwn() {
       if (existsSync(list)) truncateSync(list, listBytes ?? 0);
     },
   };

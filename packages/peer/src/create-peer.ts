@@ -108,6 +108,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       },
       checkData: () => protectedData.check(),
       promise: () => save({ privacy: config.privacy }),
+      onPrivacyRuledOut: () => protectedData.withdrawOwn(),
       withdraw: () => save({ privacy: saved.privacy, privacyUnits: saved.privacyUnits }),
       remember() {
         keepInheritedPaths(store, config);

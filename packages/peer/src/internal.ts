@@ -12,6 +12,7 @@ export {
   stagedPath,
   stageRound,
 } from './amendment/own-amendment.ts';
+export { checkTrainer } from './check-trainer.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
 export { afterHold, shortestRoundSeconds } from './founding/pool-settings.ts';
 export { applyStored } from './history/apply-stored.ts';
@@ -33,5 +34,6 @@ export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inh
 export { protectedAmong } from './privacy/protected-data.ts';
 export { whyDataAreProtected } from './privacy/why-protected.ts';
 export { bestReplay } from './releases/best-replay.ts';
+export { checkCombination } from './running/check-entry.ts';
 export { checkOwnSites, readSites } from './sums/check-sites.ts';
 export { storedTranscripts } from './sums/stored-transcripts.ts';

@@ -176,6 +176,11 @@ export class ProtectedData {
     }
   }
 
+  /** The run does not allow differential privacy, so a start without it is the remedy, and no oversight. */
+  withdrawOwn(): void {
+    this.#pending?.withdrawOwn();
+  }
+
   /** Called when the settings of this start are stored. */
   remember(): void {
     const { config, waives } = this.#init;

@@ -18,6 +18,7 @@ export interface EntryInit {
   readonly privacyBefore: PeerConfig['privacy'];
   /** Called before anything is learned by a new promise: a peer that is killed then has not forgotten it. */
   promise(): void;
+  onPrivacyRuledOut(): void;
 }
 
 function tellPrivacy(init: EntryInit, onEvent: PeerListener): void {
@@ -30,12 +31,16 @@ function tellPrivacy(init: EntryInit, onEvent: PeerListener): void {
   onEvent({ kind: 'privacy', guarantee, before });
 }
 
-function checkCombination({ founders, pools, trusted }: RunConfig, { config, store }: EntryInit): void {
+/** Throws `PeerError` `bad-settings`. Before the run exists, it checks the peer's own options. */
+export function checkCombination(config: PeerConfig, { pools, trusted }: Partial<RunConfig> = {}): void {
   const { patience, trainer } = config;
   const privacy = trainsWith(config) && config.privacy;
   const conflict = conflictIn({ pools, earlyStopping: trusted?.earlyStopping, privacy, patience, trainer });
   if (conflict) throw new PeerError(conflict.message, { code: 'bad-settings' });
-  if (patience !== null && !founders.includes(store.identity.peer))
+}
+
+function checkPatience({ founders }: RunConfig, { config, store }: EntryInit): void {
+  if (config.patience !== null && !founders.includes(store.identity.peer))
     throw new PeerError(
       "patience: early stopping needs a founder's peer, because only founders can change the end of a run.",
       { code: 'bad-settings' },
@@ -67,8 +72,10 @@ function checkOwnInvitation(run: RunConfig, { runId, store }: EntryInit, invitat
 
 /** Throws `PeerError` unless the peer's settings and invitation fit the run. Saves and reports a changed privacy guarantee. */
 export function checkEntry(run: RunConfig, init: EntryInit, onEvent: PeerListener): void {
+  if (run.trusted?.earlyStopping || (run.sites && !run.privacy)) init.onPrivacyRuledOut();
   checkRunSites(run, init.config);
-  checkCombination(run, init);
+  checkCombination(init.config, run);
+  checkPatience(run, init);
   checkAskedPrivacy(run, init.config);
   tellPrivacy(init, onEvent);
   const bytes = init.store.getSetting(invitationSetting);
