@@ -83,6 +83,7 @@ const alone = {
   duration: 'absent',
   horizon: 7,
 };
+const ofText = { field: 'absent', speaker: 'absent' };
 /** A plan has no link, and creates no keys. */
 const unplanned = ['address', 'closed', 'spare'];
 
@@ -151,15 +152,28 @@ test('every setting has a value here', () => {
   assert.deepEqual(names.sort(), Object.keys(settingTable).sort());
 });
 
+test('a plan refuses the options that its peer would refuse, and warns of those without effect', async (t) => {
+  const { table } = kinds;
+  await writeShortInputs(enterFolder(t), table);
+  const privacy = { epsilon: 8, delta: 1e-6, unit: 'row' };
+  for (const options of [{ privacy, patience: 3 }, { launch: 'torchrun' }])
+    await assert.rejects(planOf({ ...table.job, ...options }), { code: 'bad-settings' });
+  const { notices } = await planOf({ ...table.job, privacyUnits: 100, pool: 2 });
+  assert.match(notices.join(), /ignoring --privacy-units.*10000 rounds overfit/);
+});
+
 for (const [task, kind] of sampleOf(Object.entries(kinds), 4)) {
   const job = { ...kind.job, ...(kind.quick?.width && { width: 16, layers: 1 }) };
 
   test(`every setting changes the plan of ${task}, or draws a message`, async (t) => {
     await writeShortInputs(enterFolder(t), kind);
     const usual = await planOf(job);
-    const ignored = Object.fromEntries(ignoredSettings[usual.plan.task].map((name) => [name, alone[name]]));
+    const ignored = Object.fromEntries(
+      ignoredSettings[usual.plan.task].map((name) => [name, alone[name] ?? ofText[name]]),
+    );
     const warned = await planOf({ ...job, ...ignored });
     assert.deepEqual(warned.run, usual.run);
+    for (const name in ofText) assert.equal(warned.notices.join().includes(`--${name}`), name in ignored);
     const silent: string[] = [];
     for (const group of together) {
       const { run } = await planOf({ ...job, ...group });

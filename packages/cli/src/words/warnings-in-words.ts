@@ -50,7 +50,7 @@ function warningInWords(warning: Warning, unit: string): string {
       return (
         `Validation loss is rising, from ${lossInWords(best.loss, unit)} after round ${best.round} to ` +
         `${lossInWords(latest.loss, unit)} after round ${latest.round}: the model overfits, or the learning rate is too ` +
-        'high. Use the best round with `murmur export --best`. Add data, or create the run with a lower --learning-rate.'
+        'high. Use the best round with `murmur export --best`, unless you train with --privacy. Add data, or create the run with a lower --learning-rate.'
       );
     }
   }

@@ -1,17 +1,17 @@
 /** What a new run does otherwise than its founder may expect. Released versions accepted all of it, so none is refused. */
+import { runDefaults } from '@murmuration/base';
 import type { Request } from '../create/request.ts';
 import { needsLastRound } from '../create/schedule.ts';
-import type { SettingName } from '../create/setting-table.ts';
 import { flagOf, type Recipe } from '../create/settings.ts';
 import type { TaskName } from './tasks/tasks.ts';
 
 const ofGraphs = ['samples', 'loss', 'mode', 'tokens', 'targets', 'tying'] as const;
-const ofModelFiles = [...ofGraphs, 'train', 'tokenizer', 'context'] as const;
+const ofModelFiles = [...ofGraphs, 'train', 'tokenizer', 'context', 'speaker', 'field'] as const;
 
-export const ignoredSettings: Readonly<Record<TaskName, readonly SettingName[]>> = {
+export const ignoredSettings: Readonly<Record<TaskName, readonly (keyof Request)[]>> = {
   part: [...ofGraphs, 'classes', 'label', 'schema', 'duration', 'horizon'],
   survival: ofModelFiles,
-  encoder: [...ofGraphs, 'thinking', 'tokenizer'],
+  encoder: [...ofGraphs, 'thinking', 'tokenizer', 'speaker'],
   table: ofModelFiles,
   onnx: ['schema'],
   'fine-tune': ['mode'],
@@ -25,10 +25,13 @@ export function* planWarnings(
   { trusted, rounds }: Recipe,
 ): Generator<string> {
   const ignored = ignoredSettings[task]
-    .filter((name) => name in request && request[name] !== true)
+    .filter((name) => (request[name] ?? true) !== true)
     .map((name) => flagOf(request[name] === false ? `no-${name}` : name));
   if (ignored.length > 0) yield `ignoring ${ignored.join(', ')}, which the task "${task}" does not use.`;
   if (request.schedule === 'wsd' && trusted?.earlyStopping) yield needsLastRound('wsd', 'cosine');
+  if (request.privacyUnits && !request.privacy) yield 'ignoring --privacy-units, which needs --privacy.';
+  if (!trusted && rounds === undefined && task !== 'pretrain')
+    yield `this run cannot stop early, and ${runDefaults.rounds} rounds overfit small data. Pass --rounds.`;
   if (request.pool && request.privacy && !request.rounds)
     yield `this public run ends after ${rounds} rounds, because a pool stops when its host's privacy budget is spent. ` +
       'Pass more --rounds, which adds noise, or host with public data and without --privacy.';

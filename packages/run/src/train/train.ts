@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeTree } from '@murmuration/files';
 import { checkCertificate, freshNonce, type Peer, parsePeerConfig } from '@murmuration/peer';
-import { checkHostData } from '@murmuration/peer/internal';
+import { checkCombination, checkHostData, checkTrainer } from '@murmuration/peer/internal';
 import {
   checkedRequest,
   isSetting,
@@ -47,7 +47,7 @@ async function resumed(request: Request): Promise<TrainingPlan | undefined> {
   const plan = await planResumedRun(request);
   if (plan) return plan;
   checkCertificate({ ...request, tls: config.tls });
-  checkHostData(parsePeerConfig(config));
+  for (const check of [checkHostData, checkTrainer, checkCombination]) check(parsePeerConfig(config));
   return undefined;
 }
 
