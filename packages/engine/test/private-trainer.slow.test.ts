@@ -171,6 +171,11 @@ test('a trainer that announces nothing gets quantized weights as float32', bound
   }
 });
 
+test('a trainer may not skip padding, since its timing would depend on the data', bounded, async (t) => {
+  const { written } = await openPrivate(t, 'conversations', loops(), { trains: { kind: 'all' } });
+  assert.equal((JSON.parse(written('run')) as RunMessage).padding, undefined);
+});
+
 test('a trainer gets no file of the text, and no samples or sums stay in its files', bounded, async (t) => {
   const text = await openPrivate(t, 'text', loops());
   const told = JSON.parse(text.written('run')) as RunMessage;

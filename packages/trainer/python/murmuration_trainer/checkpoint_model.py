@@ -11,6 +11,8 @@ from .errors import TrainerError
 from .place import parameters_on_meta
 from .run import Run
 
+ANY_LENGTH = True
+
 _ignored = -100
 """Where a run predicts all tokens, none is called so."""
 

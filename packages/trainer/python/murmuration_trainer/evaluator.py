@@ -64,6 +64,8 @@ class Evaluator:
 
     @torch.no_grad()
     def _forward(self, inputs: Mapping[str, Tensor], order: Evaluate) -> list[Tensor] | None:
+        if "tokens" not in inputs:  # The peer trims those, and expects logits of the same width.
+            inputs = self._loss.trimmed(inputs)
         modes = [(module, module.training) for module in self._loss.modules()]
         self._loss.eval()
         try:

@@ -21,6 +21,8 @@ from .trace_graph import trace_graph
 
 Weight = nn.Parameter | QuantizedWeight
 
+ANY_LENGTH = True
+
 
 class GraphLayer(nn.Module):
     """One of several parts of a graph that are alike, with its parameters."""

@@ -15,6 +15,7 @@ from .evaluator import Evaluator
 from .loss_module import LossModule
 from .model import Model, placed_parameters
 from .options import Options
+from .padding import narrowed
 from .place import place
 from .ranks import Ranks
 from .run import Run
@@ -26,7 +27,6 @@ class Learner:
     """Computes gradients. All processes call the same methods in the same order."""
 
     def __init__(self, run: Run, model: Model, options: Options, ranks: Ranks, micro_batch: int) -> None:
-        self._run = run
         self._ranks = ranks
         self.is_sharded = is_sharded(options.parallel, run, ranks.devices)
         """Whether each process holds a part of the parameters."""
@@ -34,6 +34,12 @@ class Learner:
         self.is_bf16 = loss.is_bf16
         """Whether matrices are multiplied in bfloat16."""
         self.has_logits = loss.logits_of is not None
+        self._trimmed = loss.trimmed
+        trial = zeros(run.inputs, micro_batch)
+        if loss.padding and ranks.device.type == "cpu":
+            trial = narrowed(trial, 1)
+        elif loss.padding:
+            trial[loss.padding.input].fill_(1)  # Full rows: a lack of GPU memory shows at the start.
         module, blocks = loss.module, loss.blocks
         self._loss: nn.Module = loss
         if self.is_sharded:
@@ -44,19 +50,19 @@ class Learner:
             place(loss, ranks.device)
         ranks.wait()  # Reading weights may take longer than NCCL waits.
         if ranks.count > 1 and not self.is_sharded:
-            self._replicate(micro_batch)
+            self._replicate(trial)
         if options.compile and not (self.is_sharded and blocks):
             self._loss.compile()
         placed = list(placed_parameters(model, module, run))
         self.evaluator = Evaluator(run, loss, placed, ranks, micro_batch)
         self.parameters = {slot.name: tensor for slot, tensor in placed}
         """By name; those that no loss depends on have no gradient."""
-        self.gradients([MicroBatch(zeros(run.inputs, micro_batch), 1)])
+        self.gradients([MicroBatch(trial, 1)])
         self.forget_gradients()
 
-    def _replicate(self, micro_batch: int) -> None:
+    def _replicate(self, trial: Mapping[str, Tensor]) -> None:
         """Gradients travel while others are computed; so it must be known which parameters never get one."""
-        self._loss(self._on_device(zeros(self._run.inputs, micro_batch))).backward()
+        self._loss(self._on_device(trial)).backward()
         for parameter in self._loss.parameters():
             if parameter.grad is None:
                 parameter.requires_grad_(False)
@@ -81,7 +87,7 @@ class Learner:
         for index, micro_batch in enumerate(micro_batches):
             is_last = index == len(micro_batches) - 1
             with self._waiting(not is_last):
-                loss = self._loss(self._on_device(micro_batch.inputs)) * micro_batch.share
+                loss = self._loss(self._on_device(self._trimmed(micro_batch.inputs))) * micro_batch.share
                 # Gradients are averaged over the processes, and the shares are those of a sum.
                 (loss * self._ranks.count).backward()
             total += loss.detach()

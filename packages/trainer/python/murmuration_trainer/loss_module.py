@@ -15,6 +15,7 @@ from .errors import TrainerError
 from .graph_model import GraphModel
 from .model import Model, placed_parameters
 from .options import Options
+from .padding import lengths_of, narrowed
 from .place import parameters_on_meta, return_freed_tensors
 from .ranks import Ranks
 from .run import Run
@@ -56,6 +57,7 @@ class LossModule(nn.Module):
         self.module = (_build_on_meta(model, run) if sharded else model.build(run)).train()
         self._model = model
         self.logits_of: Callable[[nn.Module, Tensor], Tensor] | None = getattr(model, "logits", None)
+        self.padding = run.padding if getattr(model, "ANY_LENGTH", False) else None
         self.is_bf16 = uses_bf16(options.precision, ranks.devices)
         """Whether matrices are multiplied in bfloat16."""
         self._autocast = torch.autocast(ranks.device.type, torch.bfloat16) if self.is_bf16 else nullcontext()
@@ -78,6 +80,12 @@ class LossModule(nn.Module):
                 parameter.data = parameter.data.float()
             else:
                 parameter.requires_grad_(False)
+
+    def trimmed(self, inputs: Mapping[str, Tensor]) -> Mapping[str, Tensor]:
+        """A micro-batch without the padding that its rows share, if the model allows that."""
+        if self.padding is None:
+            return inputs
+        return narrowed(inputs, int(lengths_of(inputs[self.padding.input], self.padding.value).max()))
 
     def has_output(self, name: str) -> bool:
         """Only the graph has other values than the loss and a language model's logits."""

@@ -85,6 +85,14 @@ class Text:
 
 
 @dataclass(frozen=True)
+class Padding:
+    """Trailing columns in which this input has this value do not change the loss."""
+
+    input: str
+    value: int
+
+
+@dataclass(frozen=True)
 class Divisor:
     """Of a loss that is a weighted mean: the total weight of the targets, or `least` if that is more."""
 
@@ -169,6 +177,7 @@ class Run:
     divisor: Divisor | None = None
     """None where all samples count alike."""
     replay: ReplaySettings | None = None
+    padding: Padding | None = None
 
     @property
     def normalizes_batches(self) -> bool:
@@ -260,6 +269,7 @@ def parse_run(message: object) -> Run:
     private = fields.object("private") if fields.has("private") else None
     ignored = private.integer("ignored") if private and private.has("ignored") else None
     replay = fields.object("replay") if fields.has("replay") else None
+    padding = fields.object("padding") if fields.has("padding") else None
     return Run(
         directory=_path(fields, "directory"),
         graph=_path(fields, "graph"),
@@ -286,4 +296,5 @@ def parse_run(message: object) -> Run:
         is_self_test=fields.flag("selfTest"),
         divisor=_divisor(fields, text),
         replay=ReplaySettings(replay.number("weight"), _path(replay, "base")) if replay else None,
+        padding=Padding(padding.text("input"), padding.integer("value")) if padding else None,
     )

@@ -16,6 +16,7 @@ from torch import Tensor
 
 from .errors import TrainerError
 from .orders import GivenSamples
+from .padding import lengths_of
 from .ranks import Ranks
 from .run import Input, Run, Text
 from .token_text import Windows
@@ -49,6 +50,8 @@ class Step:
     micro_batches: Sequence[MicroBatch]
     position: int
     """That of the batch."""
+    units: int
+    """The batch's tokens of text without padding, or its samples. Only the first process has the count."""
 
 
 class TextReader:
@@ -115,7 +118,7 @@ class Distributor:
         rows = ceil(samples / self._ranks.count)
         inputs = {entry.name: self._rows_of(entry, batch, samples) for entry in self._inputs}
         pieces = split(inputs, ceil(rows / self._size))
-        return Step([self._micro_batch(piece, weight) for piece in pieces], position)
+        return Step([self._micro_batch(piece, weight) for piece in pieces], position, self._units_in(batch))
 
     def deal(self, batch: Batch | None, size: int | None) -> Step:
         """Deals out the micro-batches that a single process would compute, of at most `size` samples.
@@ -127,7 +130,8 @@ class Distributor:
         count = self._ranks.count
         turns = [turn % len(pieces) for turn in range(ceil(len(pieces) / count) * count)]
         own = turns[self._ranks.rank :: count]
-        return Step([self._micro_batch(pieces[at], weight * turns.count(at)) for at in own], position)
+        micro_batches = [self._micro_batch(pieces[at], weight * turns.count(at)) for at in own]
+        return Step(micro_batches, position, self._units_in(batch))
 
     def copy(self, batch: Batch | None) -> Mapping[str, Tensor]:
         """All that the first process has, for each one."""
@@ -140,6 +144,14 @@ class Distributor:
                 inputs[entry.name].copy_(values)
             self._ranks.broadcast(inputs[entry.name])
         return inputs
+
+    def _units_in(self, batch: Batch | None) -> int:
+        if batch is None:
+            return 0
+        text, first = self._run.text, batch.inputs[self._inputs[0].name]
+        if text and text.ignored is not None:
+            return int(lengths_of(torch.from_numpy(batch.inputs["targets"]), text.ignored).sum())
+        return first.size if text else len(first)
 
     def _facts_of(self, batch: Batch | None) -> tuple[int, float, int]:
         """Samples, what they weigh together, and the position."""

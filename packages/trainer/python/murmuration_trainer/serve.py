@@ -52,8 +52,7 @@ class _Talk:
         told_at = monotonic()
 
         def facts(progress: Progress) -> dict[str, object]:
-            tokens = progress.steps * trainer.units_per_step
-            return {"id": order.id, "steps": progress.steps, "loss": progress.loss, "tokens": tokens}
+            return {"id": order.id, "steps": progress.steps, "loss": progress.loss, "tokens": progress.units}
 
         def hear(progress: Progress) -> bool:
             nonlocal told_at

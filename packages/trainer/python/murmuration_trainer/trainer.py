@@ -10,7 +10,7 @@ import sys
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from hashlib import sha256
-from math import ceil, isfinite, prod
+from math import ceil, isfinite
 from pathlib import Path
 from time import monotonic
 
@@ -42,6 +42,7 @@ class Progress:
     """What an order has come to."""
 
     steps: int = 0
+    units: int = 0
     loss_sum: float = 0
     skipped: int = 0
     skipped_in_row: int = 0
@@ -51,9 +52,10 @@ class Progress:
         """The mean over the steps."""
         return self.loss_sum / self.steps if self.steps else None
 
-    def add(self, loss: float) -> None:
+    def add(self, loss: float, units: int) -> None:
         """Counts a step that was taken."""
         self.steps += 1
+        self.units += units
         self.loss_sum += loss
         self.skipped_in_row = 0
 
@@ -124,8 +126,6 @@ class Trainer:
         self._text = Feed(self._distributor, reader) if text else None
         self._has_new_moments = False
         self._answer_seconds = 0.0
-        self.units_per_step = samples * (prod(run.inputs[0].shape) if run.text else 1)
-        """Tokens of text, or samples."""
 
     @property
     def has_own_samples(self) -> bool:
@@ -202,7 +202,7 @@ class Trainer:
         loss_value, norm_value = torch.stack([loss, norm]).tolist()
         if isfinite(loss_value) and isfinite(norm_value):
             self._optimizer.step(learning_rate, norm_value)
-            progress.add(loss_value)
+            progress.add(loss_value, step.units)
         else:
             progress.skip()
         self._learner.forget_gradients()

@@ -5,6 +5,7 @@ import pytest
 import torch
 from torch.nn.functional import cross_entropy
 
+from murmuration_trainer.padding import narrowed
 from murmuration_trainer.ranks import Ranks
 from murmuration_trainer.run import parse_run
 from murmuration_trainer.samples import Batch, Distributor
@@ -49,3 +50,16 @@ def test_two_processes_take_the_step_of_one_on_unequal_answers(peer: Peer) -> No
         results.append(np.append(peer.trained, loss))
         peer.close()
     np.testing.assert_allclose(results[1], results[0], atol=1e-5)
+
+
+def test_tokens_count_up_to_the_last_target_of_each_row(peer: Peer) -> None:
+    run = parse_run({**peer.run, "text": {**peer.run["text"], "ignored": -100}})
+    step = Distributor(run, Ranks("cpu"), 1).share(Batch({"tokens": TOKENS, "targets": TARGETS}))
+    assert step.units == 1 + 2 + 8 + 5
+
+
+def test_narrowed_rows_keep_their_tokens_in_few_widths() -> None:
+    inputs = {"input_ids": torch.zeros(2, 500), "targets": torch.zeros(2)}
+    widths = [narrowed(inputs, length)["input_ids"].shape[1] for length in range(501)]
+    assert all(width >= length for length, width in enumerate(widths))
+    assert set(widths) == {32, 64, 96, 128, 192, 256, 384, 500}

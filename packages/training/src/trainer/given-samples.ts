@@ -1,6 +1,13 @@
 import { createInput, type Inputs, type InputValues, type SampleSource } from '@murmuration/datasets';
 import { type SamplesPlace, writeArrays } from '@murmuration/trainer';
 import { givenBytesMax } from '../defaults.ts';
+import { sequencesIn } from '../graph/passes.ts';
+
+interface Counts {
+  readonly steps: number;
+  readonly tokens: number;
+  readonly skipped?: number;
+}
 
 /** Writes samples for trainers that do not read the data themselves. */
 export interface GivenSamples {
@@ -8,6 +15,8 @@ export interface GivenSamples {
   readonly stepsMax: number;
   /** The next ones of a source, for so many steps. */
   give(source: SampleSource, steps: number): Promise<SamplesPlace>;
+  /** What a trainer reports of them, without the padding that it may have counted. */
+  unpadded<Report extends Counts>(report: Report): Report;
   /** The trainer has taken so many steps of them. The others are given again. */
   use(steps: number): void;
   /** One micro-batch. */
@@ -20,6 +29,8 @@ interface GivenSamplesInit {
   readonly inputs: Inputs;
   /** Micro-batches of a step. */
   readonly accumulate: number;
+  /** The target of padding, in a run on text that has one. */
+  readonly ignored?: number | undefined;
 }
 
 /** The part of some inputs with this micro-batch, where it lies. */
@@ -51,7 +62,14 @@ export function writeSamples(
   return { file, inputs: places };
 }
 
-export function createGivenSamples({ file, inputs: one, accumulate }: GivenSamplesInit): GivenSamples {
+const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
+
+export function createGivenSamples({
+  file,
+  inputs: one,
+  accumulate,
+  ignored,
+}: GivenSamplesInit): GivenSamples {
   const stepBytes = accumulate * Object.values(one).reduce((sum, { data }) => sum + data.byteLength, 0);
 
   const write = (inputs: Inputs, steps: number, parts: number): SamplesPlace =>
@@ -59,6 +77,8 @@ export function createGivenSamples({ file, inputs: one, accumulate }: GivenSampl
 
   let given: Inputs[] = [];
   let unused: Inputs[] = [];
+  /** The tokens of each given micro-batch, where samples have padding. */
+  let lengths: readonly number[] | undefined;
 
   return {
     stepsMax: Math.max(1, Math.floor(givenBytesMax / stepBytes)),
@@ -80,11 +100,21 @@ export function createGivenSamples({ file, inputs: one, accumulate }: GivenSampl
         if (!earlier) await source.fill(part);
         else for (const [name, { data }] of Object.entries(part)) data.set(earlier[name]?.data as never);
       }
+      if (ignored !== undefined)
+        lengths = given.map((part) => sumOf(sequencesIn(part, ignored).map(({ tokens }) => tokens.length)));
       return write(all, steps, accumulate);
+    },
+    unpadded(report) {
+      const { steps, tokens, skipped = 0 } = report;
+      if (!lengths) return report;
+      // A report does not name the steps that were skipped.
+      const all = sumOf(lengths.slice(0, (steps + skipped) * accumulate));
+      return { ...report, tokens: Math.min(tokens, Math.round((all * steps) / (steps + skipped || 1))) };
     },
     use(steps) {
       unused = [...given.slice(steps * accumulate), ...unused];
       given = [];
+      lengths = undefined;
     },
     giveThese: (inputs) => write(inputs, 1, 1),
   };

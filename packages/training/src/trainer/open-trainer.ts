@@ -3,7 +3,8 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { classesOf } from '@murmuration/autodiff';
 import { computeDefaults, EngineError } from '@murmuration/base';
-import { configIn } from '@murmuration/checkpoints';
+import { taskTraitsOf } from '@murmuration/base/internal';
+import { configIn, isEncoderGraph } from '@murmuration/checkpoints';
 import { createInput, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
 import { diskError, removeTree, writeShares } from '@murmuration/files';
 import { writeModel as encodeModel } from '@murmuration/onnx';
@@ -83,6 +84,13 @@ function dataOf({ init, data, runModel }: OpenTrainerInit): Pick<RunMessage, 'te
   if (!file) return loss;
   const { path, ...place } = file;
   return { ...loss, text: { file: path, ...place, ...targets } };
+}
+
+/** With differential privacy all padding is computed: a step's time must not depend on the data. */
+function paddingOf({ init, runModel, packed }: OpenTrainerInit): Pick<RunMessage, 'padding'> {
+  if (init.privacy) return {};
+  if (packed) return { padding: { input: 'targets', value: packed.ignored } };
+  return isEncoderGraph(runModel.model) ? { padding: { input: 'attention_mask', value: 0 } } : {};
 }
 
 function problemOf({ name, clips, samples }: Trainer, message: RunMessage, kind: string): string | undefined {
@@ -194,6 +202,7 @@ async function openIn(
     ...(files.moments !== undefined && { moments: files.moments }),
     inputs: Object.entries(inputs).map(([name, { type, shape }]) => ({ name, type, shape: shape.slice(1) })),
     ...dataOf(given),
+    ...paddingOf(given),
     ...(replay && { replay: replay.settings }),
   };
   let waits = 0;
@@ -219,6 +228,7 @@ async function openIn(
   const createPasses = (): TrainerPasses => new TrainerPasses({ kept, vectors, files: passFiles, failures });
   // The graph of private steps lacks the class weights of the run's loss.
   const evaluates = first.evaluate && !(init.privacy && classFactorsOf(runModel));
+  const ignored = taskTraitsOf(run.data).generates ? classesOf(runModel.model)?.ignore : undefined;
   return {
     name: first.name,
     canGiveGradients: first.gradients,
@@ -228,7 +238,7 @@ async function openIn(
     moments,
     vectors,
     ...(evaluates && { createPasses }),
-    samples: createGivenSamples({ file: samplesFile, inputs, accumulate: run.inner.accumulate }),
+    samples: createGivenSamples({ file: samplesFile, inputs, accumulate: run.inner.accumulate, ignored }),
     replay,
     files,
     samplesFile,

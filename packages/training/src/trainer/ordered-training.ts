@@ -139,7 +139,7 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
           const onProgress = ({ loss, ...progress }: Progress): void => {
             if (progress.steps === 0 || performance.now() - reportedMs < progressMs) return;
             reportedMs = performance.now();
-            init.report(result({ ...progress, loss: loss * tokensPerByte }, since()));
+            init.report(result({ ...samples.unpadded(progress), loss: loss * tokensPerByte }, since()));
           };
           told = vectors.begin();
           const rate = learningRate * counters.rateShare;
@@ -155,7 +155,7 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
           yield { until: answer, isWork: true };
           const outcome = await answer;
           if ('error' in outcome) throw outcome.error;
-          const { trained } = outcome;
+          const trained = samples.unpadded(outcome.trained);
           if (isGiven) samples.use(interrupted.aborted ? trained.steps + trained.skipped : wanted);
           const isCutShort = interrupted.aborted && trained.skipped < skippedStepsMax;
           const isStuck = take(trained, isCutShort ? trained.steps : wanted, since(), !skipMoments);

@@ -35,3 +35,24 @@ test('GivenSamples writes the micro-batches of each step in their order, and no 
   const large = { pixels: createInput('uint8', [2 ** 20, 100]) };
   assert.equal(createGivenSamples({ file, inputs: large, accumulate: 4 }).stepsMax, 1);
 });
+
+test('GivenSamples credits no padding to a trainer that counts whole rows', async (t) => {
+  const inputs = { tokens: createInput('int64', [1, 16]), targets: createInput('int64', [1, 16]) };
+  const file = join(temporaryFolder(t), 'samples');
+  const samples = createGivenSamples({ file, inputs, accumulate: 2, ignored: -100 });
+  let length = 0;
+  const fill = ({ targets }: Inputs): void => {
+    ((targets as InputValues).data as BigInt64Array).fill(-100n)[length++] = 7n;
+  };
+  const credited = (steps: number, skipped = 0, tokens = 32 * steps): number =>
+    samples.unpadded({ steps, skipped, tokens }).tokens;
+  assert.deepEqual((await samples.give({ position: 0, fill }, 3)).inputs[0]?.shape, [3, 2, 1, 16]);
+  assert.deepEqual(
+    [credited(0), credited(1), credited(3), credited(2, 1), credited(3, 0, 4)],
+    [0, 3, 21, 14, 4],
+  );
+  samples.use(1);
+  assert.equal(credited(1), 32, 'a restarted trainer may read its own samples');
+  await samples.give({ position: 0, fill }, 1);
+  assert.equal(credited(1), 3 + 4);
+});
