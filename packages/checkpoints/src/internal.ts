@@ -1,2 +1,3 @@
 /** For our other packages only: any release may change these. */
+export { openFolderWeights } from './files/folder/open-folder.ts';
 export { withTrainedStop } from './trained-stop.ts';

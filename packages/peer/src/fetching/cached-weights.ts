@@ -4,7 +4,8 @@
  */
 import { frozenValues } from '@murmuration/autodiff';
 import type { Cid, RunConfig } from '@murmuration/base';
-import { lazyGraphOf, openCheckpoint, originIn } from '@murmuration/checkpoints';
+import { lazyGraphOf, originIn } from '@murmuration/checkpoints';
+import { openFolderWeights } from '@murmuration/checkpoints/internal';
 import { type Model, parametersOf, readModel } from '@murmuration/onnx';
 import { importSources } from '@murmuration/store';
 import { cachedRevisionsMax } from '../defaults.ts';
@@ -18,7 +19,7 @@ interface WantedWeights {
 }
 
 function weightsIn(folder: string, graph: Model, { data, nonce }: RunConfig): RunWeights {
-  const values = frozenValues(lazyGraphOf(openCheckpoint(folder), 0).graph.initializers);
+  const values = frozenValues(lazyGraphOf(openFolderWeights(folder), 0).graph.initializers);
   function* parameters(): Generator<Float32Array> {
     for (const { name } of parametersOf(graph)) yield* values.pieces?.(name) ?? [];
   }

@@ -1,4 +1,5 @@
-import { listTokens, parseTokenizerJson, toUtf8 } from '../tokenizer-json.ts';
+import { parseFile } from '../parsed-file.ts';
+import { toUtf8 } from '../tokenizer-json.ts';
 import { findMarks } from './marks.ts';
 import { type ModelFiles, readChat } from './model-files.ts';
 import { readSpecialTokens, type SpecialTokens } from './special-tokens.ts';
@@ -24,9 +25,8 @@ export interface TokenizerSource {
  * @throws TokenizerError `bad-tokenizer`
  */
 export function createTokenizerSource(file: Uint8Array, settings: ModelFiles): TokenizerSource {
-  const json = parseTokenizerJson(file);
+  const { json, texts: tokens } = parseFile(file);
   const chat = readChat(settings);
-  const tokens = listTokens(json);
   const specialTokens = readSpecialTokens(settings, tokens);
   return {
     file: toUtf8(file),

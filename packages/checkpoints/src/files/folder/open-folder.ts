@@ -27,13 +27,14 @@ const shardsName = 'model.safetensors.index.json';
  * @throws TokenizerError where the folder has a tokenizer that cannot be read
  */
 export function openFolder(folder: string): Checkpoint {
+  const weights = openFolderWeights(folder);
+  return { ...weights, tokenizer: readTokenizer(folder, weights), ...readOrigin(folder) };
+}
+
+/** As `openFolder`, without the tokenizer and the origin. */
+export function openFolderWeights(folder: string): Checkpoint {
   const header = folderHeader(folder);
-  return {
-    ...header,
-    config: configForHead(header),
-    tokenizer: readTokenizer(folder, header),
-    ...readOrigin(folder),
-  };
+  return { ...header, config: configForHead(header), tokenizer: undefined };
 }
 
 export function folderHeader(folder: string): FolderHeader {
@@ -62,7 +63,7 @@ export function checkNotQuantized(folder: string, config: Checkpoint['config']):
   );
 }
 
-function readTokenizer(folder: string, { config }: FolderHeader): TokenizerSource | undefined {
+function readTokenizer(folder: string, { config }: Checkpoint): TokenizerSource | undefined {
   try {
     return isEncoder(config) ? readEncoderTokenizer(folder) : readTokenizerFiles(folder);
   } catch (error) {

@@ -1,0 +1,25 @@
+import { listTokens, parseTokenizerJson, type TokenizerJson, type TokenTexts } from './tokenizer-json.ts';
+
+export interface ParsedFile {
+  readonly json: TokenizerJson;
+  readonly texts: TokenTexts;
+}
+
+/** Creating a run reads the same file many times. The garbage collector may take this. */
+let latest: WeakRef<ParsedFile & { readonly file: Uint8Array }> | undefined;
+
+function isSame(a: Uint8Array, b: Uint8Array): boolean {
+  let at = 0;
+  while (at < a.length && a[at] === b[at]) at++;
+  return at === a.length && at === b.length;
+}
+
+/** Parses a `tokenizer.json`. Throws `TokenizerError` `bad-tokenizer`. */
+export function parseFile(file: Uint8Array): ParsedFile {
+  const known = latest?.deref();
+  if (known && isSame(known.file, file)) return known;
+  const json = parseTokenizerJson(file);
+  const parsed = { file: new Uint8Array(file), json, texts: listTokens(json) };
+  latest = new WeakRef(parsed);
+  return parsed;
+}
