@@ -11,14 +11,17 @@ import {
   exclusiveOr,
   forEvery,
   get,
+  higherIntegers,
   instantiate,
   leb,
   lowerDoubles,
   narrow,
+  pick,
   set,
   simd,
   small,
   splatByte,
+  toShorts,
   unary,
   type WasmFunction,
 } from './wasm-code.ts';
@@ -44,9 +47,7 @@ const access = (opcode: number, offset: number, ...operands: readonly Code[]): C
   ...leb(offset),
 ];
 const [loadAll, loadPair, loadRepeated, storeAll] = [0x00, 0x5d, 0x0a, 0x0b];
-const pick = (...lanes: readonly number[]): ReturnType<typeof binary> =>
-  binary([...simd(0x0d), ...lanes.flatMap((lane) => [0, 1, 2, 3].map((byte) => 4 * lane + byte))]);
-const [higherIntegers, higherBytes, toShorts] = [binary(simd(0xb8)), binary(simd(0x78)), binary(simd(0x85))];
+const higherBytes = binary(simd(0x78));
 const [floorDoubles, multiplyIntegers] = [unary(simd(0x75)), binary([0x6c])];
 
 const [count, flipped, slot, held] = [0, 1, 2, 3];

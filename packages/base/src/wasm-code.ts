@@ -79,6 +79,14 @@ export const store = (pointer: Code, value: Code): Code => [
   ...memoryArgument,
 ];
 
+/** Four of the eight 32-bit lanes of two vectors. */
+export const pick = (...lanes: readonly number[]): ReturnType<typeof binary> =>
+  binary([...simd(0x0d), ...lanes.flatMap((lane) => [0, 1, 2, 3].map((byte) => 4 * lane + byte))]);
+/** The higher of two 32-bit integers, lane by lane. Magnitudes of float32 are ordered so, with NaN above all. */
+export const higherIntegers = binary(simd(0xb8));
+/** Eight 16-bit lanes of two times four 32-bit lanes. */
+export const toShorts = binary(simd(0x85));
+
 /** A float32 number in all four lanes. */
 export const splat = unary(simd(0x13));
 /** A float32 constant in all four lanes. */
@@ -92,6 +100,8 @@ export const subtract = binary(simd(0xe5));
 export const multiply = binary(simd(0xe6));
 /** a ÷ b. */
 export const divide = binary(simd(0xe7));
+/** |a|. */
+export const absolute = unary(simd(0xe0));
 /** √a. */
 export const squareRoot = unary(simd(0xe3));
 

@@ -26,33 +26,15 @@ export interface NibbleBlocks {
 
 const clamp = (value: number, min: number, max: number): number => Math.min(max, Math.max(min, value));
 
-const bitsOf = (values: Float32Array): Int32Array =>
-  new Int32Array(values.buffer, values.byteOffset, values.length);
-const magnitude = new Float32Array(1);
-const magnitudeBits = bitsOf(magnitude);
-
-/** The largest absolute value; NaN if there is one. Magnitudes are ordered as their bits are, with NaN above all. */
-export function largestMagnitude(values: Float32Array): number {
-  const bits = bitsOf(values);
-  let largest = 0;
-  for (let i = 0; i < bits.length; i++) {
-    const each = (bits[i] as number) & 0x7fff_ffff;
-    if (each > largest) largest = each;
-  }
-  magnitudeBits[0] = largest;
-  return magnitude[0] as number;
-}
-
 const divideDoubles = binary(simd(0xf3));
 let quantize: ByteQuantizer | undefined;
 
-export function toBytes(values: Float32Array): ByteBlocks {
+export function toBytes(values: Float32Array, numbers: Int8Array = new Int8Array(values.length)): ByteBlocks {
   // As `Math.round`: a quotient lies within ±191, and is a tie or far from one.
   quantize ??= createByteQuantizer({
     place: (pair, scale) => addDoubles(divideDoubles(pair, scale), doubles(256.5)),
     origin: 256,
   });
-  const numbers = new Int8Array(values.length);
   const scales = new Uint16Array(values.length / blockLength);
   const unscaled: number[] = [];
   quantize(values, numbers, (largest, block) => {
@@ -66,10 +48,12 @@ export function toBytes(values: Float32Array): ByteBlocks {
   return { numbers, scales };
 }
 
-export function fromBytes({ numbers, scales }: ByteBlocks): Float32Array {
-  const values = new Float32Array(numbers.length);
-  for (const [block, half] of scales.entries()) {
-    const scale = fromHalf(half);
+export function fromBytes(
+  { numbers, scales }: ByteBlocks,
+  values: Float32Array = new Float32Array(numbers.length),
+): Float32Array {
+  for (let block = 0; block < scales.length; block++) {
+    const scale = fromHalf(scales[block] as number);
     const end = (block + 1) * blockLength;
     for (let i = end - blockLength; i < end; i++) values[i] = scale * (numbers[i] as number);
   }
@@ -141,8 +125,10 @@ export function toNibbles(values: Float32Array): NibbleBlocks {
   return { numbers, scales, zeros };
 }
 
-export function fromNibbles({ numbers, scales, zeros }: NibbleBlocks): Float32Array {
-  const values = new Float32Array(numbers.length);
+export function fromNibbles(
+  { numbers, scales, zeros }: NibbleBlocks,
+  values: Float32Array = new Float32Array(numbers.length),
+): Float32Array {
   for (const [block, half] of scales.entries()) {
     const step = fromHalf(half) / 16;
     const end = (block + 1) * blockLength;

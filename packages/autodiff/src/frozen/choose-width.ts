@@ -2,7 +2,6 @@ import { halfMax } from '@murmuration/base';
 import { type Tensor, tensorPieces } from '@murmuration/onnx';
 import { sampledValues, unchangedMax } from '../defaults.ts';
 import { normOf } from '../parameter-lines.ts';
-import { largestMagnitude } from './block-values.ts';
 import {
   canStore,
   type FrozenWeight,
@@ -10,6 +9,7 @@ import {
   storedLayout,
   storedWidths,
 } from './frozen-weights.ts';
+import { largestMagnitude } from './largest-magnitude.ts';
 import { changeBy } from './store-weights.ts';
 
 /** Bits of the frozen matrices; `auto`: 8, or 4 where a file holds no more than those say. */
@@ -20,8 +20,8 @@ function fitsFour(weight: FrozenWeight, values: Float32Array): boolean {
   const row = weight.shape.at(-1) ?? 1;
   const some = values.subarray(0, Math.ceil(sampledValues / row) * row);
   const rounded = { ...weight, bits: 4 } as const;
-  const first = some.subarray(0, Math.ceil(some.length / row / 8) * row);
-  // Mostly the error in an eighth of the rows is too large for all of them, and rounding to 4 bits is slow.
+  const first = some.subarray(0, Math.ceil(some.length / row / 32) * row);
+  // Mostly the error in a few rows is too large for all of them, and rounding to 4 bits is slow.
   if (changeBy(rounded, first) * normOf(first) > unchangedMax * normOf(some)) return false;
   return changeBy(rounded, some) < unchangedMax;
 }
@@ -31,15 +31,14 @@ export function withWidth(tensor: Tensor, wish: FrozenBits): FrozenWeight {
   const { name, shape } = tensor;
   const weight = { name, shape };
   if (wish === 32) return weight;
-  // The first piece has more than the `sampledValues` that `fitsFour` reads.
-  let values: Float32Array | undefined;
-  for (const piece of tensorPieces(tensor)) {
-    if (wish === 'auto') values ??= piece.slice();
-    if (!(largestMagnitude(piece) <= halfMax)) return weight;
-  }
   const allowed = storedWidths.filter((bits) => canStore(shape, bits));
-  const least = wish !== 'auto' ? wish : allowed.includes(4) && values && fitsFour(weight, values) ? 4 : 8;
-  const bits = allowed.findLast((each) => each >= least);
+  let least = wish === 'auto' ? undefined : wish;
+  for (const piece of tensorPieces(tensor)) {
+    if (!(largestMagnitude(piece) <= halfMax)) return weight;
+    // The first piece has more than the `sampledValues` that `fitsFour` reads.
+    least ??= allowed.includes(4) && fitsFour(weight, piece) ? 4 : 8;
+  }
+  const bits = allowed.findLast((each) => each >= (least ?? 8));
   return bits === undefined ? weight : { ...weight, bits };
 }
 

@@ -26,8 +26,8 @@ export interface FrozenWeight {
 
 /** Values of the weights that never train, one at a time: all of them as float32 may not fit into memory. */
 export interface FrozenValues {
-  /** Row by row. Throws `AutodiffError` `bad-request` for a name that is not among them. */
-  tensor(name: string): Float32Array;
+  /** Row by row, in `room` if it suits. Throws `AutodiffError` `bad-request` for a name that is not among them. */
+  tensor(name: string, room?: Float32Array): Float32Array;
   /** The same, some whole rows at a time. The next piece may overwrite the last. */
   pieces?(name: string): Iterable<Float32Array>;
 }

@@ -38,14 +38,14 @@ function splitRows(pairs: Uint8Array, row: number): Uint8Array {
 const rowOf = ({ shape }: FrozenWeight): number => shape.at(-1) ?? 1;
 
 /** The weight's parts, in their order. */
-function partsOf(weight: FrozenWeight, values: Float32Array): readonly ArrayBufferView[] {
+function partsOf(weight: FrozenWeight, values: Float32Array, room: Int8Array): readonly ArrayBufferView[] {
   switch (weight.bits ?? 32) {
     case 32:
       return [values];
     case 16:
       return [toHalves(values)];
     case 8: {
-      const { numbers, scales } = toBytes(values);
+      const { numbers, scales } = toBytes(values, room.subarray(0, values.length));
       return [numbers, scales];
     }
     case 4: {
@@ -65,6 +65,7 @@ const bytesOf = ({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Arra
 export function* storedPieces(weights: readonly FrozenWeight[], values: FrozenValues): Generator<Uint8Array> {
   const { parts, bytes } = storedLayout(weights);
   let end = 0;
+  let room = new Int8Array();
   function* padTo(offset: number): Generator<Uint8Array> {
     if (offset > end) yield new Uint8Array(offset - end);
   }
@@ -76,7 +77,8 @@ export function* storedPieces(weights: readonly FrozenWeight[], values: FrozenVa
       if (index > 0) yield* later[index] as Uint8Array[];
       else
         for (const piece of values.pieces?.(weight.name) ?? [values.tensor(weight.name)]) {
-          const [numbers, ...others] = partsOf(weight, piece).map(bytesOf);
+          if (weight.bits === 8 && room.length < piece.length) room = new Int8Array(piece.length);
+          const [numbers, ...others] = partsOf(weight, piece, room).map(bytesOf);
           for (const [at, other] of others.entries()) later[at + 1]?.push(other);
           yield numbers as Uint8Array;
         }
@@ -108,7 +110,7 @@ export function readWeights(weights: readonly FrozenWeight[], blob: Uint8Array):
     });
   const known = new Map(weights.map((weight) => [weight.name, weight]));
   return {
-    tensor(name) {
+    tensor(name, room) {
       const weight = known.get(name);
       const [numbers, scales, zeros] = (parts.get(name) ?? []).map(
         (part) => [blob.buffer, blob.byteOffset + part.offset, part.bytes] as const,
@@ -122,13 +124,16 @@ export function readWeights(weights: readonly FrozenWeight[], blob: Uint8Array):
         case 16:
           return fromHalves(halves());
         case 8:
-          return fromBytes({ numbers: new Int8Array(buffer, offset, length), scales: halves(scales) });
+          return fromBytes({ numbers: new Int8Array(buffer, offset, length), scales: halves(scales) }, room);
         case 4:
-          return fromNibbles({
-            numbers: splitRows(new Uint8Array(buffer, offset, length), rowOf(weight)),
-            scales: halves(scales),
-            zeros: new Uint8Array(...(zeros ?? numbers)),
-          });
+          return fromNibbles(
+            {
+              numbers: splitRows(new Uint8Array(buffer, offset, length), rowOf(weight)),
+              scales: halves(scales),
+              zeros: new Uint8Array(...(zeros ?? numbers)),
+            },
+            room,
+          );
       }
     },
   };

@@ -122,12 +122,11 @@ function headsOf(model: Model, weights: ReadonlyMap<string, Tensor>): readonly T
   });
 }
 
-/** The weights whose rows are looked up, by what equal ones have in common. */
-function embeddingsOf({ graph }: Model, weights: ReadonlyMap<string, Tensor>): ReadonlyMap<string, Table> {
+/** The weights whose rows are looked up. */
+function embeddingsOf({ graph }: Model, weights: ReadonlyMap<string, Tensor>): readonly Table[] {
   const looked = graph.nodes.filter((node) => node.operator === 'Gather' && intOf(node, 'axis', 0) === 0);
   const names = new Set(looked.map(({ inputs }) => inputs[0] ?? ''));
-  const tables = [...names].flatMap((name) => tableOf(weights.get(name), false) ?? []);
-  return new Map(tables.toReversed().map((table) => [fingerprint(table), table]));
+  return [...names].flatMap((name) => tableOf(weights.get(name), false) ?? []);
 }
 
 /**
@@ -138,11 +137,15 @@ function embeddingsOf({ graph }: Model, weights: ReadonlyMap<string, Tensor>): R
 export function tieWeights(model: Model): { readonly model: Model; readonly tied: readonly Tie[] } {
   const { graph } = model;
   const weights = new Map(graph.initializers.map((tensor) => [tensor.name, tensor]));
-  const embeddings = embeddingsOf(model, weights);
+  const tables = embeddingsOf(model, weights);
+  const heads = tables.length > 0 ? headsOf(model, weights) : [];
+  // A head that is the only embedding already need not be read.
+  if (new Set([...tables, ...heads].map(({ name }) => name)).size < 2) return { model, tied: [] };
+  const embeddings = new Map(tables.toReversed().map((table) => [fingerprint(table), table]));
   const equal = new Map<string, string>();
   const turned: Node[] = [];
   const tied: Tie[] = [];
-  for (const head of embeddings.size > 0 ? headsOf(model, weights) : []) {
+  for (const head of heads) {
     const embedding = embeddings.get(fingerprint(head));
     if (!embedding || embedding.name === head.name || !areEqual(embedding, head)) continue;
     tied.push({ head: head.name, embedding: embedding.name });

@@ -11,8 +11,8 @@ import {
 } from '@murmuration/onnx';
 import { inlineWeightsMax } from '../defaults.ts';
 import { AutodiffError } from '../errors.ts';
-import { largestMagnitude } from '../frozen/block-values.ts';
 import { type FrozenValues, type FrozenWeight, frozenKey, frozenValues } from '../frozen/frozen-weights.ts';
+import { largestMagnitude } from '../frozen/largest-magnitude.ts';
 
 /** A graph without large weights, and their values; parameters in the order of the list in its metadata. */
 export interface WithoutWeights {

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromHalf, toHalf } from '@murmuration/base';
 import { fc } from '../../../../test/properties.ts';
-import { largestMagnitude, toBytes } from '../../src/frozen/block-values.ts';
+import { toBytes } from '../../src/frozen/block-values.ts';
+import { largestMagnitude } from '../../src/frozen/largest-magnitude.ts';
 
 const block = { minLength: 32, maxLength: 32 };
 
@@ -37,4 +38,10 @@ test('largestMagnitude is the largest absolute value, with infinities and NaN', 
       Object.is(largestMagnitude(values), Math.max(0, ...values.map(Math.abs))),
     ),
   );
+});
+
+test('largestMagnitude finds a value at any place of a long array', () => {
+  for (const at of [0, 4_095, 4_096, 8_194])
+    for (const value of [-3, Number.NaN])
+      assert.equal(largestMagnitude(new Float32Array(8_195).fill(1).with(at, value)), Math.abs(value));
 });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, int, type Model, writeModel } from '@murmuration/onnx';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
-import { quantizingGraph, withIntegerProducts } from '../../src/index.ts';
+import { quantizedMatrices, withIntegerProducts } from '../../src/index.ts';
 
 const [from, to] = [64, 40];
 
@@ -27,8 +27,10 @@ async function errorOf(x: Float32Array, values: Float32Array, transposed: boolea
     matrices: [matrix],
   } = withIntegerProducts(graph.model(), [weight]);
   assert.ok(matrix);
-  const { numbers, scales } = await run(quantizingGraph(matrix), { w: feeds.w });
-  assert.ok(numbers && scales);
+  const [quantized] = quantizedMatrices([matrix], { tensor: () => values });
+  assert.ok(quantized);
+  const numbers = new Tensor('int8', quantized.numbers, [from, to]);
+  const scales = new Tensor('float32', quantized.scales, [to]);
   const got = (await run(model, { x: feeds.x, [matrix.numbers]: numbers, [matrix.scales]: scales })).y
     ?.data as Float32Array;
   const errors = expected.map((value, index) => value - (got[index] as number));
@@ -55,4 +57,43 @@ test('withIntegerProducts does not saturate where all rotated values are the lar
   const x = Float32Array.from({ length: from }, (_, index) => firstOfBlock(index));
   const values = Float32Array.from({ length: from * to }, (_, index) => firstOfBlock(Math.floor(index / to)));
   assert.ok((await errorOf(x, values, false)) < 0.02);
+});
+
+test('quantizedMatrices rounds the rotated weights to the nearest step, at any width and after any other matrix', () => {
+  const sign = (bits: number): number => (bits === 0 ? 1 : -sign(bits & (bits - 1)));
+  const shapes = [
+    [96, 64],
+    [32, 1],
+    [3, 64],
+    [64, 17],
+    [50, 32],
+    [32, 32],
+  ];
+  const values = shapes.map(([rows = 0, columns = 0], index) =>
+    drawn(rows * columns).map((value) => value * (index === 5 ? 0 : 10 ** -index)),
+  );
+  const matrices = [false, true].flatMap((transposed) =>
+    shapes.flatMap((shape, index) => {
+      const [from = 0, to = 0] = transposed ? shape.toReversed() : shape;
+      return from % 32
+        ? []
+        : { weight: { name: `${index}`, shape }, transposed, from, to, numbers: '', scales: '' };
+    }),
+  );
+  const tensor = (name: string): Float32Array => values[Number(name)] as Float32Array;
+  const all = [...quantizedMatrices(matrices, { tensor })];
+  assert.equal(all.length, 8);
+  for (const { matrix, numbers, scales } of all)
+    for (const [column, scale] of scales.entries()) {
+      const { weight, transposed, from, to } = matrix;
+      const stored = (row: number): number =>
+        tensor(weight.name)[transposed ? column * from + row : row * to + column] as number;
+      const steps = Array.from({ length: from }, (_, row) => {
+        const terms = Array.from({ length: 32 }, (_, at) => sign(row & at) * stored((row & ~31) + at));
+        return terms.reduce((sum, term) => sum + term) / Math.sqrt(32) / scale;
+      });
+      assert.ok(steps.every((step, row) => Math.abs(step - (numbers[row * to + column] as number)) < 0.501));
+      const limited = steps.flatMap((step, row) => [step, step + (steps[row ^ 1] as number)]);
+      assert.equal(Math.round(Math.max(...limited.map(Math.abs))), weight.name === '5' ? 0 : 127);
+    }
 });

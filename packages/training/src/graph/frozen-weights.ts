@@ -23,7 +23,7 @@ export interface FrozenWeights extends FrozenValues {
   /** Memory that `feeds` is yet to take. */
   readonly unloadedBytes: number;
   /** One weight as float32: a view if it is loaded and stored so, else made anew at each call. */
-  tensor(name: string): Float32Array;
+  tensor(name: string, room?: Float32Array): Float32Array;
   /** One weight as it is stored, if that is on 4 bits. */
   nibbles(name: string): NibbleMatrix | undefined;
   /** The same for 8 bits. */
@@ -71,10 +71,10 @@ export function openFrozenWeights(
   let feeds: FrozenWeights['feeds'] | undefined;
   const bytesAt = (offset: number, length: number): Uint8Array =>
     blob?.subarray(offset, offset + length) ?? (file as NamedFile).read(offset, length);
-  function tensor(name: string): Float32Array {
+  function tensor(name: string, room?: Float32Array): Float32Array {
     const alone = weights.filter((weight) => weight.name === name);
     const offset = parts.get(name)?.[0]?.offset ?? 0;
-    return readWeights(alone, bytesAt(offset, storedLayout(alone).bytes)).tensor(name);
+    return readWeights(alone, bytesAt(offset, storedLayout(alone).bytes)).tensor(name, room);
   }
   function nibbles(name: string): NibbleMatrix | undefined {
     if (weights.find((weight) => weight.name === name)?.bits !== 4) return undefined;

@@ -1,17 +1,15 @@
 /** Frozen matrices as products in 8-bit integers read them: one copy for the forward pass, one for the backward pass. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   type FrozenWeight,
   frozenOf,
   type IntegerMatrix,
-  quantizingGraph,
-  readStored,
-  storedLayout,
+  quantizedMatrices,
   withIntegerProducts,
 } from '@murmuration/autodiff';
 import type { Model } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
 import { createTensor } from '../runtime/load-runtime.ts';
-import { createInPlaceSession } from '../runtime/session.ts';
 import type { FrozenWeights } from './frozen-weights.ts';
 import type { PackedModel } from './packed-model.ts';
 import type { ProgramInit } from './program.ts';
@@ -27,32 +25,14 @@ export interface IntegerWeights {
 async function quantizeMatrices(
   matrices: readonly IntegerMatrix[],
   frozen: FrozenWeights,
-  threads: number,
 ): Promise<Record<string, Tensor>> {
-  const partsOf = ({ weight }: IntegerMatrix): readonly string[] =>
-    (storedLayout([weight]).parts.get(weight.name) ?? []).map(({ name }) => name);
-  const kinds = Map.groupBy(
-    matrices,
-    ({ weight, transposed }) => `${weight.shape} ${weight.bits} ${transposed}`,
-  );
+  // Loads the blob, which each step reads anyway. Otherwise it would be hashed twice.
+  if (matrices.length > 0) void frozen.feeds;
   const feeds: Record<string, Tensor> = {};
-  for (const alike of kinds.values()) {
-    const first = alike[0] as IntegerMatrix;
-    const model = readStored(quantizingGraph(first), [first.weight]);
-    const session = await createInPlaceSession(model, threads, {}, { optimize: false });
-    for (const matrix of alike) {
-      const { from, to } = matrix;
-      const stored = partsOf(matrix).map((name) => frozen.feeds[name] as Tensor);
-      const numbers = createTensor('int8', new Int8Array(from * to), [from, to]);
-      const scales = createTensor('float32', new Float32Array(to), [to]);
-      await session.run(
-        Object.fromEntries(partsOf(first).map((name, index) => [name, stored[index] as Tensor])),
-        { scales, numbers },
-      );
-      feeds[matrix.numbers] = numbers;
-      feeds[matrix.scales] = scales;
-    }
-    await session.release();
+  for (const { matrix, numbers, scales } of quantizedMatrices(matrices, frozen)) {
+    feeds[matrix.numbers] = createTensor('int8', numbers, [matrix.from, matrix.to]);
+    feeds[matrix.scales] = createTensor('float32', scales, [matrix.to]);
+    await nextTurn();
   }
   return feeds;
 }
@@ -71,7 +51,7 @@ const copies = new WeakMap<FrozenWeights, Record<string, Tensor>>();
 export function createIntegerWeights(
   init: ProgramInit & { readonly packed: PackedModel; readonly integerBytesMax: number },
 ): IntegerWeights {
-  const { runModel, packed, frozen, threads, integerBytesMax } = init;
+  const { runModel, packed, frozen, integerBytesMax } = init;
   const all = frozenOf(runModel.model).filter((weight) => isQuantized(weight, packed.vocabulary));
   const bytes = all.reduce((sum, { shape: [rows = 0, columns = 0] }) => sum + 2 * rows * columns, 0);
   if (bytes > integerBytesMax) return { bytes: 0, readBy: async (model) => ({ model, feeds: {} }) };
@@ -82,7 +62,7 @@ export function createIntegerWeights(
     async readBy(given) {
       const { model, matrices } = withIntegerProducts(given, all);
       const missing = matrices.filter(({ numbers }) => !Object.hasOwn(feeds, numbers));
-      return { model, feeds: Object.assign(feeds, await quantizeMatrices(missing, frozen, threads)) };
+      return { model, feeds: Object.assign(feeds, await quantizeMatrices(missing, frozen)) };
     },
   };
 }
