@@ -48,6 +48,14 @@ export function contextIn(model: Model): number | undefined {
   return remembered && !isEncoder(remembered.config) ? contextOf(remembered) : undefined;
 }
 
+/** Beyond this length, rotary frequencies depend on the longest text of a pass. Infinite for most models. */
+export const fixedRotaryLength = (checkpoint: Pick<Checkpoint, 'config'>): number =>
+  Math.min(
+    ...decoderIn(checkpoint).layers.map(
+      ({ rotary }) => (rotary?.long ?? rotary?.stretch)?.beyond ?? Infinity,
+    ),
+  );
+
 /**
  * A checkpoint as a forward graph: input `tokens` (int64 [batch, context]), output `logits` (float32 [batch, context,
  * vocabulary]), and its weights as initializers of the names and shapes that they have in the file. The graph remembers

@@ -1,3 +1,4 @@
 /** For our other packages only: any release may change these. */
 export { openFolderWeights } from './files/folder/open-folder.ts';
+export { fixedRotaryLength } from './graph-of.ts';
 export { withTrainedStop } from './trained-stop.ts';

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
-import { continuingGraphOf, keepingGraphOf } from '../src/index.ts';
-import { createReader } from './graphs/continuing.ts';
+import { keepingGraphOf } from '../src/index.ts';
 import { readPieces } from './graphs/keeping.ts';
 
 const names = readdirSync(new URL('graphs/fixtures', import.meta.url)).map((file) =>
@@ -31,15 +30,22 @@ for (const name of names.filter((each) => !dependsOnLength(each)))
       });
   });
 
-for (const name of ['llama', 'qwen2'])
-  test(`fused 8-bit products give the logits of separate ones: ${name}`, async () => {
+for (const name of names)
+  test(`8-bit products are about as accurate as blocks of 32: ${name}`, async () => {
     const { checkpoint, tokens } = readFixture(name);
-    const [fused, apart] = [keepingGraphOf, continuingGraphOf].map((graphOf) =>
-      graphOf(checkpoint, { bits: 8, lastOnly: true }),
+    const pieces = tokens[0].map((token) => [token]);
+    // With 4 bits, matrices that are not stored so get 8-bit blocks.
+    const [exact, ...rounded] = await Array.fromAsync([32, 8, 4], async (bits) =>
+      (await readPieces(keepingGraphOf(checkpoint, { bits }), pieces)).flatMap((row) => [...row]),
     );
-    const products = fused.graph.nodes.filter(({ operator }) => operator === 'MatMulNBits');
+    const [rotated, blocks] = rounded.map((all) => Math.hypot(...all.map((value, at) => value - exact[at])));
+    assert.ok(rotated < 2 * blocks, `errors of ${rotated} and ${blocks}`);
+  });
+
+for (const name of ['llama', 'qwen2'])
+  test(`8-bit products of one input are fused: ${name}`, () => {
+    const { checkpoint } = readFixture(name);
+    const { nodes } = keepingGraphOf(checkpoint, { bits: 8 }).graph;
+    const products = nodes.filter(({ operator }) => operator === 'MatMulIntegerToFloat');
     assert.equal(products.length, 4 * checkpoint.config.num_hidden_layers + 1);
-    const [given] = await readPieces(fused, [tokens[0]]);
-    const expected = await (await createReader(apart)).read([tokens[0]]);
-    assert.ok(given.every((value, index) => Math.abs(value - expected[index]) < 1e-4));
   });

@@ -15,6 +15,7 @@ import { plainMatrices, withAdapters, withPartAsInputs } from './matrices.ts';
 import { nibbleMatrices } from './nibble-matrices.ts';
 import { packedTexts } from './packed-texts.ts';
 import { perceptron } from './perceptron.ts';
+import { rotatedMatrices } from './rotated-matrices.ts';
 import type { Span, SpanInit } from './span.ts';
 import { createWeights, type Weights } from './weights.ts';
 import { wholeTexts } from './whole-texts.ts';
@@ -176,9 +177,10 @@ export function buildDecoder(
   const weights = createWeights(checkpoint, storing);
   const { width, architecture, layers, logitMax } = decoder;
   const { positions, layers: layersName, norm } = architecture.weights;
-  const stored = matricesOf[bits]({ graph: storing, weights });
+  const store = texts === 'kept' && bits === 8 ? rotatedMatrices : matricesOf[bits];
+  const stored = store({ graph: storing, weights });
   const own = texts === 'kept' ? withPartAsInputs(stored, { graph, weights }) : stored;
-  const matrices = withAdapters(own, graph, checkpoint.adapters);
+  const matrices = withAdapters(own, graph, checkpoint.adapters, texts === 'kept');
   const building = createDecoderGraph({
     graph,
     weights,

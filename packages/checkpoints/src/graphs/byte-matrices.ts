@@ -8,7 +8,7 @@ import { type ByteQuantizer, createByteQuantizer, doubles } from '@murmuration/b
 import { addDoubles, multiplyDoubles } from '@murmuration/base/wasm-code';
 import { type GraphBuilder, int, microsoft } from '@murmuration/onnx';
 import type { ByteMatrix, CheckpointTensor } from '../checkpoint.ts';
-import type { Matrices, MatricesInit, MatrixShape, NamedMatrix } from './matrices.ts';
+import type { Matrices, MatricesInit, MatrixShape } from './matrices.ts';
 
 export const block = 32;
 const zero = 128;
@@ -95,26 +95,6 @@ function bytesOf(
   return tensor.readRange ? quantizeRows(tensor.readRange, from, room) : toBytes(tensor.read(), from, room);
 }
 
-/** Matrices with the same inputs as one, which has the outputs of each in turn. */
-function stacked(
-  { claim }: MatricesInit['weights'],
-  named: readonly NamedMatrix[],
-  whole: MatrixShape,
-): Quantized {
-  const tensors = named.map(([name, { from, to, inputsFirst }]) =>
-    claim(name, inputsFirst ? [from, to] : [to, from]),
-  );
-  const { values, scales } = roomFor(whole.to, whole.from);
-  let start = 0;
-  for (const [index, [, shape]] of named.entries()) {
-    const end = start + shape.to * Math.ceil(shape.from / block);
-    const room = { values: values.subarray(start * block, end * block), scales: scales.subarray(start, end) };
-    bytesOf(tensors[index] as CheckpointTensor, shape, room);
-    start = end;
-  }
-  return { values, scales };
-}
-
 /** The same matrix the other way round. */
 export function transposed(values: Float32Array, rows: number, columns: number): Float32Array {
   const result = new Float32Array(values.length);
@@ -156,28 +136,16 @@ export function blockProduct(
 /** A table that is also a head is stored once. */
 export function byteMatrices({ graph, weights }: MatricesInit): Matrices {
   const known = new Map<string, Stored>();
-  const fused = new Map<string, string | undefined>();
-  function store(name: string, shape: MatrixShape, named: readonly NamedMatrix[] = [[name, shape]]): Stored {
-    const stored = known.get(name) ?? storeBlocks(graph, name, shape.to, stacked(weights, named, shape));
+  function store(name: string, shape: MatrixShape): Stored {
+    const { from, to, inputsFirst } = shape;
+    const tensor = weights.claim(name, inputsFirst ? [from, to] : [to, from]);
+    const stored = known.get(name) ?? storeBlocks(graph, name, to, bytesOf(tensor, shape, roomFor(to, from)));
     known.set(name, stored);
     return stored;
   }
   return {
-    fuse(x, named) {
-      const [names, sizes] = [named.map(([name]) => name), named.map(([, { to }]) => to)];
-      const shape = { ...(named[0] as NamedMatrix)[1], to: sizes.reduce((sum, size) => sum + size, 0) };
-      const all = blockProduct(graph, x, store(names.join('+'), shape, named), { ...shape, bits: 8 });
-      const products = graph.nodes(
-        'Split',
-        [all, graph.int64s(sizes)],
-        names.map((name) => `${name}.product`),
-        { axis: int(-1) },
-      );
-      for (const [index, name] of names.entries()) fused.set(name, products[index]);
-    },
     product(x, name, shape, { bias, output }) {
-      const product =
-        fused.get(name) ?? blockProduct(graph, x, store(name, shape), { ...shape, bits: 8 }, output);
+      const product = blockProduct(graph, x, store(name, shape), { ...shape, bits: 8 }, output);
       return bias === undefined ? product : graph.node('Add', [product, weights.take(bias, [shape.to])]);
     },
     rows(name, [count, width], tokens) {

@@ -60,17 +60,27 @@ export const adapterInputs = (weight: string): { readonly a: string; readonly b:
   b: `adapter.${weight}.b`,
 });
 
-/** Products with what adapters add to them; the adapters' matrices are inputs, so that newer ones need no new graph. */
+/**
+ * Products with what adapters add to them; the adapters' matrices are inputs, so that newer ones need no new graph.
+ * `isBatchInvariant` negates both products: with a factor of 1, onnxruntime rounds a single row differently.
+ */
 export function withAdapters(
   matrices: Matrices,
   graph: GraphBuilder,
   adapters: Checkpoint['adapters'] = [],
+  isBatchInvariant = false,
 ): Matrices {
   const byWeight = new Map(adapters.map((adapter) => [adapter.weight, adapter]));
   const added = (x: string, { weight, a, b, scale }: CheckpointAdapter, product: string): string => {
     const names = adapterInputs(weight);
-    const down = graph.node('Gemm', [x, graph.input(names.a, 'float32', a.shape)], { alpha: float(scale) });
-    return graph.node('Gemm', [down, graph.input(names.b, 'float32', b.shape), product]);
+    const down = graph.node('Gemm', [x, graph.input(names.a, 'float32', a.shape)], {
+      alpha: float(isBatchInvariant ? -scale : scale),
+    });
+    return graph.node(
+      'Gemm',
+      [down, graph.input(names.b, 'float32', b.shape), product],
+      isBatchInvariant ? { alpha: float(-1) } : {},
+    );
   };
   return {
     ...matrices,
