@@ -8,7 +8,7 @@ export const retrySeconds = 5;
 
 /** Choices of one request, as many as OpenAI allows. */
 export const choicesMax = 128;
-/** So many choices are written at once: each has keys and values of a whole context in memory. */
+/** Choices in one call of the writer. Their seeds depend on it. */
 export const choicesTogether = 8;
 
 /** What OpenAI's interface takes where a request says nothing. */

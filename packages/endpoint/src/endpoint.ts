@@ -1,5 +1,5 @@
 /**
- * What a request asks of the model becomes an order, and orders wait in the line, where one after the other is written.
+ * What a request asks of the model becomes an order, and orders wait in the line, from which they join the writer's batch.
  * Other requests are answered meanwhile.
  */
 import { createWebServer, isLoopback, makeKey } from '@murmuration/web';

@@ -90,20 +90,57 @@ function extend(line: Line, logits: Float32Array, options: WriteOptions, most: M
   line.reasoned?.end(isEnd);
 }
 
+/** Finishes groups of lines side by side, each in a reading of its own. A failure or the signal ends all of them. */
+async function finish(
+  model: LanguageModel,
+  groups: readonly (readonly Line[])[],
+  options: WriteOptions,
+  most: Most,
+): Promise<void> {
+  const failed = new AbortController();
+  const signal = options.signal ? AbortSignal.any([options.signal, failed.signal]) : failed.signal;
+  const readers = groups.map((lines) => ({ lines, window: new ReadingWindow(model) }));
+  const abort = (): void => {
+    for (const { window } of readers) window.end(signal.reason);
+  };
+  async function run({ lines, window }: (typeof readers)[number]): Promise<void> {
+    while (lines.some(({ ending }) => ending === undefined)) {
+      signal.throwIfAborted();
+      const logits = await window.read(lines.map(({ prompt, tokens }) => [...prompt.tokens, ...tokens]));
+      for (const [index, line] of lines.entries())
+        if (line.ending === undefined) extend(line, logits[index] as Float32Array, options, most);
+    }
+    window.end();
+  }
+  signal.addEventListener('abort', abort);
+  await Promise.all(readers.map((reader) => run(reader).catch((error: unknown) => failed.abort(error))));
+  signal.removeEventListener('abort', abort);
+  failed.signal.throwIfAborted();
+}
+
 /** Lets a language model continue texts in the tokens of its tokenizer. */
 export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer {
   const { context } = model;
   let last: Promise<unknown> = Promise.resolve();
+  const batches = model.batched !== undefined;
+  const calls = new Set<Promise<unknown>>();
   let isClosed = false;
 
+  function inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    const turn = last.then(work);
+    last = turn.catch(() => undefined);
+    return turn;
+  }
+
   async function scorePrompts(
+    current: LanguageModel,
     prompts: readonly Prompt[],
     logprobs: LogprobOptions,
     signal: AbortSignal | undefined,
   ): Promise<void> {
     const texts = prompts.map(({ tokens }) => tokens);
     const scores = texts.map((_, index) => scoreFor(tokenizer, logprobs, index));
-    for await (const { text, position, logits } of promptLogits(model, texts)) {
+    for await (const { text, position, logits } of promptLogits(current, texts)) {
       signal?.throwIfAborted();
       const tokens = texts[text] as readonly number[];
       scores[text]?.(tokens[position] as number, logits, position === tokens.length - 1);
@@ -112,6 +149,9 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
 
   async function write(prompts: readonly Prompt[], options: WriteOptions): Promise<readonly Written[]> {
     const { seed, stop = [], signal, onText, onReasoning, logprobs, slides = false } = options;
+    if (isClosed) throw new WriterError('The model was closed during generation.', { code: 'closed' });
+    signal?.throwIfAborted();
+    const current = model.batched?.() ?? model;
     const longest = Math.max(...prompts.map(({ tokens }) => tokens.length));
     const room = slides ? Number.POSITIVE_INFINITY : context - longest;
     if (room < (options.tokensMax === 0 ? 0 : 1) || (logprobs?.ofPrompt && longest > context))
@@ -145,14 +185,12 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
         ending: most.tokens === 0 || most.bytes === 0 ? 'length' : undefined,
       };
     });
-    if (logprobs?.ofPrompt) await scorePrompts(prompts, logprobs, signal);
-    const window = new ReadingWindow(model);
-    while (lines.some(({ ending }) => ending === undefined)) {
-      signal?.throwIfAborted();
-      const logits = await window.read(lines.map(({ prompt, tokens }) => [...prompt.tokens, ...tokens]));
-      for (const [index, line] of lines.entries())
-        if (line.ending === undefined) extend(line, logits[index] as Float32Array, options, most);
+    if (logprobs?.ofPrompt) {
+      // Scoring has a KV cache of its own, so one call scores at a time.
+      const score = (): Promise<void> => scorePrompts(current, prompts, logprobs, signal);
+      await (batches ? inTurn(score) : score());
     }
+    await finish(current, batches ? lines.map((line) => [line]) : [lines], options, most);
     return lines.map(({ written, reasoned, tokens, ending = 'length' }) => ({
       text: (reasoned ?? written).text,
       ...(reasoned?.reasoning && { reasoning: reasoned.reasoning }),
@@ -163,19 +201,16 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
 
   return {
     context,
+    batches,
     async write(prompts, options) {
       checkOptions(prompts, options);
-      const turn = last.then(() => {
-        if (isClosed) throw new WriterError('The model was closed during generation.', { code: 'closed' });
-        options.signal?.throwIfAborted();
-        return write(prompts, options).catch(rethrow);
-      });
-      last = turn.catch(() => undefined);
-      return turn;
+      const call = batches ? write(prompts, options) : inTurn(() => write(prompts, options));
+      calls.add(call);
+      return call.catch(rethrow).finally(() => calls.delete(call));
     },
     async close() {
       isClosed = true;
-      await last;
+      await Promise.allSettled(calls);
       await model.close();
     },
   };

@@ -1,10 +1,18 @@
+import { MiB } from '@murmuration/base';
+
 /** Tokens of a prompt that are read in one go: others in this process wait so long. */
 export const readAtOnceMax = 128;
 
-/** Room in the KV cache behind a prompt: a short answer then needs no copy of it. */
+/** The KV cache grows by so many tokens, and starts with room for half as many behind a prompt. */
 export const spareTokens = 128;
 
-/** Texts that are read together; each needs memory for what is kept of it. */
+/** Texts in one forward pass. More would hardly lower the time per token. */
+export const batchTextsMax = 32;
+
+/** Their KV cache, unless one text needs more: 32 texts of 640 tokens for SmolLM2-135M. */
+export const batchBytesMax: number = 1_024 * MiB;
+
+/** Of one call. */
 export const promptsMax = 64;
 
 /** Texts at which writing ends, and their characters. */

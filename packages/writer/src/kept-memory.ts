@@ -1,18 +1,14 @@
-import { spareTokens } from './defaults.ts';
-
 /**
- * Keys and values of some texts, in buffers with room for more: onnxruntime writes new ones behind the old. Those of one
- * text lie together, so that it can be read alone.
+ * The KV cache: a slot for each text, all with the same room. onnxruntime writes new keys and values behind the old, and
+ * takes any range of slots without a copy.
  */
-export interface KeptShape {
-  /** Names as `N.key` and `N.value`, with heads and their width. A recurrent state has so many `rows` at any length. */
-  readonly parts: readonly {
-    readonly name: string;
-    readonly heads: number;
-    readonly rows?: number;
-    readonly width: number;
-  }[];
-  readonly texts: number;
+
+/** Named as `N.key` and `N.value`, with heads and their width. A recurrent state has so many `rows` at any length. */
+export interface KeptPart {
+  readonly name: string;
+  readonly heads: number;
+  readonly rows?: number;
+  readonly width: number;
 }
 
 interface Buffer {
@@ -21,48 +17,44 @@ interface Buffer {
   readonly values: Float32Array;
 }
 
+export const slotBytes = (parts: readonly KeptPart[], room: number): number =>
+  parts.reduce((sum, { heads, rows = room, width }) => sum + 4 * heads * rows * width, 0);
+
 export class KeptMemory {
-  readonly #shape: KeptShape;
-  readonly #roomMax: number;
-  #room = 0;
-  #buffers: readonly Buffer[] = [];
+  readonly slots: number;
+  /** Tokens of each slot. */
+  readonly room: number;
+  readonly #parts: readonly KeptPart[];
+  readonly #values: readonly Float32Array[];
 
-  constructor(shape: KeptShape, roomMax: number) {
-    this.#shape = shape;
-    this.#roomMax = roomMax;
+  constructor(parts: readonly KeptPart[], slots: number, room: number) {
+    this.slots = slots;
+    this.room = room;
+    this.#parts = parts;
+    this.#values = parts.map(
+      ({ heads, rows = room, width }) => new Float32Array(slots * heads * rows * width),
+    );
   }
 
-  /** Makes room for so many tokens of each text; what is there stays. */
-  reserve(tokens: number): void {
-    if (tokens <= this.#room) return;
-    const room = Math.max(tokens, Math.min(this.#roomMax, Math.max(tokens + spareTokens, 2 * this.#room)));
-    const before = this.#room;
-    const { parts, texts } = this.#shape;
-    this.#buffers = parts.map(({ name, heads, rows, width }, at): Buffer => {
-      if (rows !== undefined)
-        return (
-          this.#buffers[at] ?? {
-            name,
-            shape: [texts, heads, rows, width],
-            values: new Float32Array(texts * heads * rows * width),
-          }
-        );
-      const values = new Float32Array(texts * heads * room * width);
-      const old = this.#buffers[at]?.values;
-      const size = before * width;
-      for (let row = 0; old && row < texts * heads; row++)
-        values.set(old.subarray(row * size, (row + 1) * size), row * room * width);
-      return { name, shape: [texts, heads, room, width], values };
-    });
-    this.#room = room;
+  /** Fills a slot with the first tokens of another. A recurrent state is copied whole, or cleared for no tokens. */
+  copy(slot: number, source: KeptMemory, sourceSlot: number, tokens: number): void {
+    for (const [at, { heads, rows, width }] of this.#parts.entries()) {
+      const [into, values] = [this.#values[at] as Float32Array, source.#values[at] as Float32Array];
+      const length = (rows ?? tokens) * width;
+      for (let head = 0; head < heads; head++) {
+        const from = (sourceSlot * heads + head) * (rows ?? source.room) * width;
+        const to = (slot * heads + head) * (rows ?? this.room) * width;
+        if (tokens === 0) into.fill(0, to, to + length);
+        else into.set(values.subarray(from, from + length), to);
+      }
+    }
   }
 
-  /** The buffers of all texts, or the part that one has. */
-  buffersOf(text?: number): readonly Buffer[] {
-    if (text === undefined) return this.#buffers;
-    return this.#buffers.map(({ name, shape: [texts, ...rest], values }) => {
-      const size = values.length / texts;
-      return { name, shape: [1, ...rest], values: values.subarray(text * size, (text + 1) * size) };
+  buffersOf(first: number, count: number): readonly Buffer[] {
+    return this.#parts.map(({ name, heads, rows = this.room, width }, at) => {
+      const size = heads * rows * width;
+      const values = (this.#values[at] as Float32Array).subarray(first * size, (first + count) * size);
+      return { name, shape: [count, heads, rows, width], values };
     });
   }
 }

@@ -6,6 +6,11 @@ export interface LanguageModel {
   begin(): Reading;
   /** The logits after each token of a text, row by row; only of a model that computes them all at once. */
   logitsOf?(tokens: readonly number[]): Promise<Float32Array>;
+  /**
+   * This model with its current adapters, whose concurrent readings share forward passes. Each reading has one text, and
+   * must be ended.
+   */
+  batched?(): LanguageModel;
   close(): Promise<void>;
 }
 
@@ -18,6 +23,8 @@ export interface Reading {
   read(tokens: readonly (readonly number[])[]): Promise<readonly Float32Array[]>;
   /** Instead of `read`: the logits after each token of one text. Only a piece of them is in memory at a time. */
   readAll?(tokens: readonly number[]): AsyncIterable<Float32Array>;
+  /** Frees its place in a batch. A pending `read` rejects with the reason. */
+  end?(reason?: unknown): void;
 }
 
 /** The rows of a matrix with one for each text. */

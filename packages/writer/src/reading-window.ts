@@ -21,7 +21,12 @@ export class ReadingWindow {
     const longest = Math.max(...texts.map(({ length }) => length));
     const kept = longest <= context ? longest : Math.ceil(context / 2);
     this.#length = kept;
+    this.end();
     this.#reading = this.#model.begin();
     return this.#reading.read(texts.map((text) => text.slice(-kept)));
+  }
+
+  end(reason?: unknown): void {
+    this.#reading?.end?.(reason);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * A checkpoint as a language model that reads each token once: keys and values of all layers are kept until the texts
- * are finished. At first each text is read alone, in pieces; then all go on together.
+ * are finished.
  */
 import {
   adapterInputs,
@@ -10,20 +10,20 @@ import {
   isPartWeight,
   keepingGraphOf,
 } from '@murmuration/checkpoints';
+import { fixedRotaryLength } from '@murmuration/checkpoints/internal';
 import type { Model, Tensor as Weight } from '@murmuration/onnx';
 import {
   createTensor,
   createWeightFiles,
   type InPlaceSession,
   openInPlaceSession,
-  type Tensor,
 } from '@murmuration/training';
-import { readAtOnceMax } from './defaults.ts';
-import { KeptMemory, type KeptShape } from './kept-memory.ts';
-import { type LanguageModel, type Reading, rowsOf } from './language-model.ts';
+import { Batch, type BatchedText, type BatchLimits } from './batch.ts';
+import { batchBytesMax, batchTextsMax, readAtOnceMax } from './defaults.ts';
+import { createKeptDecoder, type KeptDecoder, type Tensors } from './kept-decoder.ts';
+import { KeptMemory } from './kept-memory.ts';
+import type { LanguageModel, Reading } from './language-model.ts';
 import { logNormalizer } from './token-scorer.ts';
-
-type Tensors = Readonly<Record<string, Tensor>>;
 
 export interface RememberingModelInit {
   readonly threads: number;
@@ -52,135 +52,40 @@ function adapterTensors({ adapters = [], tensors }: Checkpoint): Tensors {
   ]);
 }
 
-/** What the graph keeps of each text. */
-const partsOf = ({ graph }: Model): KeptShape['parts'] =>
-  graph.inputs.flatMap(({ name, shape = [] }) =>
-    name.startsWith('past.')
-      ? [
-          {
-            name: name.slice(5),
-            heads: Number(shape[1]),
-            width: Number(shape[3]),
-            ...(typeof shape[2] === 'number' && { rows: shape[2] }),
-          },
-        ]
-      : [],
-  );
-
-/** Whoever waits for something else in this process gets a turn. */
-const letOthers = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-
-interface Opened {
-  readonly session: InPlaceSession;
-  readonly parts: KeptShape['parts'];
-  readonly vocabulary: number;
-  readonly context: number;
-  readonly inputs: ReadonlySet<string>;
-}
-
-type Buffers = ReturnType<KeptMemory['buffersOf']>;
-
-/** The inputs and outputs that stay the same from token to token. */
-interface Binding {
-  readonly buffers: Buffers;
-  readonly feeds: Record<string, Tensor>;
-  readonly fetches: Record<string, Tensor>;
-}
-
-class RememberedTexts implements Reading {
-  readonly #model: Opened;
-  readonly #adapters: Tensors;
-  #memory: KeptMemory | undefined;
-  #binding: Binding | undefined;
-  /** Tokens of each text so far. */
-  #lengths: number[] = [];
-
-  constructor(model: Opened, adapters: Tensors) {
-    this.#model = model;
-    this.#adapters = adapters;
-  }
-
-  async read(tokens: readonly (readonly number[])[]): Promise<readonly Float32Array[]> {
-    const { parts, context } = this.#model;
-    this.#memory ??= new KeptMemory({ parts, texts: tokens.length }, context);
-    if (this.#lengths.length === 0) this.#lengths = tokens.map(() => 0);
-    this.#memory.reserve(Math.max(...tokens.map((text, at) => text.length + (this.#lengths[at] ?? 0))));
-    if (tokens.every(({ length }) => length === 1))
-      return rowsOf(await this.#run(tokens, this.#memory), tokens.length);
-    const logits: Float32Array[] = [];
-    for (const [at, text] of tokens.entries()) logits.push(await this.#readAlone(text, at, this.#memory));
-    return logits;
-  }
-
-  async *readAll(text: readonly number[]): AsyncGenerator<Float32Array> {
-    const { parts, context } = this.#model;
-    const memory = new KeptMemory({ parts, texts: 1 }, context);
-    memory.reserve(text.length);
-    for (let from = 0; from < text.length; from += readAtOnceMax) {
-      const piece = text.slice(from, from + readAtOnceMax);
-      yield* rowsOf(await this.#run([piece], memory, 0, piece.length), piece.length);
-      await letOthers();
-    }
-  }
-
-  async #readAlone(text: readonly number[], at: number, memory: KeptMemory): Promise<Float32Array> {
-    let logits = new Float32Array();
-    for (let from = 0; from < text.length; from += readAtOnceMax) {
-      logits = await this.#run([text.slice(from, from + readAtOnceMax)], memory, at);
-      await letOthers();
-    }
-    return logits;
-  }
-
-  #bind(buffers: Buffers): Binding {
-    if (this.#binding?.buffers === buffers) return this.#binding;
-    const feeds = Object.fromEntries(
-      Object.entries(this.#adapters).filter(([name]) => this.#model.inputs.has(name)),
-    );
-    const fetches: Record<string, Tensor> = {};
-    for (const { name, shape, values } of buffers) {
-      const tensor = createTensor('float32', values, shape);
-      feeds[`past.${name}`] = tensor;
-      fetches[`present.${name}`] = tensor;
-    }
-    this.#binding = { buffers, feeds, fetches };
-    return this.#binding;
-  }
-
-  /** Reads as many tokens of each text, or those of one. */
-  async #run(
-    tokens: readonly (readonly number[])[],
-    memory: KeptMemory,
-    alone?: number,
-    predictions = 1,
-  ): Promise<Float32Array<ArrayBuffer>> {
-    const { session, vocabulary, inputs } = this.#model;
-    const before = alone === undefined ? this.#lengths : [this.#lengths[alone] ?? 0];
-    const added = tokens[0]?.length ?? 0;
-    const lengths = before.map((length) => length + added);
-    const shape = [tokens.length, added];
-    const positions = before.flatMap((length) => Array.from({ length: added }, (_, at) => length + at));
-    const logits = new Float32Array(tokens.length * predictions * vocabulary);
-    const { feeds, fetches } = this.#bind(memory.buffersOf(alone));
-    const changing: Tensors = {
-      tokens: createTensor('int64', BigInt64Array.from(tokens.flat(), BigInt), shape),
-      positions: createTensor('int64', BigInt64Array.from(positions, BigInt), shape),
-      last: createTensor(
-        'int32',
-        Int32Array.from(lengths, (length) => length - 1),
-        [tokens.length],
-      ),
-      total: createTensor('int32', Int32Array.of(Math.max(...lengths)), []),
-      predictions: createTensor('int64', BigInt64Array.of(BigInt(predictions)), [1]),
-    };
-    for (const [name, tensor] of Object.entries(changing)) if (inputs.has(name)) feeds[name] = tensor;
-    fetches.logits = createTensor('float32', logits, [tokens.length, predictions, vocabulary]);
-    await session.run(feeds, fetches);
-    if (alone === undefined) this.#lengths = lengths;
-    else this.#lengths[alone] = lengths[0] as number;
-    return logits;
+async function* readAll(
+  decoder: KeptDecoder,
+  adapters: Tensors,
+  text: readonly number[],
+): AsyncGenerator<Float32Array> {
+  const memory = new KeptMemory(decoder.parts, 1, text.length);
+  for (let cached = 0; cached < text.length; cached += readAtOnceMax) {
+    const added = text.slice(cached, cached + readAtOnceMax);
+    yield* await decoder.run({
+      memory,
+      adapters,
+      slot: 0,
+      texts: [{ cached, added }],
+      predictions: added.length,
+    });
   }
 }
+
+function readingIn(batch: Batch, decoder: KeptDecoder, adapters: Tensors): Reading {
+  const texts: BatchedText[] = [];
+  return {
+    read(tokens) {
+      while (texts.length < tokens.length) texts.push(batch.add(adapters));
+      return Promise.all(tokens.map((added, at) => (texts[at] as BatchedText).read(added)));
+    },
+    readAll: (text) => readAll(decoder, adapters, text),
+    end(reason) {
+      for (const text of texts) text.end(reason);
+    },
+  };
+}
+
+/** The texts of one reading wait for each other, so none may wait for a slot. */
+const unlimited: BatchLimits = { texts: Infinity, bytes: Infinity, tokens: Infinity };
 
 /** A model whose adapters can be exchanged while it is open. */
 export interface RememberingModel extends LanguageModel {
@@ -212,17 +117,17 @@ export async function createRememberingModel(
   init: RememberingModelInit,
 ): Promise<RememberingModel> {
   const { model, session } = await load(checkpoint, init);
-  const logits = model.graph.outputs.find(({ name }) => name === 'logits');
-  const opened: Opened = {
-    session,
-    parts: partsOf(model),
-    vocabulary: Number(logits?.shape?.at(-1)),
-    context: contextOf(checkpoint),
-    inputs: new Set(model.graph.inputs.map(({ name }) => name)),
-  };
+  const context = contextOf(checkpoint);
+  const decoder = createKeptDecoder(model, session, context);
+  const batch = new Batch(decoder, {
+    texts: batchTextsMax,
+    bytes: batchBytesMax,
+    tokens: fixedRotaryLength(checkpoint),
+  });
+  const close = (): Promise<void> => batch.idle().then(() => session.release());
   let adapters = adapterTensors(checkpoint);
   async function lossOf(tokens: readonly number[], other: Checkpoint): Promise<number> {
-    const rows = new RememberedTexts(opened, adapterTensors(other)).readAll(tokens.slice(0, -1));
+    const rows = readAll(decoder, adapterTensors(other), tokens.slice(0, -1));
     const losses = await Array.fromAsync(
       rows,
       (logits, at) => logNormalizer(logits) - (logits[tokens[at + 1] as number] as number),
@@ -231,11 +136,15 @@ export async function createRememberingModel(
   }
   return {
     ...(hasPart(checkpoint) && { lossOf }),
-    context: opened.context,
-    begin: () => new RememberedTexts(opened, adapters),
+    context,
+    begin: () => readingIn(new Batch(decoder, unlimited), decoder, adapters),
+    batched() {
+      const current = adapters;
+      return { context, begin: () => readingIn(batch, decoder, current), close };
+    },
     adapt(newer) {
       adapters = adapterTensors(newer);
     },
-    close: () => opened.session.release(),
+    close,
   };
 }

@@ -69,10 +69,15 @@ export interface Written {
   readonly ending: 'end' | 'stop' | 'length';
 }
 
-/** A model of text, ready to continue prompts. Calls wait for those before them. */
+/** A model of text, ready to continue prompts. */
 export interface Writer {
   /** Tokens of a prompt and what is written to it, together. */
   readonly context: number;
+  /**
+   * Whether concurrent calls are batched. Each then uses the weights of the moment it was made, and `close` lets it finish.
+   * Otherwise calls wait for those before them.
+   */
+  readonly batches?: boolean;
   /**
    * Continues several prompts at once. Throws `WriterError` `too-long` for a prompt that leaves no room, `bad-option`,
    * `not-finite` where the model gives no number, `closed`.

@@ -15,3 +15,15 @@ export function tinyModel(context: number): Checkpoint {
   if (!found) throw new Error('expected a checkpoint');
   return { ...found, tokenizer: undefined };
 }
+
+/** With adapters of this size on the perceptrons of a Llama or an LFM2. */
+export function withAdapter(checkpoint: Checkpoint, size: number): Checkpoint {
+  const matrix = (rows: number, columns: number) => ({
+    shape: [rows, columns],
+    read: () => Float32Array.from({ length: rows * columns }, (_, at) => (size * Math.sin(at)) / 4),
+  });
+  const adapters = [...checkpoint.tensors]
+    .filter(([name]) => /(up_proj|w1)\.weight$/.test(name))
+    .map(([weight, { shape }]) => ({ weight, a: matrix(shape[1], 8), b: matrix(8, shape[0]), scale: 1 }));
+  return { ...checkpoint, adapters };
+}

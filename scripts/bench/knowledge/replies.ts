@@ -16,8 +16,6 @@ export type Replies = (question: Question) => string;
 type Place = { readonly model: string } | { readonly directory: string };
 
 const checkout = fileURLToPath(new URL('../../..', import.meta.url));
-/** A batch takes as long as its longest reply. */
-const batchSize = 16;
 
 const keyOf = ({ tokensMax, prompt }: Question): string => `${tokensMax} ${prompt}`;
 
@@ -33,15 +31,14 @@ export async function ask(
   const model = await openChosenModel({ ...place, threads: availableParallelism() });
   try {
     const { writer, tokenizer } = await model.newest();
-    for (const [tokensMax, waiting] of Map.groupBy(missing, (question) => question.tokensMax))
-      while (waiting.length > 0) {
-        const batch = waiting.splice(0, batchSize);
-        const prompts = batch.map(({ prompt }) =>
-          promptOfTurns(tokenizer, [{ role: 'user', content: prompt }]),
-        );
-        const written = await writer.write(prompts, { tokensMax, temperature: 0, seed: '', slides: true });
-        for (const [at, question] of batch.entries()) known[keyOf(question)] = written[at]?.text ?? '';
-      }
+    await Promise.all(
+      missing.map(async (question) => {
+        const prompt = promptOfTurns(tokenizer, [{ role: 'user', content: question.prompt }]);
+        const { tokensMax } = question;
+        const [written] = await writer.write([prompt], { tokensMax, temperature: 0, seed: '', slides: true });
+        known[keyOf(question)] = written?.text ?? '';
+      }),
+    );
     return replies;
   } finally {
     await model.close();

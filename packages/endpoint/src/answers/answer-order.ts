@@ -1,5 +1,6 @@
 /** What becomes of an order: it waits for its turn, and then the newest model writes. */
 import { randomUUID } from 'node:crypto';
+import { choicesTogether } from '../defaults.ts';
 import type { ModelNow, NewestModel } from '../newest-model.ts';
 import type { Order } from '../requests/order.ts';
 import { checkName, fullNameOf, namesOf, partIn } from './model-name.ts';
@@ -34,13 +35,14 @@ export const answerOrder = (
   order: Order,
   { prefix, reply, signal }: { readonly prefix: string; readonly reply: Reply; readonly signal: AbortSignal },
 ): Promise<Answered> =>
-  line.enter(async () => {
+  line.enter(async (turn) => {
     const now = await model.newest({ part: partIn(order.model, name), text: order.text });
+    turn.use(now.writer);
     checkName(order.model, namesOf(name, model.parts?.()), now);
     const head = headOf(prefix, name, now);
     reply.begin(head);
     let logprobs = 0;
-    const written = await writeChoices(order, {
+    const writing = writeChoices(order, {
       writer: now.writer,
       signal,
       onText: reply.addText,
@@ -50,6 +52,9 @@ export const answerOrder = (
         reply.addToken(token, choice);
       },
     });
+    // An order with many choices is a batch by itself, and keeps the writer's queue short by keeping its turn.
+    if (now.writer.batches && order.prompts.length <= choicesTogether) turn.pass();
+    const written = await writing;
     const completion = written.reduce((sum, { tokens }) => sum + tokens, 0);
     const usage: Usage = {
       prompt_tokens: order.promptTokens,

@@ -10,15 +10,14 @@ interface WriteInit {
   onToken(token: ScoredToken, choice: number): void;
 }
 
-/** Writes all choices of an order, a few at once. */
+/** Writes all choices of an order, a few in each call. A writer that batches gets all calls before this returns. */
 export async function writeChoices(
   { prompts, seed, tokensMax, temperature, topP, frequencyPenalty, presencePenalty, logprobs, stop }: Order,
   { writer, signal, onText, onReasoning, onToken }: WriteInit,
 ): Promise<readonly Written[]> {
-  const written: Written[] = [];
-  while (written.length < prompts.length) {
-    const first = written.length;
-    const together = await writer.write(prompts.slice(first, first + choicesTogether), {
+  const failed = new AbortController();
+  const write = (first: number): Promise<readonly Written[]> =>
+    writer.write(prompts.slice(first, first + choicesTogether), {
       tokensMax,
       temperature,
       topP,
@@ -27,11 +26,15 @@ export async function writeChoices(
       logprobs: logprobs && { ...logprobs, onToken: (token, prompt) => onToken(token, first + prompt) },
       stop,
       seed: `${seed}/${first}`,
-      signal,
+      signal: AbortSignal.any([signal, failed.signal]),
       onText: (text, prompt) => onText(text, first + prompt),
       onReasoning: onReasoning && ((text, prompt) => onReasoning(text, first + prompt)),
     });
-    written.push(...together);
+  const firsts = [...prompts.keys()].filter((index) => index % choicesTogether === 0);
+  try {
+    return (await (writer.batches ? Promise.all(firsts.map(write)) : Array.fromAsync(firsts, write))).flat();
+  } catch (error) {
+    failed.abort(error);
+    throw error;
   }
-  return written;
 }

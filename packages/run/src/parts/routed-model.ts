@@ -38,6 +38,8 @@ class RoutedModel implements NewestModel {
   /** The part that answers unless a request names another. */
   readonly #fixed: string | undefined;
   #last: string;
+  /** Identifies the weights that the model has. Answers are batched only while these stay. */
+  #adapted: string | undefined;
 
   constructor(part: string | undefined, components: RoutedModelComponents) {
     const { access, common, model } = components;
@@ -69,9 +71,11 @@ class RoutedModel implements NewestModel {
     const { common, model } = this.#components;
     const name = part ?? (await this.#fitting(text ?? ''));
     const state = await this.#stateOf(name);
-    model.adapt(checkpointOf(state));
     this.#last = name;
     const { height: round, stateRoot } = state;
+    const wanted = `${name} ${round} ${stateRoot}`;
+    if (wanted !== this.#adapted) model.adapt(checkpointOf(state));
+    this.#adapted = wanted;
     return {
       writer: this.#writer,
       tokenizer: common.tokenizer,
