@@ -77,22 +77,28 @@ async function* isRight(model: MeasuredModel, { query, choices, gold }: Question
 /** The likeliest token of text, or the end of the text; of equals the first. */
 function likeliest(logits: Float32Array, tokenizer: MeasuredModel['tokenizer']): number {
   let best = -1;
-  for (const [token, logit] of logits.entries())
-    if (!(logit <= (logits[best] ?? Number.NEGATIVE_INFINITY)))
+  for (let token = 0; token < logits.length; token++)
+    if (!((logits[token] as number) <= (logits[best] ?? Number.NEGATIVE_INFINITY)))
       if (token === tokenizer.end || tokenizer.isText(token)) best = token;
   return best;
 }
 
-/** A model that gives no numbers keeps to nothing. */
-async function* keepsTo(model: MeasuredModel, { prompt, must, mustNot, bytes }: PromptItem): Passes<boolean> {
-  const { tokenizer, context } = model;
+async function lastLogits(model: MeasuredModel, window: readonly number[]): Promise<Float32Array> {
+  const logits = await model.logits(BigInt64Array.from(window, BigInt));
+  return logits.subarray(-logits.length / window.length);
+}
+
+/** Whether the greedy continuation of a prompt fits its patterns. A model that gives no numbers keeps to nothing. */
+export async function* keepsTo(
+  { tokenizer, context }: Omit<MeasuredModel, 'logits'>,
+  nextLogits: (window: readonly number[]) => Promise<Float32Array>,
+  { prompt, must, mustNot, bytes }: PromptItem,
+): Passes<boolean> {
   const tokens = encodePrompt(tokenizer, prompt);
   const promptLength = tokens.length;
   let written = '';
   while (tokens.length - promptLength < bytes && bytesOf(written) < bytes) {
-    const window = BigInt64Array.from(tokens.slice(-context), BigInt);
-    const logits = await model.logits(window);
-    const last = logits.subarray(-logits.length / window.length);
+    const last = await nextLogits(tokens.slice(-context));
     const next = likeliest(last, tokenizer);
     yield;
     if (!Number.isFinite(last[next])) return false;
@@ -120,7 +126,7 @@ function measured(model: MeasuredModel, set: EvaluationSet): Passes<number> {
     case 'choices':
       return shareOf(set.items, (item) => isRight(model, item));
     case 'prompts':
-      return shareOf(set.items, (item) => keepsTo(model, item));
+      return shareOf(set.items, (item) => keepsTo(model, (window) => lastLogits(model, window), item));
     default:
       return set satisfies never;
   }

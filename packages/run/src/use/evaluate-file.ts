@@ -1,9 +1,30 @@
 import { contextOf, graphOf, isCheckpoint, openCheckpoint } from '@murmuration/checkpoints';
-import { createExportedModel, type ExportedModel, openTextModel } from '@murmuration/evaluator';
+import {
+  createExportedModel,
+  type ExportedModel,
+  openTextModel,
+  readExportedModel,
+} from '@murmuration/evaluator';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
+import type { PromptedModel } from './measure-prompts.ts';
+import { checkpointOf } from './newest-model.ts';
 
 /** Tokens that an open model looks back while it is measured: more take memory, and hardly change the loss. */
 const contextMax = 512;
+
+function readCheckpoint(file: string): PromptedModel {
+  const checkpoint = openCheckpoint(file);
+  const tokenizer = checkpoint.tokenizer ? openTokenizer(checkpoint.tokenizer) : byteTokenizer;
+  return { checkpoint, tokenizer, context: Math.min(contextMax, contextOf(checkpoint)) };
+}
+
+/** Nothing for a model that was imported as ONNX. */
+export function promptedModelIn(file: string): PromptedModel | undefined {
+  if (isCheckpoint(file)) return readCheckpoint(file);
+  const exported = readExportedModel(file);
+  const checkpoint = checkpointOf(exported);
+  return checkpoint && { checkpoint, context: exported.context, tokenizer: exported.tokenizer };
+}
 
 /**
  * Opens a model of text on disk to measure it: an open one (a folder of Hugging Face, a GGUF file), or what
@@ -11,9 +32,7 @@ const contextMax = 512;
  */
 async function openFile(file: string): Promise<ExportedModel> {
   if (!isCheckpoint(file)) return openTextModel(file);
-  const checkpoint = openCheckpoint(file);
-  const tokenizer = checkpoint.tokenizer ? openTokenizer(checkpoint.tokenizer) : byteTokenizer;
-  const context = Math.min(contextMax, contextOf(checkpoint));
+  const { checkpoint, context, tokenizer } = readCheckpoint(file);
   return createExportedModel({ model: graphOf(checkpoint), context, tokenizer }, file);
 }
 

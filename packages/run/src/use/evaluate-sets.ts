@@ -1,4 +1,5 @@
 /** Measures a model of text on evaluation sets: those that people name, or those of its run. */
+import { availableParallelism } from 'node:os';
 import {
   decodeSet,
   type EvaluationSet,
@@ -9,6 +10,7 @@ import {
 } from '@murmuration/evaluations';
 import type { OfflineRun } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
+import { measurePrompts, type PromptedModel, withPromptedModel } from './measure-prompts.ts';
 import { type NamedSet, openNamedSets, type SetLimit } from './named-sets.ts';
 import type { ModelPlace } from './newest-model.ts';
 import { type EvaluateOptions, withOffline } from './use-model.ts';
@@ -73,21 +75,27 @@ async function measureInParts(
   return { value: Math.round((right / items) * millionths), items };
 }
 
+const hasPrompts = ({ set }: NamedSet): boolean => set.kind === 'prompts';
+
 export async function measureNamedSets(
   options: EvaluateSetsOptions,
   onResult?: (result: EvaluatedSet) => void,
 ): Promise<readonly EvaluatedSet[]> {
   const named = options.sets && (await openNamedSets(options.sets));
+  const { threads = 'file' in options ? availableParallelism() : 1 } = options;
   async function measureEach(
     sets: readonly LimitedSet[],
+    prompted: PromptedModel | undefined,
     measure: (set: EvaluationSet) => Promise<SetResult>,
   ): Promise<readonly EvaluatedSet[]> {
     const results: EvaluatedSet[] = [];
     for (const [index, { name, set, limit }] of sets.entries()) {
       const place = { name, number: index + 1, count: sets.length };
-      const measured = await measureInParts(set, measure, (share) =>
-        options.onProgress?.({ ...place, share }),
-      );
+      const onShare = (share: number): void => options.onProgress?.({ ...place, share });
+      const measured =
+        prompted && set.kind === 'prompts'
+          ? await measurePrompts(prompted, set.items, threads, onShare)
+          : await measureInParts(set, measure, onShare);
       const result = { name, kind: set.kind, ...measured, ...(limit && { limit }) };
       results.push(result);
       onResult?.(result);
@@ -95,21 +103,25 @@ export async function measureNamedSets(
     return results;
   }
   if ('file' in options) {
-    const { withFile } = await import('./evaluate-file.ts');
+    const { promptedModelIn, withFile } = await import('./evaluate-file.ts');
     return withFile(options.file, (model) =>
-      measureEach(named ?? [], async (set) => {
-        const passes = measureSet(model, set);
-        for (;;) {
-          const pass = await passes.next();
-          if (pass.done) return pass.value;
-        }
-      }),
+      measureEach(
+        named ?? [],
+        named?.some(hasPrompts) ? promptedModelIn(options.file) : undefined,
+        async (set) => {
+          const passes = measureSet(model, set);
+          for (;;) {
+            const pass = await passes.next();
+            if (pass.done) return pass.value;
+          }
+        },
+      ),
     );
   }
-  return withOffline(options, async (offline) =>
-    measureEach(named ?? (await setsOfRun(offline)), async (set) => {
-      const [result] = await offline.engine.evaluateSets([set]);
-      return result as SetResult;
-    }),
-  );
+  return withOffline(options, async (offline) => {
+    const sets = named ?? (await setsOfRun(offline));
+    const measure = (prompted?: PromptedModel): Promise<readonly EvaluatedSet[]> =>
+      measureEach(sets, prompted, async (set) => (await offline.engine.evaluateSets([set]))[0] as SetResult);
+    return sets.some(hasPrompts) ? withPromptedModel(offline, options, measure) : measure();
+  });
 }

@@ -74,7 +74,7 @@ export interface NewestModel {
   readonly name: string;
   /** The model after the newest certified round. What is being written by an older one goes on. */
   newest(wish?: PartWish): Promise<ReadyModel>;
-  /** Names of the parts that can answer, if the model has parts. They share one writer: let it finish before the next wish. */
+  /** Names of the parts that can answer, if the model has parts. They share one writer: call it before the next wish. */
   parts?(): readonly string[];
   /**
    * The model before the first round; absent for a file. It and the newest model replace each other in memory: finish
@@ -101,7 +101,7 @@ export function storageFor(checkpoint: Checkpoint, mayRound: boolean): Omit<Reme
 }
 
 /** A file that `exportModel` wrote as the checkpoint that it is, if it is one. */
-function checkpointOf({ model }: ExportedFile): Checkpoint | undefined {
+export function checkpointOf({ model }: ExportedFile): Checkpoint | undefined {
   const merged = mergeAdapters(model);
   const weights = merged.graph.initializers.flatMap(({ name, type, shape, data }): [string, Values][] =>
     type === 'float32' ? [[name, { shape, read: () => data as Float32Array }]] : [],

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { type EvaluationSet, measureSet, shippedSet } from '@murmuration/evaluations';
 import { textModel } from '@murmuration/peer';
+import { loadRuntime } from '@murmuration/training';
 import {
   type ChosenSet,
   evaluateSets,
@@ -14,6 +15,7 @@ import {
   setsToFoundWith,
 } from '../../src/index.ts';
 import { withFile } from '../../src/use/evaluate-file.ts';
+import { withOffline } from '../../src/use/use-model.ts';
 
 const model = textModel({ context: 32, width: 16, layers: 1, heads: 2 });
 const question = { question: 'Is it late?', choices: ['no', 'yes'], answer: 1 };
@@ -66,6 +68,30 @@ describe('the evaluation sets of a run', () => {
       fromFile.map(({ value }) => value),
       results.map(({ value }) => value),
     );
+  });
+
+  test('of prompts are batched, with the result of the engine, also beyond the context', async (t) => {
+    const place = { directory: join(directory, 'prompted') };
+    await found({ ...place, name: 'prompted', model });
+    const items = [...'abcdefghijklmnop'].map((letter, at) => ({
+      prompt: letter.repeat(2 * at + 1),
+      must: ['/[a-h]/'],
+      mustNot: [],
+      bytes: 4,
+    }));
+    const [path, file] = [join(directory, 'prompts.jsonl'), join(directory, 'prompted.onnx')];
+    writeFileSync(path, items.map(({ mustNot, ...item }) => JSON.stringify(item)).join('\n'));
+    await exportModel({ ...place, file });
+    const [expected] = await withOffline(place, ({ engine }) =>
+      engine.evaluateSets([{ kind: 'prompts', items }]),
+    );
+    const { mock } = t.mock.method((await loadRuntime()).InferenceSession.prototype, 'run');
+    for (const where of [place, { file }]) {
+      mock.resetCalls();
+      const [result] = await evaluateSets({ ...where, sets: [path], threads: 1 });
+      assert.equal(result.value, expected.value);
+      assert.ok(mock.calls.some(({ arguments: [feeds] }) => feeds.tokens.dims[0] > 1));
+    }
   });
 
   test('have limits in the unit of their kind', async () => {

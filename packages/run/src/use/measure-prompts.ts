@@ -1,0 +1,85 @@
+/** Measures a set of prompts with batched generation. The weights stay exact, so the result is that of the peers. */
+import type { Checkpoint } from '@murmuration/checkpoints';
+import { type MeasuredModel, millionths, type PromptItem, type SetResult } from '@murmuration/evaluations';
+import { keepsTo } from '@murmuration/evaluations/internal';
+import type { OfflineRun, StateChoice } from '@murmuration/peer';
+import { loadRuntime } from '@murmuration/training';
+import { createRememberingModel, type LanguageModel, type Reading } from '@murmuration/writer';
+import { readCommonModel } from './common-model.ts';
+import { storageFor } from './newest-model.ts';
+
+export interface PromptedModel extends Pick<MeasuredModel, 'context' | 'tokenizer'> {
+  readonly checkpoint: Checkpoint;
+}
+
+/** Enough to fill a batch. */
+const promptsTogether = 32;
+
+/** Gives `work` the engine's model as a checkpoint, unless it is none, or too large for a copy in float32. */
+export async function withPromptedModel<Result>(
+  { run, store, round }: OfflineRun,
+  choice: StateChoice,
+  work: (model?: PromptedModel) => Promise<Result>,
+): Promise<Result> {
+  if (run.data.kind !== 'text') return work();
+  const common = await readCommonModel(store.directory, choice);
+  try {
+    const state = common.newest();
+    const checkpoint = state.height === round && state.checkpoint({ adapters: 'beside' });
+    if (!checkpoint || storageFor(checkpoint, false).usesFiles) return await work();
+    return await work({ checkpoint, context: run.data.context, tokenizer: common.tokenizer });
+  } finally {
+    common.close();
+  }
+}
+
+/** Once a prompt's window slides, each token needs a new KV cache. */
+async function isKept(
+  model: LanguageModel,
+  { context, tokenizer }: PromptedModel,
+  item: PromptItem,
+): Promise<boolean> {
+  let reading: Reading = model.begin();
+  let cached = 0;
+  async function nextLogits(window: readonly number[]): Promise<Float32Array> {
+    if (cached === context) {
+      reading.end?.();
+      [reading, cached] = [model.begin(), 0];
+    }
+    const [logits] = await reading.read([window.slice(cached)]);
+    cached = window.length;
+    return logits as Float32Array;
+  }
+  try {
+    const passes = keepsTo({ context, tokenizer }, nextLogits, item);
+    for (;;) {
+      const pass = await passes.next();
+      if (pass.done) return pass.value;
+    }
+  } finally {
+    reading.end?.();
+  }
+}
+
+export async function measurePrompts(
+  prompted: PromptedModel,
+  items: readonly PromptItem[],
+  threads: number,
+  onShare: (share: number) => void,
+): Promise<SetResult> {
+  onShare(0);
+  await loadRuntime();
+  const { checkpoint } = prompted;
+  const model = await createRememberingModel(checkpoint, { threads, ...storageFor(checkpoint, false) });
+  const waiting = items.values();
+  let [done, right] = [0, 0];
+  const workers = Array.from({ length: promptsTogether }, async () => {
+    for (const item of waiting) {
+      if (await isKept(model.batched?.() ?? model, prompted, item)) right++;
+      onShare(++done / items.length);
+    }
+  });
+  await Promise.allSettled(workers);
+  await Promise.all([model.close(), ...workers]);
+  return { value: Math.round((right / items.length) * millionths), items: items.length };
+}
