@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { byteTokenizer as tokenizer } from '@murmuration/tokenizer';
 import { createRememberingModel, createWriter } from '@murmuration/writer';
 import OpenAI from 'openai';
+import { tinyModel } from '../../../test/tiny-model.ts';
 import { until } from '../../../test/until.ts';
-import { tinyModel } from '../../writer/test/tiny-model.ts';
 import { createWaitingLine } from '../src/answers/waiting-line.ts';
 import { createEndpoint } from '../src/index.ts';
 

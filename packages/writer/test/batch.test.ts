@@ -4,11 +4,11 @@ import { keepingGraphOf } from '@murmuration/checkpoints';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { loadRuntime, openInPlaceSession } from '@murmuration/training';
 import { readFixture, wideLlama } from '../../../test/tiny-checkpoints.ts';
+import { tinyModel, withAdapter } from '../../../test/tiny-model.ts';
 import { Batch } from '../src/batch.ts';
 import { createRememberingModel, createWriter } from '../src/index.ts';
 import { createKeptDecoder } from '../src/kept-decoder.ts';
 import { slotBytes } from '../src/kept-memory.ts';
-import { tinyModel, withAdapter } from './tiny-model.ts';
 
 const { prototype: sessions } = (await loadRuntime()).InferenceSession;
 

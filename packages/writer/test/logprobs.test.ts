@@ -4,6 +4,7 @@ import { graphOf } from '@murmuration/checkpoints';
 import { createExportedModel } from '@murmuration/evaluator';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { loadRuntime } from '@murmuration/training';
+import { tinyModel } from '../../../test/tiny-model.ts';
 import {
   createRememberingModel,
   createRereadingModel,
@@ -12,7 +13,6 @@ import {
   type ScoredToken,
   type Writer,
 } from '../src/index.ts';
-import { tinyModel } from './tiny-model.ts';
 
 const context = 24;
 const checkpoint = tinyModel(context);

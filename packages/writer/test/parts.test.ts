@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { addPart, isPartWeight, mergePart } from '@murmuration/checkpoints';
+import { tinyModel } from '../../../test/tiny-model.ts';
 import { createRememberingModel } from '../src/index.ts';
 import { logNormalizer } from '../src/token-scorer.ts';
-import { tinyModel } from './tiny-model.ts';
 
 test('lossOf and adapt compute with another part what its dense model computes', async () => {
   const untrained = addPart(tinyModel(16), 8);

@@ -3,6 +3,7 @@ import { after, test } from 'node:test';
 import { byteTokenizerSource, graphOf } from '@murmuration/checkpoints';
 import { createExportedModel } from '@murmuration/evaluator';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
+import { tinyModel } from '../../../test/tiny-model.ts';
 import {
   createRememberingModel,
   createRereadingModel,
@@ -12,7 +13,6 @@ import {
   promptOfTurns,
   type Writer,
 } from '../src/index.ts';
-import { tinyModel } from './tiny-model.ts';
 
 const context = 48;
 const checkpoint = tinyModel(context);
