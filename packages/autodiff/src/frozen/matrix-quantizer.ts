@@ -132,6 +132,8 @@ export function* quantizedMatrices(
     [rotate('plain', loadRows()), rotate('transposed', loadColumns()), round()],
     columnsAt + 4 * Math.max(...matrices.map(widthOf)),
   );
+  // In one piece, since V8 collects all garbage after each 64 MB of new arrays.
+  let free = new Int8Array(matrices.reduce((sum, { from, to }) => sum + from * to, 0));
   for (const [name, alike] of Map.groupBy(matrices, ({ weight }) => weight.name))
     for (const matrix of alike) {
       const { from, to, transposed } = matrix;
@@ -151,6 +153,9 @@ export function* quantizedMatrices(
       // In place: bytes never overtake the values that they are made of.
       for (let row = 0; row < from; row++)
         functions.round(Math.ceil(to / 16), rotatedAt + row * stride, rotatedAt + row * to, columnsAt);
-      yield { matrix, scales, numbers: new Int8Array(new Int8Array(memory.buffer, rotatedAt, from * to)) };
+      const numbers = free.subarray(0, from * to);
+      free = free.subarray(numbers.length);
+      numbers.set(new Int8Array(memory.buffer, rotatedAt, numbers.length));
+      yield { matrix, scales, numbers };
     }
 }

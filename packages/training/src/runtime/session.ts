@@ -21,13 +21,13 @@ const badGraph = (did: string, error: unknown): EngineError =>
 
 /**
  * onnxruntime loses symbolic sizes at each Reshape. It then finds no buffer to reuse, after a search that is quadratic in
- * the number of nodes: 20 seconds for 7,000.
+ * the number of nodes: 20 seconds for 7,000. The shapes of products save another third of the loading time.
  */
-function reshapedIn(model: Model): readonly ValueInfo[] {
+function lostShapesIn(model: Model): readonly ValueInfo[] {
   const known = inferShapes(model);
   return model.graph.nodes.flatMap(({ operator, outputs: [name = ''] }) => {
     const { type, shape } = known.get(name) ?? {};
-    return operator === 'Reshape' && type && shape ? [{ name, type, shape }] : [];
+    return ['Reshape', 'Gemm'].includes(operator) && type && shape ? [{ name, type, shape }] : [];
   });
 }
 
@@ -45,7 +45,7 @@ export async function loadSession(
   const { InferenceSession } = runtime();
   try {
     return await InferenceSession.create(
-      writeModelWithShapes(model, disabledOptimizers === 'all' ? reshapedIn(model) : []),
+      writeModelWithShapes(model, disabledOptimizers === 'all' ? lostShapesIn(model) : []),
       {
         executionProviders: [provider],
         intraOpNumThreads: threads,
