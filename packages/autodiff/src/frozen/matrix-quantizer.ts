@@ -1,5 +1,5 @@
 /**
- * Rotates and rounds the matrices of integer products, in WebAssembly SIMD. Every engine does that for the whole model
+ * Computes what `quantizingGraph` does, in WebAssembly SIMD. Every engine does that for the whole model
  * before its first step. Lanes are neighbouring columns of the result, so none depends on another.
  */
 import {
@@ -75,11 +75,7 @@ const loadColumns = (): readonly Code[] => [
   ...butterflies(1, pick(0, 4, 1, 5), pick(2, 6, 3, 7)),
 ];
 
-/**
- * The Walsh–Hadamard transform of a block of rows, unscaled, and each column's largest magnitude. AVX2 adds each two
- * neighbouring products in 16 bits and saturates, so the sum of such two weights must be within ±127, too
- * (±128 after rounding, and 255 · 128 < 2¹⁵).
- */
+/** The Walsh–Hadamard transform of a block of rows, unscaled, and each column's largest value or sum of two neighbours. */
 function rotate(name: string, loads: readonly Code[]): WasmFunction {
   const limited = range(rotationLength, 2).flatMap((row) => {
     const [a, b] = [get(rows + row), get(rows + row + 1)];

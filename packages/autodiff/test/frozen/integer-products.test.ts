@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, int, type Model, writeModel } from '@murmuration/onnx';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
-import { quantizedMatrices, withIntegerProducts } from '../../src/index.ts';
+import { quantizedMatrices, quantizingGraph, withIntegerProducts } from '../../src/index.ts';
 
 const [from, to] = [64, 40];
 
@@ -29,6 +29,11 @@ async function errorOf(x: Float32Array, values: Float32Array, transposed: boolea
   assert.ok(matrix);
   const [quantized] = quantizedMatrices([matrix], { tensor: () => values });
   assert.ok(quantized);
+  const byGraph = await run(quantizingGraph(matrix), { w: feeds.w });
+  assert.ok(quantized.numbers.every((each, at) => Math.abs(each - Number(byGraph.numbers?.data[at])) <= 1));
+  assert.ok(
+    quantized.scales.every((each, at) => Math.abs(each / Number(byGraph.scales?.data[at]) - 1) < 1e-5),
+  );
   const numbers = new Tensor('int8', quantized.numbers, [from, to]);
   const scales = new Tensor('float32', quantized.scales, [to]);
   const got = (await run(model, { x: feeds.x, [matrix.numbers]: numbers, [matrix.scales]: scales })).y

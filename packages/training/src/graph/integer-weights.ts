@@ -1,5 +1,4 @@
 /** Frozen matrices as products in 8-bit integers read them: one copy for the forward pass, one for the backward pass. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   type FrozenWeight,
   frozenOf,
@@ -32,7 +31,7 @@ async function quantizeMatrices(
   for (const { matrix, numbers, scales } of quantizedMatrices(matrices, frozen)) {
     feeds[matrix.numbers] = createTensor('int8', numbers, [matrix.from, matrix.to]);
     feeds[matrix.scales] = createTensor('float32', scales, [matrix.to]);
-    await nextTurn();
+    await new Promise((resume) => setImmediate(resume));
   }
   return feeds;
 }
