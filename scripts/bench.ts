@@ -13,14 +13,13 @@ interface Question {
 const questions: Readonly<Record<string, () => Promise<Question>>> = {
   step: () => import('./bench/step/index.ts'),
   checkpointing: () => import('./bench/checkpointing/index.ts'),
-  'private-step': () => import('./bench/private-step/index.ts'),
   frozen: () => import('./bench/frozen/index.ts'),
   codec: () => import('./bench/codec/index.ts'),
   tokenizer: () => import('./bench/tokenizer/index.ts'),
   convergence: () => import('./bench/convergence/index.ts'),
   finetune: () => import('./bench/finetune/index.ts'),
   friends: () => import('./bench/friends/index.ts'),
-  startup: () => import('./bench/startup/index.ts'),
+  throughput: () => import('./bench/throughput/index.ts'),
   knowledge: () => import('./bench/knowledge/index.ts'),
   secure: () => import('./bench/secure/index.ts'),
   tables: () => import('./bench/tables/index.ts'),
@@ -53,6 +52,8 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
 const [question = '', ...flags] = process.argv.slice(2);
 const load = Object.hasOwn(questions, question) ? questions[question] : undefined;
 if (!load) {
+  if (['private-step', 'startup'].includes(question))
+    console.error(`The benchmark throughput replaces ${question}: see scripts/bench/throughput/README.md.`);
   console.error(
     `usage: npm run bench -- ${Object.keys(questions).join(' | ')} [options of the question] [--json]`,
   );

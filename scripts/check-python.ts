@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const programs = join(root, 'node_modules/.cache/murmuration/python/bin');
 const examples = join(root, 'packages/trainer/examples');
-const benchmarks = ['friends', 'consortium', 'rivals', 'secure', 'tables'].map((name) =>
+const benchmarks = ['friends', 'consortium', 'rivals', 'secure', 'tables', 'throughput'].map((name) =>
   join(root, 'scripts/bench', name),
 );
 

@@ -18,12 +18,12 @@ export interface PeftOutcome {
   readonly known: number;
 }
 
-/** A Python with PEFT, made in `folder`. */
-export function installPeft(folder: string): string {
+/** A Python with PEFT and other packages, made in `folder`. */
+export function installPeft(folder: string, ...others: readonly string[]): string {
   const python = join(folder, 'bin/python3');
   execFileSync('python3', ['-m', 'venv', folder]);
   // PyTorch alone and first: without this very version pip takes the newest, with some GB of CUDA.
-  for (const name of ['torch==2.13.0', 'peft'])
+  for (const name of ['torch==2.13.0', 'peft', ...others])
     execFileSync(python, ['-m', 'pip', 'install', '--quiet', name]);
   return python;
 }

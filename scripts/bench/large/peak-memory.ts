@@ -1,8 +1,6 @@
 /** Peak resident memory of a process and its descendants together. Linux only. */
 import { readdirSync, readFileSync } from 'node:fs';
 
-const sampleMs = 20;
-
 function treeBytes(pid: number): number {
   try {
     const own = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
@@ -23,7 +21,7 @@ export interface PeakWatch {
 }
 
 /** Samples the sum: the kernel's own peaks of two processes need not coincide. */
-export function watchPeak(pid: number): PeakWatch {
+export function watchPeak(pid: number, sampleMs = 20): PeakWatch {
   let peak = 0;
   const timer = setInterval(() => {
     peak = Math.max(peak, treeBytes(pid));

@@ -15,10 +15,10 @@ export function peakMB(pid: number | undefined): number | undefined {
   return kib === undefined ? undefined : Number(kib) / 1024;
 }
 
-/** Processes that this one has started and that still run. */
-export function childPids(): readonly number[] {
-  const threads = read('/proc/self/status') === undefined ? [] : readdirSync('/proc/self/task');
+/** Processes that a process has started and that still run. */
+export function childPids(pid: number = process.pid): readonly number[] {
+  const threads = read(`/proc/${pid}/status`) === undefined ? [] : readdirSync(`/proc/${pid}/task`);
   return threads.flatMap((thread) =>
-    (read(`/proc/self/task/${thread}/children`) ?? '').split(' ').filter(Boolean).map(Number),
+    (read(`/proc/${pid}/task/${thread}/children`) ?? '').split(' ').filter(Boolean).map(Number),
   );
 }

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { installInto, packInto } from '../../install-package.ts';
 
-/** Version 0.6.0. */
-const commit = 'd680f812';
+/** Version 0.7.0. */
+const commit = '69b4345f';
 
 /** Returns the path of its `murmur` below `folder`. */
 export function installBaseline(folder: string): string {

@@ -1,0 +1,98 @@
+/** Fine-tuning, with and without differential privacy. Times are per example. */
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import type { LogRound } from '@murmuration/run';
+import { until } from '../friends/friend.ts';
+import { eventsIn, jsonOf } from '../friends/json-output.ts';
+import type { Data } from './exchanges.ts';
+import { startStopwatch, type Times } from './processor-time.ts';
+import { firstCertified, model, oneThread, type Plan, type Version, withPeers } from './version.ts';
+
+export interface PlainJob extends Times {
+  /** In certified rounds, of all peers. */
+  readonly examples: number;
+  readonly rounds: number;
+  readonly firstRoundSeconds: number;
+  readonly heldOutLoss: number;
+  /** Mean of the peers. */
+  readonly uploadMB: number;
+  readonly peakGB: number;
+}
+
+export interface PrivateSteps extends Times, Pick<Plan['train'], 'rank' | 'alpha'> {
+  readonly steps: number;
+  /** Expected examples of a step. */
+  readonly lot: number;
+  readonly peakGB: number;
+}
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+/** Rounds in which all plans train on the same number of examples, as near to `examples` as possible. */
+export function equalRounds(plans: readonly Omit<Plan, 'train'>[], examples: number): number[] {
+  const sizes = plans.map(({ batch, accumulate, steps }) => batch * accumulate * steps);
+  let common = 1;
+  while (sizes.some((size) => common % size > 0)) common++;
+  return sizes.map((size) => (Math.max(1, Math.round(examples / common)) * common) / size);
+}
+
+/** From the first command until all peers have exited. */
+export function plainJob(version: Version, { files, heldOut }: Data, rounds: number): Promise<PlainJob> {
+  const stopwatch = startStopwatch();
+  return withPeers(version, files, ['--rounds', `${rounds}`], async ({ founder, peers, plan, peakGB }) => {
+    await firstCertified(peers);
+    const firstRoundSeconds = stopwatch().wallSeconds;
+    await Promise.all(peers.map((peer) => peer.ended()));
+    const { processorSeconds, wallSeconds } = stopwatch();
+    const log = await jsonOf<LogRound>(founder, 'log', '--from', '1');
+    const steps = sum(log.flatMap(({ contributions }) => contributions.map(({ steps }) => steps)));
+    const examples = steps * plan.batch * plan.accumulate;
+    const [result] = await jsonOf<{ loss: number }>(
+      founder,
+      'eval',
+      '--data',
+      heldOut,
+      '--all',
+      ...oneThread,
+    );
+    const sent = peers.map(({ output }) => Number(eventsIn(output, 'status').at(-1)?.status.traffic.sent));
+    return {
+      processorSeconds: processorSeconds / examples,
+      wallSeconds: wallSeconds / examples,
+      examples,
+      rounds: log.length,
+      firstRoundSeconds,
+      heldOutLoss: Number(result?.loss),
+      uploadMB: sum(sent) / sent.length / 1e6,
+      peakGB: peakGB(),
+    };
+  });
+}
+
+/** From the loaded model until the peer has contributed `stepsMin` steps. */
+export const privateSteps = (
+  version: Version,
+  { files, examples }: Data,
+  stepsMin: number,
+): Promise<PrivateSteps> =>
+  withPeers(version, files.slice(0, 1), ['--privacy', 'epsilon=8'], async ({ founder, plan, peakGB }) => {
+    await until(() => eventsIn(founder.outputSoFar, 'opened').find(({ isReading }) => !isReading));
+    const stopwatch = startStopwatch();
+    const steps = await until(() => {
+      const done = sum(eventsIn(founder.outputSoFar, 'contributed').map(({ steps }) => steps));
+      return done >= stepsMin ? done : undefined;
+    });
+    const lot = Math.min(examples, plan.batch * plan.accumulate);
+    const { rank, alpha } = plan.train;
+    return { ...stopwatch(steps * lot), steps, lot, rank, alpha, peakGB: peakGB() };
+  });
+
+/** The same steps by Opacus and PEFT. */
+export const opacusSteps = (python: string, { samples }: Data, ours: PrivateSteps): Times =>
+  JSON.parse(
+    execFileSync(python, [fileURLToPath(new URL('with_opacus.py', import.meta.url))], {
+      input: JSON.stringify({ ...ours, model, samples }),
+      env: { ...process.env, HF_HUB_OFFLINE: '1', HF_HUB_DISABLE_PROGRESS_BARS: '1', OMP_NUM_THREADS: '1' },
+      encoding: 'utf8',
+    }),
+  );
