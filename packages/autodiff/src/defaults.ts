@@ -147,6 +147,15 @@ export const sampledValues = 65_536;
 export const madeBytesMax: number = 32 * 1024 * KiB;
 
 /**
+ * The largest weight, which is the output head, gets up to this many parts of at least this size, so that a part stays in the
+ * CPU's cache. That halves the time of SmolLM2-135M's head on 20 tokens.
+ */
+export const cachedParts: { readonly countMax: number; readonly bytesMin: number } = {
+  countMax: 48,
+  bytesMin: 2 * 1024 * KiB,
+};
+
+/**
  * In a large model a part has up to this share of all weights instead, 147 MB at 7 billion: each part adds nodes, and
  * onnxruntime's time to load a graph grows with their square.
  */

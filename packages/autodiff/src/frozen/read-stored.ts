@@ -14,7 +14,7 @@ import {
   renameValues,
   usedValues,
 } from '@murmuration/onnx';
-import { madeBytesMax, madeShareMax } from '../defaults.ts';
+import { cachedParts, madeBytesMax, madeShareMax } from '../defaults.ts';
 import { elementBytes } from '../element-types.ts';
 import { plainNode } from '../plain-node.ts';
 import { type FrozenWeight, storedLayout } from './frozen-weights.ts';
@@ -62,6 +62,14 @@ const floatBytes = ({ shape }: FrozenWeight): number =>
 const partBytesOf = (weights: readonly FrozenWeight[]): number =>
   Math.max(madeBytesMax, madeShareMax * weights.reduce((sum, weight) => sum + floatBytes(weight), 0));
 
+function partCountOf(weight: FrozenWeight, weights: readonly FrozenWeight[], bytesMax: number): number {
+  const bytes = floatBytes(weight);
+  if (bytes <= bytesMax) return 1;
+  const isLargest = weights.every((other) => floatBytes(other) <= bytes);
+  const cached = isLargest ? Math.min(cachedParts.countMax, Math.floor(bytes / cachedParts.bytesMin)) : 1;
+  return Math.max(cached, Math.ceil(bytes / bytesMax));
+}
+
 /** The weight of which a node only looks up rows. */
 const lookedUp = (node: Node): string | undefined =>
   node.operator === 'Gather' && intOf(node, 'axis', 0) === 0 ? node.inputs[0] : undefined;
@@ -102,7 +110,7 @@ export function readStored(
       return [...added, plainNode('Identity', [rows], node.outputs[0] ?? '')];
     }
     const factor = packed.get(node.inputs[1] ?? '');
-    const count = factor ? Math.ceil(floatBytes(factor) / bytesMax) : 1;
+    const count = factor ? partCountOf(factor, weights, bytesMax) : 1;
     if (factor && count > 1 && canDivide(node, factor)) {
       const range: Range = (from, to) => {
         const [some, added] = adding(() => reading.range(factor, namesOf(factor.name), from, to));
