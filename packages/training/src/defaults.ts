@@ -6,6 +6,9 @@ export const errorTailBytes: number = 4 * KiB;
 /** Progress events reach the parent at most this often: a terminal redraws about four times a second. */
 export const progressMs = 250;
 
+/** A step that has taken so long reports how far it is. */
+export const longStepMs: number = 5 * second;
+
 /**
  * Half of the room for young JavaScript objects. Making the graph of a step leaves many; with Node's 16 MiB the process
  * stays 50 MB larger for good, and 4 MiB take no more time.
@@ -99,6 +102,12 @@ export const plannedPassesMax = 50;
 export const unitNormShare = 0.01;
 
 /**
+ * A private step of a packed model has slices of at most `sliceRows` full rows, between which the engine serves calls. A row's time
+ * follows from the median of the last `timings` passes over `referenceTokens`, with a margin for errors of `cost`.
+ */
+export const pacing = { sliceRows: 8, referenceTokens: 64, timings: 3, margin: 1.1 } as const;
+
+/**
  * A trainer answers after so long at the latest: what it has not given back is lost when it dies. Where no step has been
  * made by then, the next order gets twice the time, up to `orderSecondsMax`.
  */
@@ -161,6 +170,8 @@ export const cost = {
   floatSeconds: 6.5e-11,
   /** Per pair of tokens in a pass and per channel: a weight, divided by the model's width. */
   attentionSeconds: 2.6e-11,
+  /** A pass reads all weights, which takes as long as so many tokens. */
+  passTokens: 16,
   /** Node, onnxruntime and the graphs. */
   processBytes: 200e6,
   /** Per frozen weight: 8 bits and its block's scale. */

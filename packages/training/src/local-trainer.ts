@@ -16,6 +16,8 @@ export interface TrainProgress {
   readonly tokensPerSecond: number;
   /** Absent with a trainer, whose steps may have another size than the run's. */
   readonly stepsPerSecond?: number;
+  /** How much of a long step is done, from 0 to 1. During the first one, `loss` is 0. */
+  readonly stepProgress?: number;
   readonly time: TimeUse;
 }
 

@@ -153,6 +153,7 @@ export async function prepareTrainer(
     const placed = protection
       ? await createLearnerByUnits({
           ...parts,
+          packed,
           protection,
           trainer: trainer && unitsByTrainer(trainer),
           batch,

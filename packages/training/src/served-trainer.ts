@@ -234,6 +234,7 @@ export class ServedTrainer {
       ...context,
       learner,
       source: parted,
+      lots,
       ignored,
       divisor,
       mayStep,

@@ -90,8 +90,16 @@ export function mix(mean: Float32Array, part: Float32Array, share: number): void
     mean[i] = (1 - share) * (mean[i] as number) + share * (part[i] as number);
 }
 
-/** As `createTrainingProgram`, without padding. */
-export async function createPackedTraining(init: PackedTrainingInit): Promise<TrainingProgram> {
+interface PackedTraining {
+  readonly runPacked: RunPass;
+  readonly integers: IntegerWeights;
+  /** For padded rows. */
+  readonly inputs: Inputs;
+  readonly context: number;
+}
+
+/** Throws `EngineError` `too-much-memory` unless the longest pass fits, beside a second gradient. */
+export async function loadPackedTraining(init: PackedTrainingInit): Promise<PackedTraining> {
   const { packed, gradient, sizes, stepBytesMax } = init;
   const shape = sizes.shapes.tokens ?? [];
   const [batch = 1, context = 1] = shape;
@@ -104,6 +112,13 @@ export async function createPackedTraining(init: PackedTrainingInit): Promise<Tr
   });
   const runPacked = await loadPass(training, init, integers);
   const inputs = { tokens: createInput('int64', shape), targets: createInput('int64', shape) };
+  return { runPacked, integers, inputs, context };
+}
+
+/** As `createTrainingProgram`, without padding. */
+export async function createPackedTraining(init: PackedTrainingInit): Promise<TrainingProgram> {
+  const { packed, gradient, stepBytesMax } = init;
+  const { runPacked, integers, inputs, context } = await loadPackedTraining(init);
   // The memory of a row's graph has not been checked against a limit.
   const isFull = ({ counted }: Sequence): boolean =>
     stepBytesMax === undefined && context > passTokensMax && counted >= fullRowShare * context;
@@ -111,7 +126,7 @@ export async function createPackedTraining(init: PackedTrainingInit): Promise<Tr
   let part: Float32Array | undefined;
   return {
     inputs,
-    async run() {
+    async run(_, onPart) {
       const sequences = sequencesIn(inputs, packed.ignored);
       let lossSum = 0;
       let counted = 0;
@@ -122,6 +137,7 @@ export async function createPackedTraining(init: PackedTrainingInit): Promise<Tr
         lossSum += targets * loss;
         counted += targets;
         if (into !== gradient) mix(gradient, into, targets / counted);
+        onPart?.(counted / countedIn(sequences));
       }
       for (const sequence of sequences.filter(isFull)) {
         runRow ??= await loadPass(await rowModelOf(init, context), init, integers);

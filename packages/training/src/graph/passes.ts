@@ -63,6 +63,9 @@ const sum = (values: readonly number[]): number => values.reduce((total, value) 
 export const countedIn = (sequences: readonly Sequence[]): number =>
   sum(sequences.map(({ counted }) => counted));
 
+export const tokensIn = (sequences: readonly Sequence[]): number =>
+  sum(sequences.map(({ tokens }) => tokens.length));
+
 /** Groups of neighbours of about equal size. Only a single sequence may have more than `tokensMax` tokens or targets. */
 function groupsOf(sorted: readonly Sequence[], tokensMax: number): readonly (readonly Sequence[])[] {
   const added = addedBy(sorted);

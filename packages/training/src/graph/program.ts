@@ -30,8 +30,8 @@ import { trimmed } from './trimmed-rows.ts';
 export interface TrainingProgram {
   /** Written before each `run`. */
   readonly inputs: Inputs;
-  /** Resolves to the loss. Masks of dropout are drawn anew by the counter. */
-  run(counter: number): Promise<number>;
+  /** Resolves to the loss. Masks of dropout are drawn anew by the counter. `onPart` gets the share that is done. */
+  run(counter: number, onPart?: (share: number) => void): Promise<number>;
 }
 
 /** A forward pass over any batch, as outside training. */

@@ -1,13 +1,17 @@
 /** Makes the learner of private steps: on the processor, or with the gradients of a trainer. */
 
+import { classesOf } from '@murmuration/autodiff';
 import { sizeInputs } from '@murmuration/datasets';
 import { unitNormShare } from '../defaults.ts';
 import { parameterRanges } from '../optimizers/ranges.ts';
 import type { LearnerInit, PlacedLearner } from '../steps/create-learner.ts';
+import { LotPadding, timingNoiseFactor } from './lot-padding.ts';
 import { createLots, type Lots, paddedSize } from './lots.ts';
+import { PacedLots } from './paced-lots.ts';
 import { createPrivateLearner } from './private-learner.ts';
 import { classFactorsOf, privateModelOf } from './private-model.ts';
 import type { Protection } from './protection.ts';
+import { createSequenceGradients } from './sequence-gradients.ts';
 import { createSingleUnitProgram, createUnitsProgram, type RemoteUnits } from './unit-program.ts';
 
 /** A learner, and where its samples come from. */
@@ -15,7 +19,7 @@ export interface LearnerWithLots extends PlacedLearner {
   readonly lots: Lots;
 }
 
-/** All units of a micro-batch at once where the graph allows that, or one at a time. Throws as `createLearner`. */
+/** One unit a pass for packed models and where a graph needs that, else a whole micro-batch. Throws as `createLearner`. */
 export async function createLearnerByUnits(
   init: Omit<LearnerInit, 'sizes'> & {
     readonly protection: Protection;
@@ -24,15 +28,25 @@ export async function createLearnerByUnits(
     readonly sampleShapes: Readonly<Record<string, readonly number[]>>;
   },
 ): Promise<LearnerWithLots> {
-  const { protection, batch, sampleShapes, optimizer, inner, device, trainer } = init;
+  const { protection, batch, sampleShapes, optimizer, inner, device, trainer, packed } = init;
   const runModel = privateModelOf(init.runModel);
   const classFactors = classFactorsOf(init.runModel);
   const { units, rate, lotSize, budget, randomness } = protection;
   const { trained } = parameterRanges(runModel.declarations, runModel.layout);
   const { clipNorm } = inner;
   const unitNorm = unitNormShare * clipNorm;
+  const ignored =
+    sampleShapes.tokens && sampleShapes.targets?.length ? classesOf(runModel.model)?.ignore : undefined;
   const lotsOf = (size: number): Lots =>
-    createLots(units, { rate, batch: size, lotSize, leftOut: budget.leftOut, classFactors, randomness });
+    createLots(units, {
+      rate,
+      batch: size,
+      lotSize,
+      ignored,
+      leftOut: budget.leftOut,
+      classFactors,
+      randomness,
+    });
   const partsFor = (size: number) => {
     const lots = lotsOf(size);
     const sizes = sizeInputs(runModel.inputs, size, sampleShapes);
@@ -48,6 +62,13 @@ export async function createLearnerByUnits(
     };
   }
   async function byEngine() {
+    if (packed) {
+      const single = partsFor(1);
+      const gradients = await createSequenceGradients({ ...single.init, packed });
+      const padding = new LotPadding({ noise: budget.noise, rate, rowsMax: paddedSize(lotSize, rate) });
+      const paced = new PacedLots({ lots: single.lots, gradients, padding });
+      return { lots: paced, program: paced };
+    }
     const many = partsFor(batch);
     const program = await createUnitsProgram(many.init);
     if (program) return { lots: many.lots, program };
@@ -55,7 +76,7 @@ export async function createLearnerByUnits(
     return { lots: single.lots, program: await createSingleUnitProgram(single.init) };
   }
   const { lots, program } = trainer ? byTrainer(trainer) : await byEngine();
-  const { noise } = budget;
+  const noise = budget.noise * (lots instanceof PacedLots ? timingNoiseFactor : 1);
   const learner = createPrivateLearner({
     program,
     optimizer,

@@ -5,6 +5,7 @@
  */
 import { EngineError } from '@murmuration/base';
 import type { Inputs, SampleSource, UnitData } from '@murmuration/datasets';
+import { sequencesIn, tokensIn } from '../graph/passes.ts';
 import { type PrivateRandomness, secretRandomness } from './secret-random.ts';
 
 export interface Lots extends SampleSource {
@@ -14,6 +15,10 @@ export interface Lots extends SampleSource {
   readonly maskSeeds: readonly string[];
   /** Whether the lot under way has been given as a whole. */
   readonly isStepWhole: boolean;
+  /** How much of it has been given. */
+  readonly stepShare: number;
+  /** Of the newest micro-batch, without padding; 0 unless the samples are text. They must not leave the peer. */
+  readonly tokens: number;
   /** The next micro-batch begins a new lot: which units the rest of one has depends on those before them. */
   discard(): void;
 }
@@ -23,6 +28,8 @@ export interface LotsInit {
   readonly batch: number;
   /** Units that a lot has on average. Without it lots are not padded. */
   readonly lotSize?: number;
+  /** The target of padding, where the samples are text. */
+  readonly ignored?: number | undefined;
   readonly leftOut?: BigUint64Array;
   /** At most 1, by the class in the input `targets`. */
   readonly classFactors?: readonly number[] | undefined;
@@ -30,7 +37,7 @@ export interface LotsInit {
 }
 
 /** Standard deviations above its mean up to which a lot is padded: a few in a thousand are larger. */
-const paddedDeviations = 3;
+export const paddedDeviations = 3;
 
 /** Places that a lot is padded to. */
 export const paddedSize = (lotSize: number, rate: number): number =>
@@ -45,6 +52,7 @@ export function createLots(units: UnitData, init: LotsInit): Lots {
   let lot: readonly number[] = [];
   let given = 0;
   let places = 0;
+  let tokens = 0;
   return {
     weights,
     maskSeeds,
@@ -52,6 +60,12 @@ export function createLots(units: UnitData, init: LotsInit): Lots {
     position: 0,
     get isStepWhole() {
       return given >= places;
+    },
+    get stepShare() {
+      return given / places;
+    },
+    get tokens() {
+      return tokens;
     },
     discard() {
       given = places;
@@ -76,6 +90,8 @@ export function createLots(units: UnitData, init: LotsInit): Lots {
           weights[place] = 0;
         }
       }
+      if (init.ignored !== undefined)
+        tokens = tokensIn(sequencesIn(inputs, init.ignored).slice(0, now.length));
     },
   };
 }

@@ -53,18 +53,25 @@ export async function createSingleUnitProgram(
   };
 }
 
-/** A gradient that is not finite counts as none, like one of weight 0. */
+/** 0 for a gradient that is not finite, which counts as none. */
+export function clipFactor(
+  gradient: Float32Array,
+  trained: readonly CoordinateRange[],
+  unitNorm: number,
+): number {
+  let squares = 0;
+  for (const { start, end } of trained)
+    for (let i = start; i < end; i++) squares += (gradient[i] as number) * (gradient[i] as number);
+  return Number.isFinite(squares) ? Math.min(1, unitNorm / Math.sqrt(squares)) : 0;
+}
+
 function clip(
   gradient: Float32Array,
   trained: readonly CoordinateRange[],
   unitNorm: number,
   weight: number,
 ): void {
-  let squares = 0;
-  for (const { start, end } of trained)
-    for (let i = start; i < end; i++) squares += (gradient[i] as number) ** 2;
-  const norm = Math.sqrt(squares);
-  const scale = Number.isFinite(norm) ? weight * Math.min(1, unitNorm / norm) : 0;
+  const scale = weight * clipFactor(gradient, trained, unitNorm);
   for (const { start, end } of trained)
     if (scale === 0) gradient.fill(0, start, end);
     else if (scale !== 1) for (let i = start; i < end; i++) gradient[i] = scale * (gradient[i] as number);

@@ -39,7 +39,7 @@ export interface LearnerInit extends TrainingGraphInit {
 }
 
 /** Checkpointing is asked for to save memory. */
-export const integerBytesOf = ({ checkpointActivations }: LearnerInit): number =>
+export const integerBytesOf = ({ checkpointActivations }: TrainingGraphInit): number =>
   checkpointActivations ? 0 : integerShareMax * machineMemory().bytes;
 
 function createProgram(given: LearnerInit & ProgramInit, integerBytesMax: number): Promise<TrainingProgram> {

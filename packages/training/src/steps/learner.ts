@@ -26,7 +26,7 @@ export interface Learner extends SharedVectors {
   /** Micro-batches since the last step. */
   readonly collected: number;
   /** Takes one more micro-batch into the gradient; resolves to its loss. Dropout's masks come from the counter. */
-  collect(counter: number, blend?: Blend): Promise<number>;
+  collect(counter: number, blend?: Blend, onPart?: (share: number) => void): Promise<number>;
   /**
    * The gradient of what `inputs` hold, which no step is made of; used until the next call only. Absent where gradients
    * do not come to the host.
@@ -48,8 +48,8 @@ export const createHostLearner = (
   get collected() {
     return optimizer.collected;
   },
-  async collect(counter, blend) {
-    const loss = await program.run(counter);
+  async collect(counter, blend, onPart) {
+    const loss = await program.run(counter, onPart);
     optimizer.collect(blend);
     onCollected?.();
     return loss;

@@ -44,7 +44,7 @@ export function createReplay(init: TrainingInit, parts: ReplayParts, weight: num
   const program = { ...parts, parameters, ...(stepBytesMax !== undefined && { freesMemory: true }) };
   const integers = createIntegerWeights({
     ...parts,
-    integerBytesMax: init.privacy ? 0 : integerBytesOf(parts),
+    integerBytesMax: init.trainer ? 0 : integerBytesOf(parts),
   });
   let predict: Predict | undefined;
   let distill: RunPass | undefined;

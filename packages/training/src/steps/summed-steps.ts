@@ -56,7 +56,7 @@ export class SummedSteps {
       get collected() {
         return learner.collected;
       },
-      collect: (counter, blend) => learner.collect(counter, blend),
+      collect: (...batch) => learner.collect(...batch),
       gradientNorm: () => learner.gradientNorm(),
       pull: (what) => learner.pull(what),
       push: (what) => learner.push(what),

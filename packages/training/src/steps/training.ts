@@ -6,10 +6,11 @@
 import { type RunConfig, tokensPerStep } from '@murmuration/base';
 import type { SampleSource } from '@murmuration/datasets';
 import { learningRateAt } from '@murmuration/parameters';
-import { progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
-import { sequencesIn } from '../graph/passes.ts';
+import { longStepMs, progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
+import { sequencesIn, tokensIn } from '../graph/passes.ts';
 import type { TrainProgress } from '../local-trainer.ts';
 import { type Blend, plainSum } from '../optimizers/optimizer.ts';
+import type { Lots } from '../private/lots.ts';
 import type { Job } from '../schedule/schedule.ts';
 import { giveUp } from './give-up.ts';
 import type { Learner } from './learner.ts';
@@ -34,6 +35,8 @@ export interface Training {
 interface TrainingInit extends TrainingContext {
   readonly learner: Learner;
   readonly source: SampleSource;
+  /** The source of private steps. */
+  readonly lots?: Pick<Lots, 'tokens' | 'stepShare'> | undefined;
   readonly replay?: Replay | undefined;
   /** The target of padding, in a run on text that has one. */
   readonly ignored?: number | undefined;
@@ -45,9 +48,7 @@ interface TrainingInit extends TrainingContext {
 
 /** Tokens without padding in the latest micro-batch; nothing where samples have no padding. */
 const unpaddedTokens = ({ learner, ignored }: TrainingInit): number | undefined =>
-  ignored === undefined
-    ? undefined
-    : sequencesIn(learner.inputs, ignored).reduce((sum, { tokens }) => sum + tokens.length, 0);
+  ignored === undefined ? undefined : tokensIn(sequencesIn(learner.inputs, ignored));
 
 /** What became of a micro-batch: the mean loss of a step that it completed, or nothing yet, or no step. */
 type Outcome = number | 'collecting' | 'skipped' | 'stuck';
@@ -82,11 +83,12 @@ async function advance(
   learningRate: number,
   decayFactor: number,
   share: number,
+  onPart: (share: number) => void,
 ): Promise<Outcome> {
   const { run, learner, source, tokensPerByte = 1, counters, tell } = init;
   await source.fill(learner.inputs);
   const blend = weigh(init);
-  const loss = tokensPerByte * (await learner.collect(counters.microBatches, blend));
+  const loss = tokensPerByte * (await learner.collect(counters.microBatches, blend, onPart));
   counters.microBatches++;
   const { kept, added } = blend ?? plainSum;
   counters.stepLossSum = kept * counters.stepLossSum + added * loss;
@@ -132,6 +134,7 @@ export function createTraining(init: TrainingInit): Training {
       const decayFactor = decayFactorOf(run, samples);
       let startedMs = 0;
       let reportedMs = 0;
+      let stepBeganMs = 0;
       let done = 0;
       let lossSum = 0;
       let losses = 0;
@@ -148,14 +151,30 @@ export function createTraining(init: TrainingInit): Training {
           time: timeUse(),
         };
       };
+      /** `part`: the share of the micro-batch under way. */
+      function tellProgress(part: number): void {
+        const nowMs = performance.now();
+        const isLong = nowMs - stepBeganMs >= longStepMs;
+        if ((lastLoss === undefined && !isLong) || nowMs - reportedMs < progressMs) return;
+        reportedMs = nowMs;
+        const stepProgress = init.lots?.stepShare ?? (init.learner.collected + part) / run.inner.accumulate;
+        report({ ...result(), loss: lastLoss ?? 0, ...(isLong && { stepProgress }) });
+      }
       return {
         activity: 'training',
         async slice() {
           if (stopped || done >= steps || init.mayStep?.() === false) return true;
-          if (startedMs === 0) startedMs = reportedMs = performance.now();
-          const outcome = await advance(init, learningRate, decayFactor, share);
+          if (startedMs === 0) startedMs = reportedMs = stepBeganMs = performance.now();
+          const outcome = await advance(
+            init,
+            learningRate,
+            decayFactor,
+            share,
+            (part) => part < 1 && tellProgress(part),
+          );
+          if (outcome !== 'collecting') stepBeganMs = performance.now();
           const unpadded = unpaddedTokens(init);
-          tokens += unpadded ?? 0;
+          tokens += unpadded ?? init.lots?.tokens ?? 0;
           if (unpadded !== undefined && outcome !== 'skipped' && outcome !== 'stuck')
             counters.moreTokens =
               (counters.moreTokens ?? 0) + unpadded - tokensPerStep(run) / run.inner.accumulate;
@@ -168,10 +187,7 @@ export function createTraining(init: TrainingInit): Training {
             const count = risenBy(outcome);
             if (count !== undefined) init.tell({ kind: 'loss-risen', count, step: counters.step });
           }
-          if (lastLoss !== undefined && performance.now() - reportedMs >= progressMs) {
-            reportedMs = performance.now();
-            report({ ...result(), loss: lastLoss });
-          }
+          tellProgress(0);
           return stopped || done >= steps || outcome === 'stuck';
         },
         stop() {

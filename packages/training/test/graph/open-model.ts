@@ -6,6 +6,7 @@ import { type Checkpoint, graphOf } from '@murmuration/checkpoints';
 import { type Inputs, type InputValues, sizeInputs } from '@murmuration/datasets';
 import { parametersOf } from '@murmuration/onnx';
 import fc from 'fast-check';
+import { readFixture } from '../../../../test/tiny-checkpoints.ts';
 import { openFrozenWeights } from '../../src/graph/frozen-weights.ts';
 import { packedModelOf } from '../../src/graph/packed-model.ts';
 import type { RunModel } from '../../src/graph/run-model.ts';
@@ -89,3 +90,26 @@ const normOf = (values: Float32Array): number =>
 /** As a share of the expected vector's norm. */
 export const differenceOf = (values: Float32Array, expected: Float32Array): number =>
   normOf(values.map((value, index) => value - (expected[index] as number))) / (normOf(expected) || 1);
+
+/** A fixture with random weights, four times as wide: its matrices have whole blocks. */
+export function widened(name: string): Checkpoint {
+  const { config, tensors } = readFixture(name).checkpoint;
+  const kept = [config.vocab_size, config.n_positions];
+  const wide = [...tensors].map(([key, tensor]) => {
+    const shape = tensor.shape.map((size, axis) =>
+      axis === 0 && /embed|wte|wpe|head/.test(key) && kept.includes(size) ? size : 4 * size,
+    );
+    const random = createRandom(key);
+    const draw = (): number => (shape.length === 1 && key.endsWith('weight') ? 1 : (random.unit() - 0.5) / 4);
+    const values = Float32Array.from({ length: shape.reduce((product, size) => product * size) }, draw);
+    return [key, { ...tensor, shape, read: () => values }] as const;
+  });
+  const sizes = ['hidden_size', 'intermediate_size', 'head_dim', 'n_embd', 'n_inner']
+    .filter((key) => typeof config[key] === 'number')
+    .map((key) => [key, 4 * Number(config[key])]);
+  return {
+    config: { ...config, ...Object.fromEntries(sizes) },
+    tensors: new Map(wide),
+    tokenizer: undefined,
+  };
+}

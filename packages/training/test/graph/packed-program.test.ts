@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createRandom } from '@murmuration/base';
-import type { Checkpoint } from '@murmuration/checkpoints';
 import { gpt, writeModel } from '@murmuration/onnx';
 import fc from 'fast-check';
 import { settingOf } from '../../../../test/run-setting.ts';
@@ -10,7 +8,7 @@ import { packedModelOf } from '../../src/graph/packed-model.ts';
 import { createPackedLoss, createPackedTraining } from '../../src/graph/packed-program.ts';
 import { createTrainingProgram } from '../../src/graph/program.ts';
 import { readRunModel } from '../../src/graph/run-model.ts';
-import { differenceOf, fillRows, openModel, type Row, rowsOf } from './open-model.ts';
+import { differenceOf, fillRows, openModel, type Row, rowsOf, widened } from './open-model.ts';
 
 const lora = { kind: 'lora', rank: 2 } as const;
 const architectures = [
@@ -91,29 +89,6 @@ test('createPackedTraining gives the same with activation checkpointing, and ref
     { code: 'too-much-memory' },
   );
 });
-
-/** A fixture with random weights, four times as wide: its matrices have whole blocks. */
-function widened(name: string): Checkpoint {
-  const { config, tensors } = readFixture(name).checkpoint;
-  const kept = [config.vocab_size, config.n_positions];
-  const wide = [...tensors].map(([key, tensor]) => {
-    const shape = tensor.shape.map((size, axis) =>
-      axis === 0 && /embed|wte|wpe|head/.test(key) && kept.includes(size) ? size : 4 * size,
-    );
-    const random = createRandom(key);
-    const draw = (): number => (shape.length === 1 && key.endsWith('weight') ? 1 : (random.unit() - 0.5) / 4);
-    const values = Float32Array.from({ length: shape.reduce((product, size) => product * size) }, draw);
-    return [key, { ...tensor, shape, read: () => values }] as const;
-  });
-  const sizes = ['hidden_size', 'intermediate_size', 'head_dim', 'n_embd', 'n_inner']
-    .filter((key) => typeof config[key] === 'number')
-    .map((key) => [key, 4 * Number(config[key])]);
-  return {
-    config: { ...config, ...Object.fromEntries(sizes) },
-    tensors: new Map(wide),
-    tokenizer: undefined,
-  };
-}
 
 for (const [name, frozenBits, context] of [
   ['llama', 8, 300],

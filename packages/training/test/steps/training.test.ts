@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exampleRun, parseRunConfig } from '@murmuration/base';
 import { createInput, type Inputs } from '@murmuration/datasets';
+import type { TrainProgress } from '../../src/local-trainer.ts';
 import type { Learner } from '../../src/steps/learner.ts';
 import { createTraining } from '../../src/steps/training.ts';
 import { freshCounters } from '../../src/steps/training-context.ts';
@@ -37,6 +38,7 @@ function learnerOf(losses: readonly number[], rates: number[], inputs: Inputs): 
 function trainingOf(losses: readonly number[], accumulate = 1, inputs: Inputs = {}) {
   const rates: number[] = [];
   const troubles: TrainingTrouble[] = [];
+  const reports: TrainProgress[] = [];
   const resets: boolean[] = [];
   const inner = { ...exampleRun.inner, accumulate, warmupRounds: 0, schedule: { kind: 'constant' } as const };
   const run = parseRunConfig({ ...exampleRun, inner });
@@ -46,7 +48,7 @@ function trainingOf(losses: readonly number[], accumulate = 1, inputs: Inputs = 
     ignored: inputs.targets && -100,
     source: { position: 0, fill: () => undefined },
     counters: freshCounters(),
-    report: () => undefined,
+    report: (progress) => reports.push(progress),
     tell: (trouble) => troubles.push(trouble),
     reset: (again) => resets.push(again),
     timeUse: () => ({ wallSeconds: 0, trainingSeconds: 0, evaluationSeconds: 0, callsSeconds: 0 }),
@@ -55,7 +57,7 @@ function trainingOf(losses: readonly number[], accumulate = 1, inputs: Inputs = 
     const job = training.plan({ steps, round: 0 });
     while (!(await job.slice()));
   };
-  return { ...training, train, rates, troubles, resets, peak: inner.learningRate };
+  return { ...training, train, rates, troubles, resets, reports, peak: inner.learningRate };
 }
 
 const { NaN: none, POSITIVE_INFINITY: infinite } = Number;
@@ -109,4 +111,20 @@ test('Training counts no padding in its speed', async () => {
   while (!(await job.slice()));
   const { tokensPerSecond, stepsPerSecond = 0 } = job.result();
   assert.equal(Math.round(tokensPerSecond / stepsPerSecond), 10);
+});
+
+test('Training reports how far a long step is, also the first one', async (t) => {
+  let nowMs = 1;
+  t.mock.method(performance, 'now', () => nowMs);
+  const { plan, reports } = trainingOf([2, 2, 2, 2], 4);
+  const job = plan({ steps: 1, round: 0 });
+  while (!(await job.slice())) nowMs += 6_000;
+  assert.deepEqual(
+    reports.map(({ stepProgress, loss }) => [stepProgress, loss]),
+    [
+      [0.5, 0],
+      [0.75, 0],
+      [undefined, 2],
+    ],
+  );
 });
