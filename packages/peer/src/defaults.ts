@@ -186,6 +186,8 @@ export const earlyPointsMax = 8;
 export const evaluationSetsMax = 16;
 /** A folder's first measurement is tried so often: what it takes of memory may end the engine. */
 export const heldOutTrialsMax = 3;
+/** A step that reports no progress for so long no longer explains why rounds are late. */
+export const stepSilenceMaxMs: number = 10 * minute;
 /** An engine that dies more often in a row has a cause that a restart does not cure. */
 export const engineRestartsMax = 5;
 /** After this long without a failure the count of restarts begins anew. */

@@ -115,10 +115,12 @@ function trainerLines({ name, stopped }: NonNullable<PeerStatus['trainer']>): st
 function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): string[][] {
   const { step, loss, heldOut, sets = [], tokensPerSecond, unit, time, device, blobs, traffic } = status;
   const speed = tokensPerSecond > 0 ? `, ${formatCount(tokensPerSecond)} ${unit}/s` : '';
+  const next =
+    isRunning && status.stepProgress ? ` (the next is ${Math.floor(100 * status.stepProgress)} % done)` : '';
   const work =
     status.trains === false
       ? 'none: this peer is an observer (to train: murmur start --no-observer --data PATH)'
-      : `step ${step}, ${lossInWords(loss, unit)}${speed}`;
+      : `step ${step}${next}, ${lossInWords(loss, unit)}${speed}`;
   return [
     ...[
       ['pool', isRunning ? poolParts(status).join(', ') : ''],

@@ -109,7 +109,7 @@ export function stallInWords(stall: Stall, store: string, isRunning = true): rea
       if (stall.missingRound) return [missingRoundInWords(stall.missingRound)];
       return [
         `no round has been certified${sinceInWords(stall.sinceMs)}, though enough members are online`,
-        'a member may be overloaded or lack bandwidth: run `murmur doctor` on each',
+        'a member may be in a long step, or lack bandwidth: run `murmur status` and `murmur doctor` on each',
       ];
   }
 }

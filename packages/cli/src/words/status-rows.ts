@@ -106,6 +106,7 @@ export const trainingParts = ({
   loss,
   unit,
   tokensPerSecond,
+  stepProgress,
   time,
   rests,
   privacy,
@@ -116,8 +117,13 @@ export const trainingParts = ({
   if (isHeld(amendment) || trains === false || phase === 'ended' || trusted?.converged) return [];
   if (rests) return [lossInWords(loss, unit), restInBrief(rests)];
   if (volunteer && volunteer.state !== 'placed') return [];
-  if (tokensPerSecond === 0) return [loss === undefined ? 'first step in progress' : lossInWords(loss, unit)];
+  const step = stepProgress === undefined ? [] : [`step ${Math.floor(100 * stepProgress)} % done`];
+  if (tokensPerSecond === 0)
+    return loss === undefined
+      ? [`first ${step[0] ?? 'step in progress'}`]
+      : [...step, lossInWords(loss, unit)];
   return [
+    ...step,
     lossInWords(loss, unit),
     `${tokensPerSecond < 10 ? Number(tokensPerSecond.toPrecision(2)) : formatCount(tokensPerSecond)} ${unit}/s`,
     ...(time ? [`busy ${Math.round((100 * time.trainingSeconds) / time.wallSeconds)} %`] : []),

@@ -92,6 +92,8 @@ export interface PeerStatus {
   readonly outcome?: Outcome;
   /** What the engine trains on per second, counted in `unit`. */
   readonly tokensPerSecond: number;
+  /** How much of a long step is done, from 0 to 1. */
+  readonly stepProgress?: number;
   readonly unit: 'tokens' | 'samples';
   /** Where the engine's time went since its first inner step in this process; absent before. */
   readonly time: TimeUse | undefined;

@@ -1,7 +1,8 @@
 import { unitOf } from '@murmuration/base';
+import type { TrainProgress } from '@murmuration/engine';
 import { toString as textOf } from 'uint8arrays/to-string';
 import type { Copies } from '../connecting/copies.ts';
-import { saveStatusEveryMs } from '../defaults.ts';
+import { saveStatusEveryMs, stepSilenceMaxMs } from '../defaults.ts';
 import { MetPeers } from '../events/met-peers.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
@@ -26,6 +27,7 @@ export class StatusReporter {
   readonly loopDelay: LoopDelay = measureLoopDelay();
   readonly #components: StatusComponents;
   readonly #met: MetPeers;
+  #advanced: { readonly progress: TrainProgress; readonly timeMs: number } | undefined;
   #view: Session['view'] | undefined;
   #contributors = 0;
   #missingRound = 0;
@@ -111,6 +113,7 @@ export class StatusReporter {
       ...(view && this.#missingRound > view.known && { missingRound: this.#missingRound }),
       step: progress?.step ?? 0,
       loss: progress?.loss,
+      ...this.#longStep(progress),
       tokensPerSecond: view?.phase === 'ended' || converged ? 0 : (progress?.tokensPerSecond ?? 0),
       heldOut: session?.measured.status,
       sets: session?.measured.setStatuses ?? [],
@@ -135,6 +138,15 @@ export class StatusReporter {
       copy: copies.newest,
     };
     return Object.assign(status, ...attachments().map((each) => each.status?.()));
+  }
+
+  /** An engine that has fallen silent is no longer shown as advancing. */
+  #longStep(progress: TrainProgress | undefined): Partial<Pick<PeerStatus, 'loss' | 'stepProgress'>> {
+    if (!progress?.stepProgress) return {};
+    const nowMs = this.#components.clock.now();
+    if (this.#advanced?.progress !== progress) this.#advanced = { progress, timeMs: nowMs };
+    const isAdvancing = nowMs - this.#advanced.timeMs < stepSilenceMaxMs;
+    return { loss: progress.loss || undefined, ...(isAdvancing && { stepProgress: progress.stepProgress }) };
   }
 
   #tell(isSaved: boolean): PeerStatus {

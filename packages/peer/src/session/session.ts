@@ -459,7 +459,8 @@ export class Session {
   noteProgress(progress: TrainProgress): void {
     // An order that was cut short has measured no speed.
     const tokensPerSecond = progress.tokensPerSecond || (this.#progress?.tokensPerSecond ?? 0);
-    this.#progress = { ...progress, tokensPerSecond };
+    const stepsPerSecond = progress.stepsPerSecond || (this.#progress?.stepsPerSecond ?? 0);
+    this.#progress = { ...progress, tokensPerSecond, stepsPerSecond };
     this.#privacy.noteProgress(progress);
   }
 
@@ -532,8 +533,9 @@ export class Session {
     const { store, onEvent } = this.#components;
     const { blob, bytes, baseHeight, tokens, steps, spent } = delta;
     store.noteSpent(blob, spent);
-    const speed = this.#progress?.tokensPerSecond;
-    if (speed) this.#end.measureStart((tokens / speed) * second);
+    const { tokensPerSecond: speed, stepsPerSecond } = this.#progress ?? {};
+    // A private peer's tokens per second depend on its data, so they must not decide how long validation takes.
+    if (speed) this.#end.measureStart((stepsPerSecond ? steps / stepsPerSecond : tokens / speed) * second);
     const testimony = this.#testimony.next(this.#evaluation.unsaid(), this.#end.announce(delta));
     onEvent({
       kind: 'contributed',

@@ -103,7 +103,7 @@ export const stalledMinMs: number = 120 * second;
 
 function stalledSince({ nowMs, certifiedMs, saved }: Facts): number | undefined {
   const newest = certifiedMs.at(-1);
-  if (newest === undefined) return undefined;
+  if (newest === undefined || saved?.status.stepProgress !== undefined) return undefined;
   const gaps = certifiedMs.slice(1).map((timeMs, index) => timeMs - (certifiedMs[index] as number));
   const usual = Math.max(
     gaps.sort((a, b) => a - b)[gaps.length >> 1] ?? 0,

@@ -95,6 +95,7 @@ test('findingsOf tells of loneliness, silence, rest and closed ports, what is ba
   assert.deepEqual(findingsOf(facts({}, { certifiedMs: silent })), [
     { kind: 'stalled', weight: 'bad', sinceMs: nowMs - 11 * 60_000 },
   ]);
+  assert.equal(findingsOf(facts({ stepProgress: 0.4 }, { certifiedMs: silent }))[0].kind, 'well');
 });
 
 test('findingsOf knows a peer that does not run from one that has done all', () => {
