@@ -75,7 +75,7 @@ export interface RunMessage {
   /** Present where the peer trains with differential privacy: then there is no `text`, and all orders are `clip`. */
   readonly private?: { readonly ignored?: number };
   /** Present where steps add a KL loss to the base model, whose parameters are in the file `base`. */
-  readonly replay?: { readonly weight: number; readonly base: string };
+  readonly replay?: { readonly weight: number; readonly base: string; readonly every?: number };
   /** The run is the test model of `murmur doctor`. */
   readonly selfTest?: true;
 }

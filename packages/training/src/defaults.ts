@@ -182,5 +182,8 @@ export const cost = {
   logitBytes: 12,
 } as const;
 
-/** General samples in each step of a fine-tuning run: about 90 tokens. */
+/** General samples in a step that replays: about 90 tokens. */
 export const replayedPerStep = 3;
+
+/** One replay serves so many steps of a round. */
+export const replayEverySteps = 4;

@@ -19,6 +19,7 @@ class Replay:
 
     def __init__(self, settings: ReplaySettings, layout: Vector, learner: Learner, ranks: Ranks) -> None:
         self._weight = settings.weight
+        self._every = settings.every
         self._learner = learner
         self._ranks = ranks
         self._spare = {name: torch.empty_like(each) for name, each in learner.parameters.items()}
@@ -26,8 +27,10 @@ class Replay:
             for slot in layout.tensors:
                 file.read(slot, self._spare[slot.name])
 
-    def add_gradient(self, batch: Batch | None) -> None:
+    def add_gradient(self, batch: Batch | None, index: int, steps: int) -> None:
         """Of the samples that rank 0 has. A rank without a row computes one that does not count."""
+        if index % self._every > 0:
+            return
         ranks = self._ranks
         inputs = ranks.share(batch).inputs
         tokens, counts = torch.from_numpy(inputs["tokens"]), torch.from_numpy(inputs["targets"]) >= 0
@@ -36,7 +39,7 @@ class Replay:
         self._swap()
         teacher = self._learner.predict(tokens[own], counts[own])
         self._swap()
-        self._learner.distill(tokens[own], counts[own], teacher, weight)
+        self._learner.distill(tokens[own], counts[own], teacher, weight * min(self._every, steps - index))
 
     @torch.no_grad()
     def _swap(self) -> None:

@@ -138,6 +138,8 @@ class ReplaySettings:
     weight: float
     base: Path
     """The base model's values of the parameters."""
+    every: int = 1
+    """So many steps share one replay."""
 
 
 @dataclass(frozen=True)
@@ -183,6 +185,11 @@ class Run:
     def normalizes_batches(self) -> bool:
         """Whether the loss of a sample depends on the others in its micro-batch."""
         return any(slot.momentum is not None for slot in self.parameters.tensors)
+
+
+def _replay(fields: Fields) -> ReplaySettings:
+    every = fields.integer("every") if fields.has("every") else 1
+    return ReplaySettings(fields.number("weight"), _path(fields, "base"), every)
 
 
 def _path(fields: Fields, name: str) -> Path:
@@ -295,6 +302,6 @@ def parse_run(message: object) -> Run:
         ignored=text.ignored if text else ignored,
         is_self_test=fields.flag("selfTest"),
         divisor=_divisor(fields, text),
-        replay=ReplaySettings(replay.number("weight"), _path(replay, "base")) if replay else None,
+        replay=_replay(replay) if replay else None,
         padding=Padding(padding.text("input"), padding.integer("value")) if padding else None,
     )

@@ -3,7 +3,6 @@
  * not even by rounding. Padding is time instead of tokens: a step consists of equally long slices, each of which computes its
  * units and waits for the rest. Their length follows from the padded size (lot-padding.ts) and from the time of a fixed pass.
  */
-import { setTimeout } from 'node:timers/promises';
 import type { Inputs } from '@murmuration/datasets';
 import { pacing } from '../defaults.ts';
 import { type Sequence, sequencesIn, tokensIn } from '../graph/passes.ts';
@@ -29,7 +28,10 @@ interface Slice {
   rows: number;
 }
 
-const realClock: Clock = { now: () => performance.now(), sleep: (ms) => setTimeout(ms) };
+const realClock: Clock = {
+  now: () => performance.now(),
+  sleep: (ms) => new Promise((resume) => setTimeout(resume, ms)),
+};
 
 /** `run` also reads the samples, so that a slice's time includes that. */
 export class PacedLots implements Lots, UnitProgram {

@@ -1,11 +1,11 @@
 /**
- * Replay against catastrophic forgetting: each step adds the gradient of KL(base model ‖ model) on a few general samples
+ * Replay against catastrophic forgetting: a step adds the gradient of KL(base model ‖ model) on a few general samples
  * (Li and Hoiem 2016, "Learning without Forgetting"). It is computed on the CPU, whichever learner makes the step. With
  * DP-SGD it is added after the noise, and reads no private data.
  */
 import { inputsOfSamples, replaySample } from '@murmuration/datasets';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { replayedPerStep } from '../defaults.ts';
+import { replayEverySteps, replayedPerStep } from '../defaults.ts';
 import { createPredictor, distillationModel, type Predict } from '../graph/distributions.ts';
 import { firstParameters } from '../graph/first-weights.ts';
 import { createIntegerWeights } from '../graph/integer-weights.ts';
@@ -33,8 +33,12 @@ export const replayedAt = (
     replaySample(encoding, `${runId}/${self}/replay`, step * replayedPerStep + row),
   );
 
-/** Adds its gradient to what a learner has collected for a whole step. */
-export type Replay = (learner: Learner, step: number) => Promise<void>;
+/** For how many of a round's steps the one at this index replays. */
+export const replayedStepsAt = (index: number, steps: number): number =>
+  index % replayEverySteps === 0 ? Math.min(replayEverySteps, steps - index) : 0;
+
+/** Adds the gradient of so many `steps` to what a learner has collected for a whole step. */
+export type Replay = (learner: Learner, step: number, steps: number) => Promise<void>;
 
 /** The KL divergence has no gradient while the model is the base model, so a run's first step needs no graph for it. */
 export function createReplay(init: TrainingInit, parts: ReplayParts, weight: number): Replay {
@@ -50,10 +54,10 @@ export function createReplay(init: TrainingInit, parts: ReplayParts, weight: num
   let distill: RunPass | undefined;
   const base = firstParameters(init, runModel);
   const gradient = new Float32Array(parameters.length);
-  return async (learner, step) => {
+  return async (learner, step, steps) => {
     const sequences = sequencesIn(inputsOfSamples(replayedAt(init, encoding, step), -1), -1);
     const sum = optimizer.sum ?? optimizer.gradient;
-    const scale = (weight * learner.collected) / countedIn(sequences);
+    const scale = (steps * weight * learner.collected) / countedIn(sequences);
     await learner.pull('all');
     if (parameters.every((value, at) => value === base[at])) return;
     predict ??= await createPredictor(packed, program, integers);

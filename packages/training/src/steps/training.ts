@@ -16,7 +16,7 @@ import { giveUp } from './give-up.ts';
 import type { Learner } from './learner.ts';
 import { type LossDivisor, weightOf } from './loss-divisor.ts';
 import { createLossWatch } from './loss-watch.ts';
-import type { Replay } from './replay.ts';
+import { type Replay, replayedStepsAt } from './replay.ts';
 import type { TrainingContext, TrainingCounters } from './training-context.ts';
 
 /** Inner steps to come. */
@@ -78,13 +78,17 @@ function weigh({ run, learner, divisor, counters }: TrainingInit): Blend | undef
   return { kept: factorOf(before) / collected, added: factorOf(weight) };
 }
 
-async function advance(
-  init: TrainingInit,
-  learningRate: number,
-  decayFactor: number,
-  share: number,
-  onPart: (share: number) => void,
-): Promise<Outcome> {
+interface StepSettings {
+  readonly learningRate: number;
+  readonly decayFactor: number;
+  /** Of this peer in all samples. */
+  readonly share: number;
+  readonly replayedSteps: number;
+  onPart(share: number): void;
+}
+
+async function advance(init: TrainingInit, settings: StepSettings): Promise<Outcome> {
+  const { learningRate, decayFactor, share, replayedSteps, onPart } = settings;
   const { run, learner, source, tokensPerByte = 1, counters, tell } = init;
   await source.fill(learner.inputs);
   const blend = weigh(init);
@@ -95,7 +99,7 @@ async function advance(
   const isWhole = source.isStepWhole ?? learner.collected >= run.inner.accumulate;
   if (!isWhole && Number.isFinite(counters.stepLossSum)) return 'collecting';
   const mean = counters.stepLossSum / learner.collected;
-  await init.replay?.(learner, counters.step);
+  if (replayedSteps > 0) await init.replay?.(learner, counters.step, replayedSteps);
   const norm = await learner.gradientNorm();
   if (!Number.isFinite(mean) || !Number.isFinite(norm)) return skip(init);
   if (counters.skippedInRow > 0)
@@ -165,13 +169,13 @@ export function createTraining(init: TrainingInit): Training {
         async slice() {
           if (stopped || done >= steps || init.mayStep?.() === false) return true;
           if (startedMs === 0) startedMs = reportedMs = stepBeganMs = performance.now();
-          const outcome = await advance(
-            init,
+          const outcome = await advance(init, {
             learningRate,
             decayFactor,
             share,
-            (part) => part < 1 && tellProgress(part),
-          );
+            replayedSteps: replayedStepsAt(done, steps),
+            onPart: (part) => part < 1 && tellProgress(part),
+          });
           if (outcome !== 'collecting') stepBeganMs = performance.now();
           const unpadded = unpaddedTokens(init);
           tokens += unpadded ?? init.lots?.tokens ?? 0;

@@ -26,8 +26,11 @@ export const context = {
 /** A step has about so many tokens, in at most so many samples. */
 export const step = { tokens: 1_024, samplesMax: 8 } as const;
 
-/** Where an epoch has many steps, a round has several: exchanging deltas then takes less of the time. */
-export const round = { perEpochMin: 32, stepsMax: 4 } as const;
+/**
+ * A long job has several steps in a round, which share one delta and one replay. Passages, and data of unknown size, keep more
+ * rounds in an epoch: the peers' facts compete for the same weights.
+ */
+export const round = { perEpochMin: 8, cautiousPerEpochMin: 32, stepsMax: 4 } as const;
 
 /** Four times the usual alpha ÷ rank: B begins at zero, and so has an effect after fewer steps. */
 export const loraScale = 8;
@@ -67,7 +70,7 @@ export const studiedConversations = { epochs: 6, roundsMin: 24 } as const;
 
 /**
  * What a job takes beside its steps, measured with SmolLM2-135M. Work that grows with the model is counted in trained
- * tokens: preparing the weights once, replay in each step, and measuring `kept` at the end.
+ * tokens: preparing the weights once, replay in each round, and measuring `kept` at the end.
  */
 export const overhead = {
   startSeconds: 8,

@@ -25,6 +25,7 @@ export interface PlanInit {
   readonly machineBytes?: number;
   /** Of the founder's peer; `training` unless given. */
   readonly role?: Role | undefined;
+  readonly roundsPerEpochMin?: number;
   /** What the founder said. */
   readonly given: Partial<RunSettings> & { readonly pool?: number | undefined };
 }
@@ -37,8 +38,8 @@ export interface Plan {
   readonly roundsPerEpoch: number;
   readonly roundSeconds: number;
   readonly memoryBytes: number;
-  /** From the command until the model is ready. */
-  jobSeconds(rounds: number, replays: boolean): number;
+  /** From the command until the model is ready. The settings ignore `privateData`, but the time of its steps does not. */
+  jobSeconds(rounds: number, replays: boolean, privateData?: DataSize): number;
 }
 
 const between = (min: number, value: number, max: number): number => Math.min(max, Math.max(min, value));
@@ -49,6 +50,20 @@ function contextFor({ lengths, textTokens, expectsChats }: DataSize): number {
   const longest = lengths.at(-1) ?? (expectsChats ? 1 : 0);
   if (longest) return between(conversationsMin, powerOfTwo(room * longest), conversationsMax);
   return between(textMin, powerOfTwo(Math.sqrt(textTokens)), textMax);
+}
+
+function samplesOf(
+  data: DataSize,
+  context: number,
+): { readonly samples: number; readonly sampleTokens: number } {
+  const samples = Math.max(1, data.conversations + Math.ceil(data.textTokens / context));
+  return { samples, sampleTokens: Math.min(context, (data.conversationTokens + data.textTokens) / samples) };
+}
+
+/** The tokens whose time a private step takes: its own, and about three standard deviations of them. */
+function paddedTokens(data: DataSize, context: number, lot: number): number {
+  const rows = (lot * samplesOf(data, context).sampleTokens) / context;
+  return context * (rows + 3 * Math.sqrt(rows + 1));
 }
 
 /** About: embeddings have no adapters, and `names` and `targets` choose fewer. */
@@ -81,11 +96,16 @@ export function planRun(init: PlanInit): Plan {
   const train =
     asked.kind === 'lora' ? { ...asked, alpha: asked.alpha ?? defaults.loraScale * asked.rank } : asked;
   const { context = Math.min(model.contextMax, contextFor(data)), accumulate = 1 } = given;
-  const samples = Math.max(1, data.conversations + Math.ceil(data.textTokens / context));
-  const sampleTokens = Math.min(context, tokens / samples);
+  const { samples, sampleTokens } = samplesOf(data, context);
   const { batch = between(1, Math.round(step.tokens / sampleTokens), step.samplesMax) } = given;
   const epochSteps = samples / (batch * accumulate);
-  const { steps = between(1, Math.floor(epochSteps / round.perEpochMin), round.stepsMax) } = given;
+  const {
+    steps = between(
+      1,
+      Math.floor(epochSteps / (init.roundsPerEpochMin ?? round.perEpochMin)),
+      round.stepsMax,
+    ),
+  } = given;
   const trained = trainedCount(model, train);
   const longest = data.textTokens > 0 ? context : Math.min(context, data.lengths.at(-1) ?? context);
   function estimateAt(bits: Exclude<FrozenBits, 'auto'>): TrainingEstimate {
@@ -134,12 +154,16 @@ export function planRun(init: PlanInit): Plan {
     roundsPerEpoch: epochSteps / steps,
     roundSeconds,
     memoryBytes,
-    jobSeconds(rounds, replays) {
-      const replayed = replays ? rounds * steps * overhead.replayTokens + overhead.keptTokens : 0;
+    jobSeconds(rounds, replays, privateData) {
+      const lot = batch * accumulate;
+      const factor = privateData ? paddedTokens(privateData, context, lot) / (lot * sampleTokens) : 1;
+      const replayed = replays
+        ? rounds * Math.ceil(steps / round.stepsMax) * overhead.replayTokens + overhead.keptTokens
+        : 0;
       return (
         overhead.startSeconds +
         secondsPerToken * (overhead.startTokens + replayed / threads ** defaults.threadsGain) +
-        rounds * (overhead.roundSeconds + (1 + overhead.validationShare) * roundSeconds)
+        rounds * (overhead.roundSeconds + (1 + overhead.validationShare) * factor * roundSeconds)
       );
     },
   };

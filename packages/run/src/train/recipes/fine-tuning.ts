@@ -23,6 +23,7 @@ import {
   errorFeedback,
   passages,
   replayWeight,
+  round,
   studiedConversations,
   unknownData,
   usualLength,
@@ -74,7 +75,7 @@ export async function fineTuningRecipe(
   // A trunk that was trained with its parts has no abilities of its own.
   const replays = request.replay === undefined ? !model.part?.isTrained : request.replay > 0;
   const opened = typeof tokenizer === 'string' ? tokenizerOf(readTokenizer(tokenizer), thinks) : tokenizer;
-  // With differential privacy every sample is computed at the full context length.
+  // With differential privacy a step's padding grows with the context.
   const expectsChats = replays && opened.applyChatTemplate !== undefined && !isPrivateRun(request);
   const material =
     followsData && replays
@@ -93,6 +94,9 @@ export async function fineTuningRecipe(
     role: roleIn(request),
     data: { ...(data && followsData ? sizeAsStudied(data, study) : unknownData), expectsChats },
     threads: request.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
+    ...((hasPassages || !followsData || isPrivateRun(request)) && {
+      roundsPerEpochMin: round.cautiousPerEpochMin,
+    }),
     given: {
       ...(hasPassages && { batch: passages.batch }),
       ...(isPrivateRun(request) && privateLot),
@@ -138,7 +142,11 @@ export async function fineTuningRecipe(
         data: { conversations: data.conversations, tokens: data.conversationTokens + data.textTokens },
       }),
       estimate: {
-        seconds: plan.jobSeconds(trusted?.earlyStopping ? usualRounds : rounds, replays),
+        seconds: plan.jobSeconds(
+          trusted?.earlyStopping ? usualRounds : rounds,
+          replays,
+          followsData ? undefined : data,
+        ),
         memoryBytes: plan.memoryBytes,
       },
     },
