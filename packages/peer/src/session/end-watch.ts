@@ -28,6 +28,7 @@ interface EndWatchInit {
     Pick<ComputeSettings, 'dailyWrites'>;
   /** Whether the common model is measured now and then. */
   readonly measures: boolean;
+  readonly studies?: boolean;
   /** What the run's samples are; text unless given. */
   readonly samples?: SampleSettings | undefined;
   readonly run: Pick<RunConfig, 'quorum' | 'fineTuning' | 'sites'>;
@@ -74,6 +75,7 @@ export class EndWatch {
       store,
       config: init.config,
       samples: init.samples,
+      studies: init.studies,
       stopping,
       onEvent,
     });
@@ -115,9 +117,8 @@ export class EndWatch {
 
   /** Has the model measured that the run began with, beside training. `roundMs`: how long this peer trains for a round. */
   measureStart(roundMs?: number): void {
-    const { stopping, store } = this.#components;
     // A quiz takes longer than the first round, so it follows that.
-    if (stopping?.studies && !store.lastHeight()) return;
+    if (this.#init.studies && !this.#components.store.lastHeight()) return;
     if (this.#init.measures) this.#heldOut.measureStart(roundMs);
   }
 

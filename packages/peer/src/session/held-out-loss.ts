@@ -81,7 +81,9 @@ interface HeldOutLossComponents {
     Partial<Pick<PeerConfig, 'patience'>> &
     Pick<ComputeSettings, 'dailyWrites'>;
   /** In runs with early stopping it decides when to measure, in place of the clock. */
-  readonly stopping?: Pick<EarlyStopping, 'isValidationDue' | 'validationRows' | 'studies'> | undefined;
+  readonly stopping?: Pick<EarlyStopping, 'isValidationDue' | 'validationRows'> | undefined;
+  /** Study material is validated by a quiz, whose size is fixed. It takes as long as a step or two. */
+  readonly studies?: boolean | undefined;
   /** What the run's samples are; text unless given. */
   readonly samples?: SampleSettings | undefined;
   onEvent(event: PeerEvent): void;
@@ -145,7 +147,8 @@ export class HeldOutLoss {
   }
 
   get #isSized(): boolean {
-    return this.#components.stopping !== undefined || measuredBytes(this.#components.store) > 0;
+    const { stopping, studies, store } = this.#components;
+    return stopping !== undefined || studies === true || measuredBytes(store) > 0;
   }
 
   /** What keeps it from measuring is dealt with when a round is due. */
@@ -183,9 +186,8 @@ export class HeldOutLoss {
   async #measureEarly(what: Omit<Measured, 'set'>): Promise<boolean> {
     this.#followed++;
     if (this.#isOff || !this.#isSized || !Number.isInteger(Math.log2(this.#followed))) return false;
-    const { store, stopping } = this.#components;
-    // A quiz takes as long as a step or two.
-    if (stopping?.studies) return false;
+    const { store, studies } = this.#components;
+    if (studies) return false;
     const before = this.#status;
     for (const set of this.#all) {
       const { rounds } = measuredCurve(store, set?.path);
@@ -261,9 +263,9 @@ export class HeldOutLoss {
 
   /** How much is measured each time: chosen once for a folder, by how long it takes. */
   async #sampleBytes({ set, roundMs }: Pick<Measured, 'set' | 'roundMs'>): Promise<number> {
-    const { store, stopping, samples } = this.#components;
-    if (stopping && measuredBytes(store) === 0) {
-      const rows = stopping.validationRows;
+    const { store, stopping, studies, samples } = this.#components;
+    if ((stopping || studies) && measuredBytes(store) === 0) {
+      const rows = stopping?.validationRows;
       putJson(store, sizeSetting, rows ? rows * (await this.#evaluate(set, 1)).bytes : validationBytesMax);
     }
     const known = getJson<number>(store, sizeSetting) ?? 0;

@@ -181,8 +181,9 @@ export class Session {
     this.#components = components;
     this.#engine = engine;
     const stopping = earlyStoppingOf({ ...init, dataRevision: init.data?.revision }, state, store);
+    const studies = state.documents?.training?.study !== undefined;
     this.#end = new EndWatch(
-      { config: init.config, run: init.run, measures: init.measures, samples: init.run.data },
+      { config: init.config, run: init.run, measures: init.measures, samples: init.run.data, studies },
       {
         store,
         clock,

@@ -13,6 +13,7 @@ function heldOutOf(
   t: TestContext,
   evaluate: Engine['evaluate'],
   stopping: ConstructorParameters<typeof HeldOutLoss>[0]['stopping'],
+  studies = false,
 ): { readonly heldOut: HeldOutLoss; readonly store: Store; readonly kept: readonly number[] } {
   t.after(() => store.close());
   const directory = temporaryFolder(t);
@@ -28,6 +29,7 @@ function heldOutOf(
     store,
     config: parsePeerConfig({ directory, data: ['data'] }),
     stopping,
+    studies,
     onEvent: () => undefined,
   });
   return { heldOut, store, kept };
@@ -50,6 +52,15 @@ test('HeldOutLoss adds a few early points, which are not due, and never takes ro
     [0, 1, 2, 4, 8, 16, 32, 64, ...due],
   );
   assert.deepEqual([heldOut.status?.best.round, kept[0]], [1, 1]);
+});
+
+test('HeldOutLoss takes no quiz for sizing or for early points in a run of fixed length', async (t) => {
+  let quizzes = 0;
+  t.mock.method(performance, 'now', () => 5_000 * quizzes);
+  const evaluate = async () => ({ loss: 1 / ++quizzes, bytes: 10 });
+  const { heldOut, store } = heldOutOf(t, evaluate, undefined, true);
+  for (let round = 1; round <= 9; round++) await heldOut.settled('block', round, round === 9);
+  assert.deepEqual([quizzes, measuredCurve(store).rounds.map(({ round }) => round)], [3, [0, 2, 9]]);
 });
 
 test('HeldOutLoss validates a classifier on a number of rows, however large they are', async (t) => {
