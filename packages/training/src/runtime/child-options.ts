@@ -2,10 +2,13 @@ import { getCompileCacheDir } from 'node:module';
 import { youngObjectsMiB } from '../defaults.ts';
 import { withoutTelemetry } from './telemetry.ts';
 
+/** On Linux, glibc then asks for transparent huge pages. Page faults are otherwise a fifth of an engine's start. */
+const hugePages = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
+
 /** How a child process that loads onnxruntime is started: to be spread into the options of `fork`. */
 export const childSettings = (): { execArgv: string[]; env: NodeJS.ProcessEnv } => ({
   execArgv: childOptions(process.execArgv),
-  env: { NODE_COMPILE_CACHE: getCompileCacheDir(), ...process.env, ...withoutTelemetry },
+  env: { NODE_COMPILE_CACHE: getCompileCacheDir(), ...hugePages, ...process.env, ...withoutTelemetry },
 });
 
 /**
