@@ -5,8 +5,17 @@ export interface ParsedFile {
   readonly texts: TokenTexts;
 }
 
-/** Creating a run reads the same file many times. The garbage collector may take this. */
+/** The garbage collector may take this, unless a holder has it. */
 let latest: WeakRef<ParsedFile & { readonly file: Uint8Array }> | undefined;
+
+const holders = new Set<ParsedFile[]>();
+
+/** For work that opens the same tokenizer many times, as planning a run does. */
+export function keepingTokenizer<Result>(work: () => Promise<Result>): Promise<Result> {
+  const held: ParsedFile[] = [];
+  holders.add(held);
+  return work().finally(() => holders.delete(held));
+}
 
 function isSame(a: Uint8Array, b: Uint8Array): boolean {
   let at = 0;
@@ -21,5 +30,6 @@ export function parseFile(file: Uint8Array): ParsedFile {
   const json = parseTokenizerJson(file);
   const parsed = { file: new Uint8Array(file), json, texts: listTokens(json) };
   latest = new WeakRef(parsed);
+  for (const held of holders) held[0] = parsed;
   return parsed;
 }

@@ -5,6 +5,7 @@
 
 import { peerIdOf, type RunConfig, second } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
+import { keepingTokenizer } from '@murmuration/tokenizer/internal';
 import { combine } from '../create/combine.ts';
 import { foundOptions, foundWith } from '../create/found-options.ts';
 import { refuseIdleSettings } from '../create/idle-settings.ts';
@@ -78,7 +79,7 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
     facts,
     trunk,
     found = foundWith,
-  } = await tasks[task].prepare(request, workspace);
+  } = await keepingTokenizer(() => tasks[task].prepare(request, workspace));
   checkSitesModel(request, model);
   const classWeights =
     request.classWeights === 'balanced' ? await balancedWeights(model, request) : request.classWeights;
