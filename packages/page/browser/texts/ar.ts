@@ -342,6 +342,7 @@ export const ar: Texts = {
     store: 'دليل البيانات',
     role: 'الدور',
     work: 'التقدم',
+    nextStep: 'الخطوة التالية: اكتمل {share}',
     steps: '{count} خطوة، {speed}',
     observes: 'مراقب، لا يدرّب',
     contributed: 'المساهمات المعتمدة',

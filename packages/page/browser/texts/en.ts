@@ -343,6 +343,7 @@ export const en = {
     store: 'Data directory',
     role: 'Role',
     work: 'Progress',
+    nextStep: 'next step: {share} done',
     steps: '{count} steps, {speed}',
     observes: 'observer, does not train',
     contributed: 'Certified contributions',

@@ -349,6 +349,7 @@ export const fr: Texts = {
     store: 'Répertoire de données',
     role: 'Rôle',
     work: 'Progression',
+    nextStep: 'pas suivant : {share} effectués',
     steps: '{count} pas, {speed}',
     observes: "observateur, n'entraîne pas",
     contributed: 'Contributions certifiées',

@@ -331,6 +331,7 @@ export const hi: Texts = {
     store: 'डेटा डायरेक्टरी',
     role: 'भूमिका',
     work: 'प्रगति',
+    nextStep: 'अगला स्टेप: {share} पूरा',
     steps: '{count} स्टेप, {speed}',
     observes: 'ऑब्ज़र्वर, प्रशिक्षण नहीं करता',
     contributed: 'प्रमाणित योगदान',

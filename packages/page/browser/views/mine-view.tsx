@@ -96,6 +96,7 @@ export function MineView(props: ViewProps): preact.JSX.Element {
   const unknown = wasDialled ? mine.near : mine.unknown;
   const reach = surroundings.reachable === undefined ? unknown : surroundings.reachable ? mine.yes : mine.no;
   const speed = rate(status.tokensPerSecond, run.unit);
+  const next = status.stepProgress ? ` · ${say(mine.nextStep, { share: share(status.stepProgress) })}` : '';
   return (
     <section aria-label={texts.parts.mine}>
       <Facts
@@ -108,7 +109,9 @@ export function MineView(props: ViewProps): preact.JSX.Element {
           ],
           [
             mine.work,
-            status.trains === false ? mine.observes : say(mine.steps, { count: count(status.step), speed }),
+            status.trains === false
+              ? mine.observes
+              : say(mine.steps, { count: count(status.step), speed }) + next,
           ],
           [
             mine.contributed,
