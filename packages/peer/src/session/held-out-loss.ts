@@ -174,6 +174,9 @@ export class HeldOutLoss {
       this.#components.stopping?.isValidationDue ?? (roundMs !== undefined && nowMs >= this.#notBeforeMs);
     this.measureStart(isLast ? (roundMs ?? 0) : roundMs);
     await this.#start;
+    // The quiz of round 0 is too long to be free.
+    if (this.#components.studies && roundMs === undefined)
+      this.#notBeforeMs = nowMs + (performance.now() - nowMs) / heldOutTimeShare;
     const what = { block, round, roundMs: roundMs ?? 0, isLast };
     const wasDue = await this.#measureWaiting(what, { isDue, isLast });
     const wasEarly = await this.#measureEarly(what);

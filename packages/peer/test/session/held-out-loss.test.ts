@@ -60,7 +60,7 @@ test('HeldOutLoss takes no quiz for sizing or for early points in a run of fixed
   const evaluate = async () => ({ loss: 1 / ++quizzes, bytes: 10 });
   const { heldOut, store } = heldOutOf(t, evaluate, undefined, true);
   for (let round = 1; round <= 9; round++) await heldOut.settled('block', round, round === 9);
-  assert.deepEqual([quizzes, measuredCurve(store).rounds.map(({ round }) => round)], [3, [0, 2, 9]]);
+  assert.deepEqual([quizzes, measuredCurve(store).rounds.map(({ round }) => round)], [2, [0, 9]]);
 });
 
 test('HeldOutLoss validates a classifier on a number of rows, however large they are', async (t) => {
