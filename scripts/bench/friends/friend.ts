@@ -37,6 +37,10 @@ export class Friend {
     this.#options = { cwd: directory, env: outsideEnvironment() };
   }
 
+  get directory(): string {
+    return this.#options.cwd;
+  }
+
   /** What its peer has printed. */
   get output(): string {
     return this.#output;

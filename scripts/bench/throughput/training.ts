@@ -1,9 +1,13 @@
 /** Fine-tuning, with and without differential privacy. Times are per example. */
 import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { LogRound } from '@murmuration/run';
 import { until } from '../friends/friend.ts';
 import { eventsIn, jsonOf } from '../friends/json-output.ts';
+import { general } from '../knowledge/questions.ts';
+import { ask, askBase } from '../knowledge/replies.ts';
+import { score } from '../knowledge/score.ts';
 import type { Data } from './exchanges.ts';
 import { startStopwatch, type Times } from './processor-time.ts';
 import { firstCertified, model, oneThread, type Plan, type Version, withPeers } from './version.ts';
@@ -14,6 +18,8 @@ export interface PlainJob extends Times {
   readonly rounds: number;
   readonly firstRoundSeconds: number;
   readonly heldOutLoss: number;
+  /** Of the base model's score on the general prompts of `knowledge`. */
+  readonly keptPercent: number;
   /** Mean of the peers. */
   readonly uploadMB: number;
   readonly peakGB: number;
@@ -34,6 +40,11 @@ export function equalRounds(plans: readonly Omit<Plan, 'train'>[], examples: num
   let common = 1;
   while (sizes.some((size) => common % size > 0)) common++;
   return sizes.map((size) => (Math.max(1, Math.round(examples / common)) * common) / size);
+}
+
+async function keptBy(directory: string): Promise<number> {
+  const [replies, base] = [await ask({ directory }, general), await askBase(model, general)];
+  return score([], replies, base, `${directory}-general`).keptPercent;
 }
 
 /** From the first command until all peers have exited. */
@@ -63,6 +74,7 @@ export function plainJob(version: Version, { files, heldOut }: Data, rounds: num
       rounds: log.length,
       firstRoundSeconds,
       heldOutLoss: Number(result?.loss),
+      keptPercent: await keptBy(join(founder.directory, 'murmuration-peer')),
       uploadMB: sum(sent) / sent.length / 1e6,
       peakGB: peakGB(),
     };
