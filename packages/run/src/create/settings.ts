@@ -24,7 +24,12 @@ export type NamedWeights = Exclude<RunSettings['classWeights'], 'balanced' | und
 /** Settings that a task chooses. Those declared here have no flag. */
 export interface Recipe extends Partial<RunSettings> {
   readonly adamw?: InnerSettings['optimizer'];
-  readonly delta?: { readonly feedback: number; readonly ahead: number; readonly momentsEvery?: number };
+  readonly delta?: {
+    readonly feedback: number;
+    readonly ahead: number;
+    readonly momentsEvery?: number;
+    readonly outerStep?: number;
+  };
   readonly fineTuning?: NonNullable<RunConfigInput['fineTuning']>;
   readonly warmupRounds?: number;
   readonly decaySamples?: number;

@@ -27,10 +27,11 @@ export const context = {
 export const step = { tokens: 1_024, samplesMax: 8 } as const;
 
 /**
- * A long job has several steps in a round, which share one delta and one replay. Passages, and data of unknown size, keep more
- * rounds in an epoch: the peers' facts compete for the same weights.
+ * A long job has several steps in a round, which share one delta and one replay. Averaging and compression shorten such a
+ * delta, so each further step adds `outerGain` to the outer learning rate. That was measured for LoRA among trusted peers. Other
+ * runs keep more rounds in an epoch, as do passages, whose facts compete for the same weights.
  */
-export const round = { perEpochMin: 8, cautiousPerEpochMin: 32, stepsMax: 4 } as const;
+export const round = { perEpochMin: 8, cautiousPerEpochMin: 32, stepsMax: 4, outerGain: 0.2 } as const;
 
 /** Four times the usual alpha ÷ rank: B begins at zero, and so has an effect after fewer steps. */
 export const loraScale = 8;

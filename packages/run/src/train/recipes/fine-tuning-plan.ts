@@ -102,7 +102,7 @@ export function planRun(init: PlanInit): Plan {
   const {
     steps = between(
       1,
-      Math.floor(epochSteps / (init.roundsPerEpochMin ?? round.perEpochMin)),
+      Math.floor(epochSteps / (init.roundsPerEpochMin ?? round.cautiousPerEpochMin)),
       round.stepsMax,
     ),
   } = given;

@@ -89,14 +89,16 @@ export async function fineTuningRecipe(
   const study = material && { passages: material.passages, conversations: material.conversations };
   const hasPassages = study !== undefined && study.passages > study.conversations;
   const { replay = study && !hasPassages ? replayWeight.conversations : replayWeight.usual } = request;
+  const { trusted, rounds: roundsMax } = withDefaults(termsOf(request));
+  const isLora = !model.part && (request.train?.kind ?? 'lora') === 'lora';
+  const hasLongRounds =
+    trusted && isLora && followsData && !hasPassages && !isPrivateRun(request) && !request.sites;
   const plan = planRun({
     model,
     role: roleIn(request),
     data: { ...(data && followsData ? sizeAsStudied(data, study) : unknownData), expectsChats },
     threads: request.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
-    ...((hasPassages || !followsData || isPrivateRun(request)) && {
-      roundsPerEpochMin: round.cautiousPerEpochMin,
-    }),
+    ...(hasLongRounds && { roundsPerEpochMin: round.perEpochMin }),
     given: {
       ...(hasPassages && { batch: passages.batch }),
       ...(isPrivateRun(request) && privateLot),
@@ -105,7 +107,6 @@ export async function fineTuningRecipe(
   });
   const { roundsMin, epochs } = hasPassages ? passages : study ? studiedConversations : usualLength;
   const usualRounds = Math.max(roundsMin, Math.ceil(epochs * plan.roundsPerEpoch));
-  const { trusted, rounds: roundsMax } = withDefaults(termsOf(request));
   // Without early stopping, the default length would be thousands of epochs of a small text.
   const learnedBy = Math.max(passages.roundsMin, Math.ceil(passages.epochs * plan.roundsPerEpoch));
   const isShortened = !trusted && followsData && !isPrivateRun(request) && learnedBy < roundsMax;
@@ -121,13 +122,14 @@ export async function fineTuningRecipe(
       "Note: without --data, the settings suit long plain text. For documents or conversations, add --data with a public example of one peer's size; an observer does not train on it.",
     );
   const decays = hasPassages || request.schedule !== undefined;
-  const { train, frozenBits } = plan.settings;
+  const { train, frozenBits, steps } = plan.settings;
+  const outerStep = 1 + round.outerGain * (Math.min(steps, round.stepsMax) - 1);
   return {
     recipe: {
       ...plan.settings,
       ...thinking,
       adamw,
-      delta: errorFeedback,
+      delta: { ...errorFeedback, ...(hasLongRounds && { outerStep }) },
       warmupRounds,
       rounds,
       ...(decays && { openEnded: { kind: 'cosine', floor: passages.floor, floorRound: usualRounds } }),
