@@ -7,7 +7,7 @@ import { openStore } from '@murmuration/store';
 import { openRun, type TrainingInit, textContextOf } from '@murmuration/training';
 import { defaultStore } from '../../../packages/cli/src/default-store.ts';
 import { runFiles } from '../../../packages/peer/src/session/run-files.ts';
-import { replayedAt, replayedStepsAt } from '../../../packages/training/src/steps/replay.ts';
+import { replayedAt } from '../../../packages/training/src/steps/replay.ts';
 import { Friend } from './friend.ts';
 import { jsonOf } from './json-output.ts';
 import type { Job, Outcome } from './play.ts';
@@ -17,7 +17,6 @@ interface Step {
   readonly rate: number;
   readonly data: number[][][];
   readonly replay: number[][][];
-  readonly replayedSteps: number;
 }
 
 export interface Recipe extends Pick<RunConfig, 'inner'> {
@@ -71,13 +70,11 @@ export async function recipeOf(
     for (const [round, ofRound] of steps.entries()) {
       const own = rounds[round]?.contributions.filter(({ author }) => author === self) ?? [];
       for (let at = 0; at < own.reduce((sum, each) => sum + each.steps, 0); at++, taken++) {
-        const replayedSteps = replayedStepsAt(at % run.round.steps, run.round.steps);
-        const step = ofRound[at] ?? { rate: learningRateAt(run, round), data: [], replay: [], replayedSteps };
+        const step = ofRound[at] ?? { rate: learningRateAt(run, round), data: [], replay: [] };
         ofRound[at] = step;
         const batches = Array.from({ length: run.inner.accumulate }, () => source?.sequences?.() ?? []);
         step.data.push(plain(batches.flat()));
-        if (run.fineTuning && round + at > 0 && replayedSteps > 0)
-          step.replay.push(plain(replayedAt(init, encoding, taken)));
+        if (run.fineTuning && round + at > 0) step.replay.push(plain(replayedAt(init, encoding, taken)));
       }
     }
     assert(taken > 0, 'every friend has contributed');

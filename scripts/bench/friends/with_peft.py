@@ -105,7 +105,7 @@ def train_as_peers() -> None:
     for step in recipe["steps"]:
         optimizer.param_groups[0]["lr"] = step["rate"]
         backward(step["data"], 1, distills=False)
-        backward(step["replay"], recipe["replayWeight"] * step["replayedSteps"], distills=True)
+        backward(step["replay"], recipe["replayWeight"], distills=True)
         torch.nn.utils.clip_grad_norm_(trained, inner["clipNorm"])
         optimizer.step()
         optimizer.zero_grad()
