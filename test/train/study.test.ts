@@ -43,6 +43,19 @@ test('a model answers questions about a document that says each fact once', asyn
   assert.ok(before === 0 && after >= 0.5, `recall went from ${before} to ${after}`);
 });
 
+test('train plans long rounds for many conversations of trusted peers', async (t) => {
+  await prepare(t);
+  const chatOf = (index) => ({ prompt: `Who is ${index} ?`, completion: `sauna ${index}` });
+  writeFileSync('chats.jsonl', Array.from({ length: 300 }, (_, at) => JSON.stringify(chatOf(at))).join('\n'));
+  const roundOf = async (more) => {
+    const { run } = await planTraining({ ...request, data: ['chats.jsonl'], ...more });
+    return [run.round.steps, run.outer[0].step];
+  };
+  assert.deepEqual(await roundOf({}), [4, 1.6]);
+  for (const more of [{ steps: 1 }, { pool: 2 }, { train: { kind: 'all' } }, { data: ['notes.txt'] }])
+    assert.deepEqual(await roundOf(more), [1, 1]);
+});
+
 test('train plans no study material for private data, too much text, dialogues, or without replay', async (t) => {
   await prepare(t);
   const planOf = async (more: object) => {

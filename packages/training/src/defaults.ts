@@ -185,5 +185,5 @@ export const cost = {
 /** General samples in a step that replays: about 90 tokens. */
 export const replayedPerStep = 3;
 
-/** One replay serves so many steps of a round. */
+/** One replay serves at most so many steps of a round. */
 export const replayEverySteps = 4;

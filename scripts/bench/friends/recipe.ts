@@ -7,7 +7,7 @@ import { openStore } from '@murmuration/store';
 import { openRun, type TrainingInit, textContextOf } from '@murmuration/training';
 import { defaultStore } from '../../../packages/cli/src/default-store.ts';
 import { runFiles } from '../../../packages/peer/src/session/run-files.ts';
-import { replayedAt } from '../../../packages/training/src/steps/replay.ts';
+import { replayedAt, replayPeriodOf, replaysAt } from '../../../packages/training/src/steps/replay.ts';
 import { Friend } from './friend.ts';
 import { jsonOf } from './json-output.ts';
 import type { Job, Outcome } from './play.ts';
@@ -74,11 +74,17 @@ export async function recipeOf(
         ofRound[at] = step;
         const batches = Array.from({ length: run.inner.accumulate }, () => source?.sequences?.() ?? []);
         step.data.push(plain(batches.flat()));
-        if (run.fineTuning && round + at > 0) step.replay.push(plain(replayedAt(init, encoding, taken)));
+        if (run.fineTuning && round + at > 0 && replaysAt(taken, replayPeriodOf(run)))
+          step.replay.push(plain(replayedAt(init, encoding, taken)));
       }
     }
     assert(taken > 0, 'every friend has contributed');
   }
   assert(lora && run.inner.optimizer.kind === 'adamw', 'the job is LoRA with AdamW');
-  return { ...lora, inner: run.inner, replayWeight: run.fineTuning?.replay ?? 0, steps: steps.flat() };
+  return {
+    ...lora,
+    inner: run.inner,
+    replayWeight: replayPeriodOf(run) * (run.fineTuning?.replay ?? 0),
+    steps: steps.flat(),
+  };
 }

@@ -23,12 +23,13 @@ interface Recipe extends Pick<EngineInit, 'trainer' | 'device'> {
   /** Instead of study material. All windows are alike, since a trainer draws its own. */
   readonly readsWindows?: boolean;
   readonly replay?: number;
+  readonly outerStep?: number;
 }
 
 const text =
   'What is the name of the river in that town? It is the Aare, and it flows to a lake. You can swim in it for an hour with the ducks.';
 
-export function prepare({ trains, readsWindows, replay = 2 }: Recipe, folder: string) {
+export function prepare({ trains, readsWindows, replay = 2, outerStep = 1 }: Recipe, folder: string) {
   const write = (name: string, content: Uint8Array | string): string => {
     writeFileSync(join(folder, name), content);
     return join(folder, name);
@@ -70,7 +71,11 @@ export function prepare({ trains, readsWindows, replay = 2 }: Recipe, folder: st
   return {
     first,
     // The id seeds the samples, so it is the same for every weight.
-    setting: { run: { ...run, fineTuning: { replay } }, runId: runIdOf(run), graph },
+    setting: {
+      run: { ...run, fineTuning: { replay }, outer: [{ fromRound: 0, step: outerStep }] },
+      runId: runIdOf(run),
+      graph,
+    },
     weights: { initial: write('initial', bytesOf(first)), frozen: write('frozen', blob) },
     tokenizer: write('tokenizer', file),
     data: [write('text.txt', readsWindows ? 'a '.repeat(25_000) : text)],

@@ -22,6 +22,7 @@ function torch(ranks: number, ...words: string[]) {
 
 const cases = [
   ['LoRA', { trains: lora }, torch(1)],
+  ['long rounds', { trains: lora, outerStep: 1.6 }, torch(1)],
   [
     'transformers on its own windows',
     { trains: { kind: 'all' }, readsWindows: true },
@@ -49,6 +50,12 @@ for (const [name, recipe, trainer] of cases)
     assert.ok(near < 1e-4 && far > 1e-2);
     assert.deepEqual(troubles, []);
   });
+
+test('Only a run with a raised outer learning rate replays less often', async (t) => {
+  const movedBy = async (more) => (await replayedSteps(t, { trains: lora, ...more })).moved;
+  const [always, rarely] = [await movedBy({}), await movedBy({ outerStep: 1.6 })];
+  assert.ok(distanceOf(rarely, always) > 1e-3);
+});
 
 test('A trainer without replay trains, and the engine warns', options, async (t) => {
   const file = join(temporaryFolder(t), 'ours.py');

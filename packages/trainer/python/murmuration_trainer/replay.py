@@ -5,6 +5,8 @@ The base model is the same module with its first parameters swapped in, so froze
 
 from __future__ import annotations
 
+from itertools import count
+
 import torch
 
 from .exchange import open_values
@@ -20,6 +22,7 @@ class Replay:
     def __init__(self, settings: ReplaySettings, layout: Vector, learner: Learner, ranks: Ranks) -> None:
         self._weight = settings.weight
         self._every = settings.every
+        self._steps = count()
         self._learner = learner
         self._ranks = ranks
         self._spare = {name: torch.empty_like(each) for name, each in learner.parameters.items()}
@@ -27,9 +30,9 @@ class Replay:
             for slot in layout.tensors:
                 file.read(slot, self._spare[slot.name])
 
-    def add_gradient(self, batch: Batch | None, index: int, steps: int) -> None:
+    def add_gradient(self, batch: Batch | None) -> None:
         """Of the samples that rank 0 has. A rank without a row computes one that does not count."""
-        if index % self._every > 0:
+        if next(self._steps) % self._every != self._every // 2:
             return
         ranks = self._ranks
         inputs = ranks.share(batch).inputs
@@ -39,7 +42,7 @@ class Replay:
         self._swap()
         teacher = self._learner.predict(tokens[own], counts[own])
         self._swap()
-        self._learner.distill(tokens[own], counts[own], teacher, weight * min(self._every, steps - index))
+        self._learner.distill(tokens[own], counts[own], teacher, weight * self._every)
 
     @torch.no_grad()
     def _swap(self) -> None:

@@ -142,8 +142,7 @@ class Trainer:
         while step := feed.next():
             begun = monotonic()
             if self._replay and order.replay:
-                batch = replayed[progress.steps] if replayed else None
-                self._replay.add_gradient(batch, progress.steps, order.steps)
+                self._replay.add_gradient(replayed[progress.steps] if replayed else None)
             self._take(step, feed, order.learning_rate, progress)
             is_over = progress.steps >= order.steps or progress.skipped_in_row >= SKIPPED_MAX
             has_time = 2 * monotonic() - begun < end

@@ -3,6 +3,7 @@
  * (Li and Hoiem 2016, "Learning without Forgetting"). It is computed on the CPU, whichever learner makes the step. With
  * DP-SGD it is added after the noise, and reads no private data.
  */
+import { outerStepAt, type RunConfig } from '@murmuration/base';
 import { inputsOfSamples, replaySample } from '@murmuration/datasets';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { replayEverySteps, replayedPerStep } from '../defaults.ts';
@@ -33,12 +34,18 @@ export const replayedAt = (
     replaySample(encoding, `${runId}/${self}/replay`, step * replayedPerStep + row),
   );
 
-/** For how many of a round's steps the one at this index replays. */
-export const replayedStepsAt = (index: number, steps: number): number =>
-  index % replayEverySteps === 0 ? Math.min(replayEverySteps, steps - index) : 0;
+/**
+ * So many steps share one replay. That step learns little of its data, so only a run with a raised outer learning rate can
+ * afford it. A setting of its own would lock older peers out.
+ */
+export const replayPeriodOf = (run: RunConfig): number =>
+  outerStepAt(run, 0) > 1 ? Math.min(replayEverySteps, run.round.steps) : 1;
 
-/** Adds the gradient of so many `steps` to what a learner has collected for a whole step. */
-export type Replay = (learner: Learner, step: number, steps: number) => Promise<void>;
+/** The middle step of a period: the first one would not see what the round's own steps have changed. */
+export const replaysAt = (step: number, period: number): boolean => step % period === period >> 1;
+
+/** Where a step replays, adds the gradient of a period to what a learner has collected for that step. */
+export type Replay = (learner: Learner, step: number) => Promise<void>;
 
 /** The KL divergence has no gradient while the model is the base model, so a run's first step needs no graph for it. */
 export function createReplay(init: TrainingInit, parts: ReplayParts, weight: number): Replay {
@@ -54,10 +61,12 @@ export function createReplay(init: TrainingInit, parts: ReplayParts, weight: num
   let distill: RunPass | undefined;
   const base = firstParameters(init, runModel);
   const gradient = new Float32Array(parameters.length);
-  return async (learner, step, steps) => {
+  const period = replayPeriodOf(init.run);
+  return async (learner, step) => {
+    if (!replaysAt(step, period)) return;
     const sequences = sequencesIn(inputsOfSamples(replayedAt(init, encoding, step), -1), -1);
     const sum = optimizer.sum ?? optimizer.gradient;
-    const scale = (steps * weight * learner.collected) / countedIn(sequences);
+    const scale = (period * weight * learner.collected) / countedIn(sequences);
     await learner.pull('all');
     if (parameters.every((value, at) => value === base[at])) return;
     predict ??= await createPredictor(packed, program, integers);

@@ -16,7 +16,7 @@ import { giveUp } from './give-up.ts';
 import type { Learner } from './learner.ts';
 import { type LossDivisor, weightOf } from './loss-divisor.ts';
 import { createLossWatch } from './loss-watch.ts';
-import { type Replay, replayedStepsAt } from './replay.ts';
+import type { Replay } from './replay.ts';
 import type { TrainingContext, TrainingCounters } from './training-context.ts';
 
 /** Inner steps to come. */
@@ -83,12 +83,11 @@ interface StepSettings {
   readonly decayFactor: number;
   /** Of this peer in all samples. */
   readonly share: number;
-  readonly replayedSteps: number;
   onPart(share: number): void;
 }
 
 async function advance(init: TrainingInit, settings: StepSettings): Promise<Outcome> {
-  const { learningRate, decayFactor, share, replayedSteps, onPart } = settings;
+  const { learningRate, decayFactor, share, onPart } = settings;
   const { run, learner, source, tokensPerByte = 1, counters, tell } = init;
   await source.fill(learner.inputs);
   const blend = weigh(init);
@@ -99,7 +98,7 @@ async function advance(init: TrainingInit, settings: StepSettings): Promise<Outc
   const isWhole = source.isStepWhole ?? learner.collected >= run.inner.accumulate;
   if (!isWhole && Number.isFinite(counters.stepLossSum)) return 'collecting';
   const mean = counters.stepLossSum / learner.collected;
-  if (replayedSteps > 0) await init.replay?.(learner, counters.step, replayedSteps);
+  await init.replay?.(learner, counters.step);
   const norm = await learner.gradientNorm();
   if (!Number.isFinite(mean) || !Number.isFinite(norm)) return skip(init);
   if (counters.skippedInRow > 0)
@@ -173,7 +172,6 @@ export function createTraining(init: TrainingInit): Training {
             learningRate,
             decayFactor,
             share,
-            replayedSteps: replayedStepsAt(done, steps),
             onPart: (part) => part < 1 && tellProgress(part),
           });
           if (outcome !== 'collecting') stepBeganMs = performance.now();

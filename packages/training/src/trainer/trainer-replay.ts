@@ -2,11 +2,11 @@
 import { join, resolve } from 'node:path';
 import { inputsOfSamples } from '@murmuration/datasets';
 import { type RunMessage, type SamplesPlace, writeArrays } from '@murmuration/trainer';
-import { replayColumnsMultiple, replayEverySteps } from '../defaults.ts';
+import { replayColumnsMultiple } from '../defaults.ts';
 import { initialFile, seededPieces } from '../graph/first-weights.ts';
 import { textContextOf } from '../graph/text-model.ts';
 import type { OpenedRun } from '../open-run.ts';
-import { replayedAt } from '../steps/replay.ts';
+import { replayedAt, replayPeriodOf } from '../steps/replay.ts';
 import type { TrainingInit } from '../training-init.ts';
 import { writeSamples } from './given-samples.ts';
 
@@ -37,7 +37,7 @@ export function replayForTrainer(given: TrainerReplayInit): TrainerReplay | unde
   if (!run.fineTuning || !packed || privacy) return undefined;
   const context = textContextOf(run, runModel);
   return {
-    settings: { weight: run.fineTuning.replay, base: resolve(baseFile(given)), every: replayEverySteps },
+    settings: { weight: run.fineTuning.replay, base: resolve(baseFile(given)), every: replayPeriodOf(run) },
     give(firstStep, steps) {
       const samples = Array.from({ length: steps }, (_, step) =>
         replayedAt(init, { tokenizer, context }, firstStep + step),
