@@ -93,3 +93,6 @@ export const summedRowsMax: number = 2 ** 23;
 
 /** Tokens to which a shorter sequence is padded for a trainer: a GPU computes fewer no faster. */
 export const paddedWidthMin = 32;
+
+/** Conversations are evaluated together once they fill a few packed passes. */
+export const joinedTokensMin = 640;

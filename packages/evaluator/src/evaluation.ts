@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { EvaluationBatch, Inputs, MeasuredPart } from '@murmuration/datasets';
 import type { Job } from '@murmuration/training';
 import { type Answers, recallOf } from './answers.ts';
+import { joinedTokensMin } from './defaults.ts';
 import type { Evaluation } from './evaluator.ts';
 import type { HeldParameters } from './held-parameters.ts';
 
@@ -16,6 +17,8 @@ export function createEvaluation(init: {
   onBatch?(batch: EvaluationBatch): void;
   /** In its place, for a quiz. */
   readonly answer?: ((inputs: Inputs) => Promise<Answers>) | undefined;
+  /** With sequence packing, short batches of text wait for more. */
+  readonly join?: ((batches: readonly Inputs[]) => Inputs) | undefined;
   readonly parameters: HeldParameters;
   readonly batches: Iterator<EvaluationBatch> | AsyncIterator<EvaluationBatch>;
   readonly part: MeasuredPart;
@@ -35,16 +38,27 @@ export function createEvaluation(init: {
     quizzed.push(answers);
     return answers.flat().reduce((all, { loss }) => all + loss, 0);
   }
+  const waiting: EvaluationBatch[] = [];
+  const totalOf = (size: (batch: EvaluationBatch) => number): number =>
+    waiting.reduce((total, batch) => total + size(batch), 0);
+  async function flush(): Promise<true> {
+    const inputs = waiting.length > 0 && init.join?.(waiting.map((batch) => batch.inputs));
+    if (inputs) sum += await summedLoss({ inputs, weight: totalOf(({ weight }) => weight), bytes: 0 });
+    waiting.length = 0;
+    return true;
+  }
   return {
     activity: 'evaluation',
     async slice() {
       const next = await batches.next();
-      if (next.done) return true;
+      if (next.done) return flush();
       const { inputs, weight } = next.value;
       for (const { data } of Object.values(inputs))
         hash.update(new Uint8Array(data.buffer, data.byteOffset, data.byteLength));
       init.onBatch?.(next.value);
-      sum += await summedLoss(next.value);
+      if (init.join && !next.value.isQuiz) waiting.push(next.value);
+      else sum += await summedLoss(next.value);
+      if (totalOf((batch) => batch.inputs.tokens?.data.length ?? 0) >= joinedTokensMin) await flush();
       weights += weight;
       bytes += next.value.bytes;
       return false;

@@ -79,6 +79,14 @@ function trimmed(inputs: Inputs, ignored: number): Inputs {
   return { tokens: padded(tokens, width), targets: padded(targets, width, ignored) };
 }
 
+/** The rows of several batches as one, so that they share passes and prefixes. */
+export function joinedRows(batches: readonly Inputs[], ignored: number): Inputs {
+  const sequences = batches.flatMap((inputs) => sequencesIn(inputs, ignored));
+  const [tokens, targets] = [sequences.map((each) => each.tokens), sequences.map((each) => each.targets)];
+  const width = Math.max(1, ...tokens.map(({ length }) => length));
+  return { tokens: padded(tokens, width), targets: padded(targets, width, ignored) };
+}
+
 function softmaxInPlace(row: Float32Array): void {
   let [largest, sum] = [Number.NEGATIVE_INFINITY, 0];
   for (let i = 0; i < row.length; i++) largest = Math.max(largest, row[i] as number);

@@ -17,7 +17,7 @@ import { type Answers, keptOf, predictAnswers } from './answers.ts';
 import { evaluationBatchMax } from './defaults.ts';
 import { createEvaluation } from './evaluation.ts';
 import type { Evaluation } from './evaluator.ts';
-import { type ForwardPasses, passesInTrainer, passesOnCpu } from './forward-passes.ts';
+import { type ForwardPasses, joinedRows, passesInTrainer, passesOnCpu } from './forward-passes.ts';
 import { createGeneration, type GenerationOptions } from './generation.ts';
 import type { HeldParameters } from './held-parameters.ts';
 import { fixedBatch } from './metrics/fixed-batch.ts';
@@ -144,6 +144,7 @@ export function createInference(
         onBatch: ({ inputs, weight }) => permutations?.add(inputs, weight),
         program: async () => measurement,
         answer: answerWith && ((inputs) => answerWith(passes, parameters, inputs)),
+        join: packed && passes === cpu ? (all) => joinedRows(all, packed.ignored) : undefined,
         parameters,
         batches,
         part: request.part,
