@@ -21,7 +21,7 @@ const flags = {
   python: { type: 'string' },
   'llama-cpp': { type: 'string' },
   parts: { type: 'string', default: 'plain,private,opacus,batched,first-round,peak' },
-  'private-steps': { type: 'string', default: '4' },
+  'private-steps': { type: 'string', default: '6' },
   task: { type: 'string', default: 'banking' },
   tuning: { type: 'boolean', default: false },
   alone: { type: 'boolean', default: false },

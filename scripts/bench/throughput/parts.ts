@@ -90,14 +90,15 @@ export const parts: Readonly<Record<string, (setting: Setting) => Promise<object
   },
   private(setting) {
     const { before, data } = setting;
-    return compare('private', [() => ourPrivate(setting), before && (() => privateSteps(before, data, 1))], {
+    const theirs = before && (async () => (await privateSteps(before, data, 1)).all);
+    return compare('private', [async () => (await ourPrivate(setting)).all, theirs], {
       privateRatio: 'processorSeconds',
       privateWallRatio: 'wallSeconds',
       privateMemoryRatio: 'peakGB',
     });
   },
   async opacus(setting) {
-    const ours = await ourPrivate(setting);
+    const ours = (await ourPrivate(setting)).warm;
     return compare('opacus', [() => ours, () => opacusSteps(setting.python(), setting.data, ours)], {
       opacusRatio: 'processorSeconds',
       opacusWallRatio: 'wallSeconds',

@@ -25,11 +25,16 @@ export interface PlainJob extends Times {
   readonly peakGB: number;
 }
 
-export interface PrivateSteps extends Times, Pick<Plan['train'], 'rank' | 'alpha'> {
+interface WarmSteps extends Times, Pick<Plan['train'], 'rank' | 'alpha'> {
   readonly steps: number;
   /** Expected examples of a step. */
   readonly lot: number;
-  readonly peakGB: number;
+}
+
+export interface PrivateSteps {
+  readonly all: Times & { readonly steps: number; readonly peakGB: number };
+  /** The second half. */
+  readonly warm: WarmSteps;
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
@@ -89,18 +94,23 @@ export const privateSteps = (
 ): Promise<PrivateSteps> =>
   withPeers(version, files.slice(0, 1), ['--privacy', 'epsilon=8'], async ({ founder, plan, peakGB }) => {
     await until(() => eventsIn(founder.outputSoFar, 'opened').find(({ isReading }) => !isReading));
+    const contributed = (wanted: number): Promise<number> =>
+      until(() => {
+        const done = sum(eventsIn(founder.outputSoFar, 'contributed').map(({ steps }) => steps));
+        return done >= wanted ? done : undefined;
+      });
     const stopwatch = startStopwatch();
-    const steps = await until(() => {
-      const done = sum(eventsIn(founder.outputSoFar, 'contributed').map(({ steps }) => steps));
-      return done >= stepsMin ? done : undefined;
-    });
+    const warmUp = await contributed(Math.floor(stepsMin / 2));
+    const warmStopwatch = startStopwatch();
+    const steps = await contributed(stepsMin);
     const lot = Math.min(examples, plan.batch * plan.accumulate);
     const { rank, alpha } = plan.train;
-    return { ...stopwatch(steps * lot), steps, lot, rank, alpha, peakGB: peakGB() };
+    const warm = { ...warmStopwatch((steps - warmUp) * lot), steps: steps - warmUp, lot, rank, alpha };
+    return { all: { ...stopwatch(steps * lot), steps, peakGB: peakGB() }, warm };
   });
 
 /** The same steps by Opacus and PEFT. */
-export const opacusSteps = (python: string, { samples }: Data, ours: PrivateSteps): Times =>
+export const opacusSteps = (python: string, { samples }: Data, ours: WarmSteps): Times =>
   JSON.parse(
     execFileSync(python, [fileURLToPath(new URL('with_opacus.py', import.meta.url))], {
       input: JSON.stringify({ ...ours, model, samples }),
