@@ -51,7 +51,7 @@ test('train plans long rounds for many conversations of trusted peers', async (t
     const { run } = await planTraining({ ...request, data: ['chats.jsonl'], ...more });
     return [run.round.steps, run.outer[0].step];
   };
-  assert.deepEqual(await roundOf({}), [4, 1.6]);
+  assert.deepEqual(await roundOf({}), [4, 1.3]);
   for (const more of [{ steps: 1 }, { pool: 2 }, { train: { kind: 'all' } }, { data: ['notes.txt'] }])
     assert.deepEqual(await roundOf(more), [1, 1]);
 });

@@ -31,7 +31,7 @@ export const step = { tokens: 1_024, samplesMax: 8 } as const;
  * delta, so each further step adds `outerGain` to the outer learning rate. That was measured for LoRA among trusted peers. Other
  * runs keep more rounds in an epoch, as do passages, whose facts compete for the same weights.
  */
-export const round = { perEpochMin: 8, cautiousPerEpochMin: 32, stepsMax: 4, outerGain: 0.2 } as const;
+export const round = { perEpochMin: 8, cautiousPerEpochMin: 32, stepsMax: 4, outerGain: 0.1 } as const;
 
 /** Four times the usual alpha ÷ rank: B begins at zero, and so has an effect after fewer steps. */
 export const loraScale = 8;
@@ -71,7 +71,7 @@ export const studiedConversations = { epochs: 6, roundsMin: 24 } as const;
 
 /**
  * What a job takes beside its steps, measured with SmolLM2-135M. Work that grows with the model is counted in trained
- * tokens: preparing the weights once, replay in each round, and measuring `kept` at the end.
+ * tokens: preparing the weights once, each replay, and measuring `kept` at the end.
  */
 export const overhead = {
   startSeconds: 8,
@@ -94,7 +94,10 @@ export const warmupRounds = 1;
 export const threadsGain = 0.75;
 export const peerBytes: number = 250 * MiB;
 
-/** Of the KL loss, beside 1 for the data. Studied conversations take few steps, in which replay must repair their damage. */
+/**
+ * Of the KL loss, beside 1 for the data. Studied conversations take few steps, in which replay must repair their
+ * damage. A long round multiplies the weight already, and more would drown the data of its replaying step.
+ */
 export const replayWeight = { usual: 1, conversations: 3 } as const;
 
 /**

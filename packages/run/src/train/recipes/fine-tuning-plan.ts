@@ -39,7 +39,7 @@ export interface Plan {
   readonly roundSeconds: number;
   readonly memoryBytes: number;
   /** From the command until the model is ready. The settings ignore `privateData`, but the time of its steps does not. */
-  jobSeconds(rounds: number, replays: boolean, privateData?: DataSize): number;
+  jobSeconds(rounds: number, replayShare: number, privateData?: DataSize): number;
 }
 
 const between = (min: number, value: number, max: number): number => Math.min(max, Math.max(min, value));
@@ -154,11 +154,11 @@ export function planRun(init: PlanInit): Plan {
     roundsPerEpoch: epochSteps / steps,
     roundSeconds,
     memoryBytes,
-    jobSeconds(rounds, replays, privateData) {
+    jobSeconds(rounds, replayShare, privateData) {
       const lot = batch * accumulate;
       const factor = privateData ? paddedTokens(privateData, context, lot) / (lot * sampleTokens) : 1;
-      const replayed = replays
-        ? rounds * Math.ceil(steps / round.stepsMax) * overhead.replayTokens + overhead.keptTokens
+      const replayed = replayShare
+        ? rounds * steps * replayShare * overhead.replayTokens + overhead.keptTokens
         : 0;
       return (
         overhead.startSeconds +

@@ -88,7 +88,6 @@ export async function fineTuningRecipe(
       : undefined;
   const study = material && { passages: material.passages, conversations: material.conversations };
   const hasPassages = study !== undefined && study.passages > study.conversations;
-  const { replay = study && !hasPassages ? replayWeight.conversations : replayWeight.usual } = request;
   const { trusted, rounds: roundsMax } = withDefaults(termsOf(request));
   const isLora = !model.part && (request.train?.kind ?? 'lora') === 'lora';
   const hasLongRounds =
@@ -123,13 +122,15 @@ export async function fineTuningRecipe(
     );
   const decays = hasPassages || request.schedule !== undefined;
   const { train, frozenBits, steps } = plan.settings;
-  const outerStep = 1 + round.outerGain * (Math.min(steps, round.stepsMax) - 1);
+  const period = hasLongRounds ? Math.min(steps, round.stepsMax) : 1;
+  const { replay = replayWeight[study && !hasPassages && period === 1 ? 'conversations' : 'usual'] } =
+    request;
   return {
     recipe: {
       ...plan.settings,
       ...thinking,
       adamw,
-      delta: { ...errorFeedback, ...(hasLongRounds && { outerStep }) },
+      delta: { ...errorFeedback, outerStep: 1 + round.outerGain * (period - 1) },
       warmupRounds,
       rounds,
       ...(decays && { openEnded: { kind: 'cosine', floor: passages.floor, floorRound: usualRounds } }),
@@ -146,7 +147,7 @@ export async function fineTuningRecipe(
       estimate: {
         seconds: plan.jobSeconds(
           trusted?.earlyStopping ? usualRounds : rounds,
-          replays,
+          replays ? 1 / period : 0,
           followsData ? undefined : data,
         ),
         memoryBytes: plan.memoryBytes,
