@@ -112,7 +112,8 @@ export class StatusReporter {
       wait: view && this.wait.look(view, connected, trusted !== undefined),
       ...(view && this.#missingRound > view.known && { missingRound: this.#missingRound }),
       step: progress?.step ?? 0,
-      loss: progress?.loss,
+      // Before its first step ends, an engine reports zero.
+      loss: progress?.tokensPerSecond ? progress.loss : progress?.loss || undefined,
       ...this.#longStep(progress),
       tokensPerSecond: view?.phase === 'ended' || converged ? 0 : (progress?.tokensPerSecond ?? 0),
       heldOut: session?.measured.status,
@@ -141,12 +142,12 @@ export class StatusReporter {
   }
 
   /** An engine that has fallen silent is no longer shown as advancing. */
-  #longStep(progress: TrainProgress | undefined): Partial<Pick<PeerStatus, 'loss' | 'stepProgress'>> {
+  #longStep(progress: TrainProgress | undefined): Pick<PeerStatus, 'stepProgress'> {
     if (!progress?.stepProgress) return {};
     const nowMs = this.#components.clock.now();
     if (this.#advanced?.progress !== progress) this.#advanced = { progress, timeMs: nowMs };
     const isAdvancing = nowMs - this.#advanced.timeMs < stepSilenceMaxMs;
-    return { loss: progress.loss || undefined, ...(isAdvancing && { stepProgress: progress.stepProgress }) };
+    return isAdvancing ? { stepProgress: progress.stepProgress } : {};
   }
 
   #tell(isSaved: boolean): PeerStatus {
