@@ -194,7 +194,7 @@ export interface Hooks {
   onBackoff?(pauseMs: number | undefined): void;
   onProgress?(progress: TrainProgress): void;
   /** The privacy budget is used up: the trainer takes no more steps. */
-  onBudgetSpent?(): void;
+  onBudgetSpent?(refusal?: unknown): void;
   /** The privacy claim of a delta. A delta whose claim the run does not accept is expired instead of announced. */
   claimOf?(delta: EncodedDelta): Draft['claim'];
   /** The delta is stored, and is announced next with the testimony that this returns. */

@@ -111,7 +111,7 @@ export class RoundLoop {
       laneFollowsView: () => !this.#pump.isPerforming,
       isApplied: (block: Cid) => this.#driver.isApplied(block),
       onProgress: (progress: TrainProgress) => hooks.onProgress?.(progress),
-      onBudgetSpent: () => hooks.onBudgetSpent?.(),
+      onBudgetSpent: (refusal?: unknown) => hooks.onBudgetSpent?.(refusal),
     };
     const { pool } = ports;
     const rests = (): boolean => !init.trains || (hooks.rests?.() ?? false) || (hooks.isIdle?.() ?? false);

@@ -53,7 +53,7 @@ interface TrainingPaceComponents {
   onDelta(delta: EncodedDelta): Task;
   onProgress(progress: TrainProgress): void;
   /** What may be given away of the data is given away: the engine trains no more. */
-  onBudgetSpent?(): void;
+  onBudgetSpent?(refusal: unknown): void;
 }
 
 const isBudgetSpent = (error: unknown): boolean => (error as EngineError).code === 'budget-spent';
@@ -241,7 +241,7 @@ export class TrainingPace {
       if (this.#run.round.overlapSteps === 0) yield* lane.catchUp();
       if (this.#running && rests === this.#rests) yield* this.#order(steps);
     } catch (error) {
-      if (isBudgetSpent(error)) this.#noteSpent();
+      if (isBudgetSpent(error)) this.#noteSpent(error);
       else {
         this.#running = false;
         runner.onFailure(error);
@@ -269,16 +269,16 @@ export class TrainingPace {
   }
 
   /** Told once, though orders may have waited. */
-  #noteSpent(): void {
+  #noteSpent(refusal: unknown): void {
     if (this.#isSpent) return;
     this.#isSpent = true;
-    this.#components.onBudgetSpent?.();
+    this.#components.onBudgetSpent?.(refusal);
   }
 
   /** What the engine has gives no delta, since it was given up, changes nothing, or may not be told: all else goes on. */
   #noteNoDelta(error: unknown): void {
     const { code } = error as EngineError;
-    if (isBudgetSpent(error)) this.#noteSpent();
+    if (isBudgetSpent(error)) this.#noteSpent(error);
     else if (code !== 'not-finite' && code !== 'nothing-to-encode') throw error;
     this.#noteEncoded(this.#step);
     this.#encoding = false;

@@ -1,5 +1,5 @@
 /** Where a peer that trains with noise stands, and what it may say of its deltas. */
-import type { RunConfig } from '@murmuration/base';
+import { EngineError, type RunConfig } from '@murmuration/base';
 import type { EngineState } from '@murmuration/engine';
 import type { EncodedDelta } from '@murmuration/parameters';
 import type { Guarantee } from '@murmuration/privacy';
@@ -61,8 +61,9 @@ export class PrivacyWatch {
     this.#spent = Math.max(this.#spent, spent ?? 0);
   }
 
-  /** The engine refuses to learn more. */
-  noteSpent(): void {
+  /** The engine refuses to learn more. Its error includes what other peers have spent of the same budget. */
+  noteSpent(refusal?: unknown): void {
+    if (refusal instanceof EngineError) this.noteDelta({ spent: Number(refusal.facts.spent ?? 0) });
     this.#lastStep = this.#step;
   }
 

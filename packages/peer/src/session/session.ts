@@ -297,8 +297,8 @@ export class Session {
 
   #hooks(state: EngineState): Hooks {
     const components = this.#components;
-    const onBudgetSpent = (): void => {
-      this.#privacy.noteSpent();
+    const onBudgetSpent = (refusal?: unknown): void => {
+      this.#privacy.noteSpent(refusal);
       components.onBudgetSpent?.();
     };
     return {
@@ -308,7 +308,7 @@ export class Session {
         this.#masked
           ?.run()
           .catch((error: EngineError) =>
-            error.code === 'budget-spent' ? onBudgetSpent() : this.#loop.fail(error),
+            error.code === 'budget-spent' ? onBudgetSpent(error) : this.#loop.fail(error),
           );
       },
       beforeEffect: (effect) => this.#noteEffect(effect),

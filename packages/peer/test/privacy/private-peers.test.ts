@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
+import { until } from '../../../../test/until.ts';
 import { createPeer, type PeerEvent, savedConfig } from '../../src/index.ts';
 import { createStage } from '../stage.ts';
 import { createTinyRun, loopback } from '../tiny-run.ts';
@@ -118,3 +119,15 @@ test(
     assert.ok(status.votes);
   },
 );
+
+test('a peer whose budget another has used up shows all that is spent', bounded, async (t) => {
+  const { start, run, data } = await createPrivateStage(t, { founders: 2, rounds: 4, documents: 150 });
+  const config = { data: [data], privacy: { epsilon: 2, delta: 1e-4, unit: 'document' } };
+  const waiting = await start(config);
+  await until('its first round is paid', () => waiting.peer.status().privacy?.spent > 0);
+  const spender = await (await createStage(t, { rounds: 12 })).start(config);
+  await until('the budget is spent', () => spender.peer.status().rests);
+  await start({ data: [run.text], bootstrap: waiting.peer.addresses() }, 1);
+  await until('it is refused', () => waiting.peer.status().rests);
+  assert.equal(waiting.peer.status().privacy.spent, spender.peer.status().privacy.spent);
+});

@@ -37,7 +37,7 @@ export class Volunteer {
   #carried = nothing;
   /** What the last delta took to encode and upload. */
   #sendMs = 0;
-  #isSpent = false;
+  #budgetRefusal: unknown;
   #isTraining = false;
 
   constructor(init: VolunteerInit, components: VolunteerComponents) {
@@ -76,12 +76,12 @@ export class Volunteer {
   *#loop(sent: readonly Pick<EncodedDelta, 'blob'>[]): Task {
     const { pool, clock, stopped, onBudgetSpent } = this.#components;
     for (const { blob } of sent) yield pool.handOver(blob);
-    while (!stopped.isCancelled && !this.#isSpent) {
+    while (!stopped.isCancelled && !this.#budgetRefusal) {
       yield* this.#tolerant(this.#train(yield* this.#turn()));
-      if (this.#steps > 0 || this.#isSpent) yield* this.#tolerant(this.#send(yield* this.#turn()));
+      if (this.#steps > 0 || this.#budgetRefusal) yield* this.#tolerant(this.#send(yield* this.#turn()));
       else yield* sleep(clock, stuckRestMs, stopped);
     }
-    if (this.#isSpent) onBudgetSpent?.();
+    if (this.#budgetRefusal) onBudgetSpent?.(this.#budgetRefusal);
   }
 
   /** Waits until a delta at the engine's block would count. */
@@ -169,7 +169,7 @@ export class Volunteer {
       yield* task;
     } catch (error) {
       const { code } = error as EngineError;
-      if (code === 'budget-spent') this.#isSpent = true;
+      if (code === 'budget-spent') this.#budgetRefusal = error;
       else if (code !== 'not-finite' && code !== 'nothing-to-encode') throw error;
     }
   }
