@@ -83,7 +83,11 @@ async function openPrivate(
   t: TestContext,
   kindName: string,
   trainer?: EngineInit['trainer'],
-  { normalized = false, trains }: { readonly normalized?: boolean; readonly trains?: Trainable } = {},
+  {
+    normalized = false,
+    trains,
+    ...compute
+  }: { readonly normalized?: boolean; readonly trains?: Trainable } = {},
 ) {
   const kind = dataKinds[kindName] as DataKind;
   const folder = temporaryFolder(t);
@@ -106,7 +110,7 @@ async function openPrivate(
   const engine = await startEngineHere(
     t,
     setting,
-    { ...init, ...(pretrained && { graph: pretrained.graph, weights: pretrained.weights }) },
+    { ...init, ...compute, ...(pretrained && { graph: pretrained.graph, weights: pretrained.weights }) },
     (trouble) => void troubles.push(trouble),
     randomness,
   );
@@ -148,7 +152,11 @@ for (const [name, kind, model, options] of compared)
     ...bounded,
     skip: torchPython.skip,
   }, async (t) => {
-    const own = await openPrivate(t, kind, undefined, model);
+    // That turns int8 products off, which PyTorch lacks. The comparison with Opacus bounds their error.
+    const own = await openPrivate(t, kind, undefined, {
+      ...model,
+      checkpointActivations: model.trains?.kind === 'lora',
+    });
     const other = await openPrivate(t, kind, { ...torch, command: [...torch.command, ...options] }, model);
     await own.engine.train({ steps: 5, round: 0 });
     await other.engine.train({ steps: 5, round: 0 });
