@@ -26,6 +26,11 @@ export const dataSettings = {
   badRowsMax: z.number().min(0).max(1).default(0.01),
   /** Local labels, each with the name of the run's class that it stands for. */
   classMap: z.record(z.string().min(1), z.string().min(1)).nullish(),
+  /**
+   * In fine-tuning. `true`: small data become study material, whose sentences everybody with the model can read. `false`:
+   * the model learns language, style and skill. Absent: as `true`, with a warning.
+   */
+  memorize: z.boolean().optional(),
 };
 
 /** By the names of onnxruntime's backends, in the order in which `auto` tries them. */

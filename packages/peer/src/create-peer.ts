@@ -104,6 +104,8 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
         );
         if (allow) save({ allow });
         if (role === 'observer' && config.data.length === 0) save({ role });
+        // Consent for new data must not apply to the saved data.
+        if (config.memorize === false || !saved.data?.length) save(given({ memorize: config.memorize }));
         if (mdns === false) save({ mdns });
       },
       checkData: () => protectedData.check(),

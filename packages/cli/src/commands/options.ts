@@ -163,6 +163,10 @@ const dataOptions = (): Record<keyof DataSettings, Option> => ({
     'maximum percentage of invalid rows to skip in tables, JSON Lines, arrays or images (default: 1)',
   ).argParser(decimalNumber(0, 100)),
   classMap: classMapOption(),
+  memorize: new Option(
+    '--memorize',
+    'fine-tuning: learn the facts of a small data set; everybody with the model can read its sentences',
+  ),
 });
 
 const withAll = (command: Command, options: Record<string, Option>): Command =>
@@ -170,7 +174,12 @@ const withAll = (command: Command, options: Record<string, Option>): Command =>
 
 export const withTextOptions = (command: Command): Command => withAll(command, textOptions());
 export const withDataOptions = (command: Command): Command =>
-  withAll(command, dataOptions()).addOption(noClassMapOption());
+  withAll(command, dataOptions())
+    .option(
+      '--no-memorize',
+      'fine-tuning: learn language, style and skill, without training the model to recite the data',
+    )
+    .addOption(noClassMapOption());
 export const withClassMapOptions = (command: Command): Command =>
   command.addOption(classMapOption()).addOption(noClassMapOption());
 

@@ -79,8 +79,12 @@ function ask(item: Item, random: Random, isNew: boolean): readonly Turn[] {
 const isDialogue = (item: Item): boolean =>
   'turns' in item && item.turns.filter(({ role }) => role === 'assistant').length > 1;
 
-/** `undefined` without a chat template, for too much data, and for dialogues, which teach a manner rather than facts. */
+/**
+ * `undefined` with `memorize: false`, without a chat template, for too much data, and for dialogues, which teach a manner
+ * rather than facts.
+ */
 export async function readStudyMaterial(init: StudyInit): Promise<StudyMaterial | undefined> {
+  if (init.memorize === false) return undefined;
   const { tokenizer, trainingTokenizer, context } = init;
   const all = (tokenizer.applyChatTemplate && (await readItems(init))) ?? [];
   const chats = all.filter((item) => 'turns' in item);
