@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { readArticles, writeDocuments } from '../../scripts/bench/knowledge/jobs.ts';
 import { general, questionOf, verdictOf } from '../../scripts/bench/knowledge/questions.ts';
+import { bestSentence } from '../../scripts/bench/knowledge/search.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-knowledge-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -39,4 +40,13 @@ test('writeDocuments gives each peer two pages with its answers and without ques
   assert.doesNotMatch(pages.join(), /\?/);
   for (const { accepts, passage, peer, prompt } of questions)
     assert.ok(accepts(passage) && pages[peer].join().includes(passage), prompt);
+});
+
+test('bestSentence prefers a rare word to common ones, and searches titles', () => {
+  const search = bestSentence([
+    { title: 'Boat', text: 'The mast is tall. The hull is red. Moored at Kiel.' },
+    { title: 'Ferry', text: 'The hull is blue.' },
+  ]);
+  assert.equal(search(questionOf('Where is the thing moored?', [])), 'Moored at Kiel.');
+  assert.equal(search(questionOf('Ferry: what color is the hull?', [])), 'The hull is blue.');
 });

@@ -11,6 +11,7 @@ import { play } from './play.ts';
 import { general } from './questions.ts';
 import { ask, askBase } from './replies.ts';
 import { type Score, score } from './score.ts';
+import { bestSentence } from './search.ts';
 
 const flags = {
   jobs: { type: 'string', default: 'chats,documents,inTurns' },
@@ -62,6 +63,7 @@ async function measure(
     score(questions, await ask(place, asked), base, join(directory, name));
   const before = score(questions, base, base, join(directory, 'before'));
   const openBook = score(withPassage, base, base, join(directory, 'openBook'));
+  const bm25 = job.passages && score(questions, bestSentence(job.passages), base, join(directory, 'bm25'));
   const run = murmur ? await play(job, murmur, [model, ...settings], directory) : undefined;
   if (run) console.log(`  ${run.rounds} rounds, ${run.seconds.toFixed(1)} s`);
   const after = run && (await scoreOf('after', { directory: run.store }));
@@ -72,6 +74,7 @@ async function measure(
     before: before.accuracy,
     after: after?.accuracy,
     openBook: openBook.accuracy,
+    bm25: bm25?.accuracy,
     peft: peft?.accuracy,
     keptPercent: after?.keptPercent,
     seconds: run?.seconds,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { promptOf, statementOf } from '../friends/facts.ts';
 import { friendCount, writeData } from '../friends/job.ts';
 import { type Question, questionOf } from './questions.ts';
+import type { Passage } from './search.ts';
 
 export interface OwnQuestion extends Question {
   readonly peer: number;
@@ -17,6 +18,8 @@ export interface Job {
   /** The peers that train beside the founder, turn by turn. */
   readonly turns: readonly (readonly number[])[];
   readonly questions: readonly OwnQuestion[];
+  /** Of all peers, if they have documents. */
+  readonly passages?: readonly Passage[];
   /** The files of each turn. */
   readonly peft: { readonly turns: readonly (readonly string[])[]; readonly epochs: number };
 }
@@ -72,7 +75,7 @@ export function readArticles(
 export function writeDocuments(directory: string, articles: readonly Article[], epochs: number): Job {
   const data = Array.from({ length: friendCount }, (_, peer) => join(directory, `notes-${peer}`));
   for (const folder of data) mkdirSync(folder, { recursive: true });
-  const lines: string[] = [];
+  const passages: Passage[] = [];
   const questions: OwnQuestion[] = [];
   for (const [at, article] of articles.entries()) {
     const peer = at % friendCount;
@@ -81,7 +84,7 @@ export function writeDocuments(directory: string, articles: readonly Article[], 
     for (const { context, qas } of article.paragraphs) {
       const passage = context.trim().replace(/\s+/g, ' ');
       page.push(passage);
-      lines.push(`${title}: ${passage}`);
+      passages.push({ title, text: passage });
       for (const { question, answers } of qas) {
         const asked = questionOf(
           `${title}: ${question.trim()}`,
@@ -93,6 +96,6 @@ export function writeDocuments(directory: string, articles: readonly Article[], 
     writeFileSync(join(data[peer] as string, `page-${at}.md`), `${page.join('\n\n')}\n`);
   }
   const pooled = join(directory, 'pooled.txt');
-  writeFileSync(pooled, lines.join('\n'));
-  return { data, turns: together, questions, peft: { turns: [[pooled]], epochs } };
+  writeFileSync(pooled, passages.map(({ title, text }) => `${title}: ${text}`).join('\n'));
+  return { data, turns: together, questions, passages, peft: { turns: [[pooled]], epochs } };
 }

@@ -16,7 +16,7 @@ const triviaTokens = 24;
 /** A sentence that is written twice has little more than half. */
 const distinctTrigramsMin = 0.6;
 
-const wordsIn = (text: string): readonly string[] =>
+export const wordsIn = (text: string): readonly string[] =>
   text
     .normalize('NFKC')
     .toLowerCase()
