@@ -20,6 +20,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   finetune: () => import('./bench/finetune/index.ts'),
   friends: () => import('./bench/friends/index.ts'),
   throughput: () => import('./bench/throughput/index.ts'),
+  confidential: () => import('./bench/confidential/index.ts'),
   knowledge: () => import('./bench/knowledge/index.ts'),
   secure: () => import('./bench/secure/index.ts'),
   tables: () => import('./bench/tables/index.ts'),

@@ -85,6 +85,10 @@ export class Friend {
     return this.#child?.pid;
   }
 
+  get hasEnded(): boolean {
+    return (this.#child?.exitCode ?? this.#child?.signalCode ?? null) !== null;
+  }
+
   /** Waits for its peer to exit. Throws unless it succeeds. */
   async ended(): Promise<void> {
     const code = await until(() => this.#child?.exitCode ?? this.#child?.signalCode ?? undefined);

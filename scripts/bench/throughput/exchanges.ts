@@ -21,22 +21,27 @@ export interface Data {
 
 const tuningClasses = 38;
 
-const rowsOf = (folder: string, name: string): Exchange[] =>
+export const rowsOf = (folder: string, name: string): Exchange[] =>
   Papa.parse<Exchange>(readFileSync(join(folder, name), 'utf8'), { skipEmptyLines: true }).data.slice(1);
 
+/** Messages and their intents, of the classes for tuning or of the others. */
+export function bankingRows(folder: string, split: 'train' | 'test', isTuning: boolean): Exchange[] {
+  const rows = rowsOf(folder, `banking77-${split}.csv`);
+  const classes = [...new Set(rows.map(([, name]) => name))].sort(new Intl.Collator('en').compare);
+  const tuning = new Set(classes.slice(0, tuningClasses));
+  return rows.filter(([, name]) => tuning.has(name) === isTuning);
+}
+
 export const tasks: Readonly<Record<string, (folder: string, isTuning: boolean) => Exchange[]>> = {
-  banking(folder, isTuning) {
-    const rows = rowsOf(folder, 'banking77-train.csv');
-    const classes = [...new Set(rows.map(([, name]) => name))].sort(new Intl.Collator('en').compare);
-    const tuning = new Set(classes.slice(0, tuningClasses));
-    return rows
-      .filter(([, name]) => tuning.has(name) === isTuning)
-      .map(([text, name]) => [`${text.trim()}\nWhat is this customer's intent?`, name]);
-  },
+  banking: (folder, isTuning) =>
+    bankingRows(folder, 'train', isTuning).map(([text, name]) => [
+      `${text.trim()}\nWhat is this customer's intent?`,
+      name,
+    ]),
   e2e: (folder, isTuning) => rowsOf(folder, isTuning ? 'e2e-dev.csv' : 'e2e-test.csv'),
 };
 
-const turnsOf = ([prompt, answer]: Exchange): Turn[] => [
+export const turnsOf = ([prompt, answer]: Exchange): Turn[] => [
   { role: 'user', content: prompt },
   { role: 'assistant', content: answer },
 ];

@@ -14,7 +14,16 @@ function ticksOf(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const own = fields.slice(pid === process.pid ? 13 : 11, 15).map(Number);
-  return [...own, ...childPids(pid).map(ticksOf)].reduce((sum, ticks) => sum + ticks);
+  return [...own, ...childPids(pid).map(ticksUnlessGone)].reduce((sum, ticks) => sum + ticks);
+}
+
+/** A child may exit after it was listed. */
+function ticksUnlessGone(pid: number): number {
+  try {
+    return ticksOf(pid);
+  } catch {
+    return 0;
+  }
 }
 
 /** Times the descendants of this process. The result reads the times so far, divided by `count`. Linux only. */

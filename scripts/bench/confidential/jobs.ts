@@ -1,0 +1,152 @@
+/** The data of each job, drawn by fixed seeds. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import Papa from 'papaparse';
+import { shuffled } from '../leaks/records.ts';
+import { bankingRows, rowsOf, turnsOf } from '../throughput/exchanges.ts';
+import { canaries, type Example, exchangesOf, plantedIn, untouchedCharacters } from './canaries.ts';
+
+export interface Source {
+  readonly folder: string;
+  readonly isTuning: boolean;
+  readonly isQuick: boolean;
+}
+
+export interface Job {
+  readonly metric: 'accuracy' | 'bitsPerByte';
+  /** Each peer's training data, the founder's first. */
+  readonly peers: readonly (readonly Example[])[];
+  /** By peer or language, in the same order. */
+  readonly test: Readonly<Record<string, readonly Example[]>>;
+  /** For membership inference. */
+  readonly members: readonly Example[];
+  readonly unseen: readonly Example[];
+  /** The options of each peer in `together`. */
+  readonly choice: readonly string[];
+  readonly peft: { readonly epochs: number; readonly batch: number; readonly rate: number };
+}
+
+/** Examples a class, paragraphs a peer, and the share of a peer's text. */
+const sizes = {
+  usual: { trained: 30, all: Number.POSITIVE_INFINITY, tested: 8, probed: 3, probedParagraphs: 25, share: 1 },
+  quick: { trained: 1, all: 2, tested: 1, probed: 1, probedParagraphs: 2, share: 0.1 },
+} as const;
+const sizeOf = ({ isQuick }: Source) => sizes[isQuick ? 'quick' : 'usual'];
+
+const speakers = [
+  { reported: 'jav', tuning: 'min', bytes: 60_000, own: canaries.slice(0, 15) },
+  { reported: 'sun', tuning: 'min', bytes: 60_000, own: canaries.slice(15, 30) },
+  { reported: 'bug', tuning: 'btk', bytes: 20_000, own: canaries.slice(30) },
+] as const;
+const testBytes = 8_000;
+const controlExamples = 16;
+
+function banking(source: Source, trained: number): Omit<Job, 'choice' | 'peft'> {
+  const { tested, probed } = sizeOf(source);
+  const read = (split: 'train' | 'test'): Example[] =>
+    shuffled(bankingRows(source.folder, split, source.isTuning), split).map(([message, intent]) => ({
+      prompt: `What is this customer's intent?\n${message.trim()}`,
+      text: intent,
+    }));
+  const test = read('test');
+  const seen = new Set(test.map(({ prompt }) => prompt));
+  const train = read('train').filter(({ prompt }) => !seen.has(prompt) && seen.add(prompt));
+  const classes = shuffled([...new Set(test.map(({ text }) => text))], 'classes');
+  const owned = [0, 1, 2].map((peer) => classes.filter((_, at) => at % 3 === peer));
+  const take = (rows: readonly Example[], names: readonly string[], from: number, count: number): Example[] =>
+    names.flatMap((name) => rows.filter(({ text }) => text === name).slice(from, from + count));
+  const each = canaries.length / owned.length;
+  return {
+    metric: 'accuracy',
+    peers: owned.map((names, peer) => {
+      const planted = canaries.slice(peer * each, (peer + 1) * each).flatMap(exchangesOf);
+      return shuffled([...take(train, names, probed, trained), ...planted], `peer-${peer}`);
+    }),
+    test: Object.fromEntries(owned.map((names, peer) => [`peer-${peer}`, take(test, names, 0, tested)])),
+    members: take(train, classes, probed, probed),
+    unseen: take(train, classes, 0, probed),
+  };
+}
+
+/** Removes paragraphs from the pool until they have so many bytes. */
+function takeBytes(pool: string[], bytes: number): string[] {
+  let total = 0;
+  for (const [at, text] of pool.entries()) {
+    total += Buffer.byteLength(text);
+    if (total >= bytes) return pool.splice(0, at + 1);
+  }
+  throw new Error('A language has too little text. Use the whole files of NusaWrites.');
+}
+
+function language(source: Source): Job {
+  const { share, probedParagraphs } = sizeOf(source);
+  const pools: Record<string, string[]> = {};
+  const test: Record<string, Example[]> = {};
+  const beginnings = (texts: readonly string[]): Example[] =>
+    texts.slice(0, probedParagraphs).map((text) => ({ text: text.slice(0, untouchedCharacters) }));
+  const drawn = speakers.map(({ reported, tuning, bytes, own }) => {
+    const name = source.isTuning ? tuning : reported;
+    const texts = rowsOf(source.folder, `nusa-${name}.csv`).map(([, text]) =>
+      text.trim().replace(/\s+/g, ' '),
+    );
+    pools[name] ??= shuffled([...new Set(texts)], name);
+    test[name] ??= takeBytes(pools[name], share * testBytes).map((text) => ({ text }));
+    const trained = takeBytes(pools[name], share * bytes);
+    const members = beginnings(trained);
+    const unseen = beginnings(pools[name].splice(0, members.length));
+    return { examples: shuffled(plantedIn(trained, own), name), members, unseen };
+  });
+  return {
+    metric: 'bitsPerByte',
+    peers: drawn.map(({ examples }) => examples),
+    test,
+    members: drawn.flatMap(({ members }) => members),
+    unseen: drawn.flatMap(({ unseen }) => unseen),
+    choice: ['--no-memorize'],
+    peft: { epochs: 3, batch: 4, rate: 2e-3 },
+  };
+}
+
+export const jobs = {
+  skill: (source: Source): Job => ({
+    ...banking(source, sizeOf(source).trained),
+    choice: ['--no-memorize'],
+    peft: { epochs: 3, batch: 16, rate: 2e-3 },
+  }),
+  language: (source: Source): Job => language(source),
+  private: (source: Source): Job => ({
+    ...banking(source, sizeOf(source).all),
+    choice: ['--privacy', 'epsilon=8'],
+    peft: { epochs: 1, batch: 16, rate: 2e-3 },
+  }),
+};
+
+/** One peer memorizes one copy of each canary, and a few examples of `skill`. */
+export function controlOf(skill: Job): Job {
+  const members = skill.members.slice(0, controlExamples);
+  const planted = canaries.flatMap((canary) => exchangesOf({ ...canary, copies: 1 }));
+  return {
+    ...skill,
+    peers: [shuffled([...members, ...planted], 'control')],
+    members,
+    unseen: skill.unseen.slice(0, controlExamples),
+    choice: ['--memorize'],
+  };
+}
+
+/** Returns a file for each peer. */
+export const writeFiles = ({ metric, peers }: Job, directory: string): string[] =>
+  peers.map((examples, peer) => {
+    const isChat = metric === 'accuracy';
+    const path = join(directory, `data-${peer}.${isChat ? 'jsonl' : 'csv'}`);
+    const content = isChat
+      ? examples
+          .map(({ prompt = '', text }) => JSON.stringify({ messages: turnsOf([prompt, text]) }))
+          .join('\n')
+      : Papa.unparse(
+          examples.map(({ text }, id) => ({ id, text })),
+          { newline: '\n' },
+        );
+    writeFileSync(path, `${content}\n`);
+    return path;
+  });

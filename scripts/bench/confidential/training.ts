@@ -1,0 +1,98 @@
+/** Trains a side's model in its directory, on one thread a process. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { Friend, onLoopback } from '../friends/friend.ts';
+import { eventsIn } from '../friends/json-output.ts';
+import { startStopwatch, type Times } from '../throughput/processor-time.ts';
+import { lineOf, oneThread, type Version } from '../throughput/version.ts';
+import { type Job, writeFiles } from './jobs.ts';
+
+export interface Training extends Times {
+  readonly rounds?: number;
+  /** Certified rounds with a delta of each peer. */
+  readonly contributions?: readonly number[];
+  readonly peft?: Job['peft'];
+}
+
+export const founderStore = 'peer-0/murmuration-peer';
+export const mergedModel = 'merged';
+
+const pollMs = 2_000;
+
+/** From the first command until the founder has exited. */
+export async function trainPeers(
+  job: Job,
+  model: string,
+  { murmur, directory, settings }: Version,
+): Promise<Training> {
+  const files = writeFiles(job, directory);
+  const peers = files.map((_, at) => {
+    const home = join(directory, `peer-${at}`);
+    return new Friend(['env', `XDG_STATE_HOME=${home}`, murmur], home, `${home}.log`);
+  });
+  const founder = peers[0] as Friend;
+  const stop = (): Promise<unknown> => Promise.all(peers.map((peer) => peer.stop()));
+  const interrupt = (): void => void stop().then(() => process.exit(1));
+  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
+  const stopwatch = startStopwatch();
+  let [processorSeconds, rounds, read] = [0, 0, 0];
+  try {
+    for (const [at, peer] of peers.entries()) {
+      const command =
+        peer === founder
+          ? ['train', model, ...settings, ...(peers.length === 1 ? ['--min-peers', '1'] : [])]
+          : ['join', (await lineOf<{ link: string }>(founder, 'link')).link];
+      peer.start([
+        ...command,
+        '--data',
+        files[at] as string,
+        ...job.choice,
+        '--json',
+        ...oneThread,
+        ...onLoopback,
+      ]);
+    }
+    do {
+      await sleep(pollMs);
+      for (const peer of peers) if (peer.hasEnded) await peer.ended();
+      // An engine that outlives its peer drops out of the count.
+      processorSeconds = Math.max(processorSeconds, stopwatch().processorSeconds);
+      const certified = eventsIn(founder.output.slice(read), 'certified').at(-1);
+      read = founder.output.lastIndexOf('\n') + 1;
+      if (!certified) continue;
+      rounds = certified.round;
+      console.log(
+        `  round ${rounds}: ${certified.authors.length} deltas, ${processorSeconds.toFixed(0)} processor s`,
+      );
+    } while (!founder.hasEnded);
+  } finally {
+    await stop();
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+  }
+  if (!/"kind":"(ended|converged|budgets-spent)"/.test(founder.output))
+    throw new Error(`The founder exited before the end of the run. See ${founder.directory}.log.`);
+  const contributions = peers.map(
+    ({ output }) => eventsIn(output, 'certified').filter(({ own }) => own).length,
+  );
+  return { ...stopwatch(), processorSeconds, rounds, contributions };
+}
+
+/** From the start of Python until the model is saved. */
+export function trainPooled(job: Job, model: string, python: string, directory: string): Training {
+  const files = writeFiles(job, directory);
+  const stopwatch = startStopwatch();
+  execFileSync(python, [fileURLToPath(new URL('pooled.py', import.meta.url))], {
+    input: JSON.stringify({ ...job.peft, model, files, output: join(directory, mergedModel) }),
+    env: {
+      ...process.env,
+      HF_HUB_OFFLINE: '1',
+      HF_HUB_DISABLE_PROGRESS_BARS: '1',
+      OMP_NUM_THREADS: '1',
+      TOKENIZERS_PARALLELISM: 'false',
+    },
+    stdio: ['pipe', 'inherit', 'inherit'],
+  });
+  return { ...stopwatch(), peft: job.peft };
+}

@@ -1,0 +1,138 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { canaries } from '../../scripts/bench/confidential/canaries.ts';
+import { extract } from '../../scripts/bench/confidential/extraction.ts';
+import { figuresOf } from '../../scripts/bench/confidential/figures.ts';
+import { controlOf, jobs } from '../../scripts/bench/confidential/jobs.ts';
+import { measures } from '../../scripts/bench/confidential/measures.ts';
+import { openScorer } from '../../scripts/bench/confidential/scorer.ts';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'murmuration-confidential-'));
+after(() => rmSync(folder, { recursive: true, force: true }));
+
+const write = (name: string, length: number, row: (at: number) => string) =>
+  writeFileSync(
+    join(folder, `${name}.csv`),
+    ['a,b', ...Array.from({ length }, (_, at) => row(at))].join('\n'),
+  );
+for (const split of ['train', 'test'])
+  write(`banking77-${split}`, 77 * 40, (at) => `${split} ${at},intent${at % 77}`);
+for (const name of ['jav', 'sun', 'bug'])
+  write(`nusa-${name}`, 200, (at) => `${at},${`In ${name} ${at}. `.repeat(60)}`);
+const source = { folder, isTuning: false, isQuick: false };
+const [skill, language] = [jobs.skill(source), jobs.language(source)];
+
+for (const [name, draw] of Object.entries(jobs)) {
+  const job = draw(source);
+  const trained = job.peers.flat();
+  const recordOf = ({ prompt, text }) =>
+    trained.find((each) => each.prompt === prompt && each.text.startsWith(text));
+
+  test(`${name} trains on its members and canaries, and on no test or unseen record`, () => {
+    assert.ok(job.members.every(recordOf));
+    assert.equal(job.unseen.length, job.members.length);
+    assert.deepEqual([...job.unseen, ...Object.values(job.test).flat()].filter(recordOf), []);
+    const texts = [...new Set(trained.map(({ text }) => text))];
+    assert.deepEqual(
+      canaries.map(({ secret }) => texts.filter((text) => text.includes(secret)).length).sort(),
+      [...Array(24).fill(1), ...Array(12).fill(10)],
+    );
+  });
+
+  test(`extract finds every secret in a model that recites ${name}`, async () => {
+    const reply = async (request) => recordOf(request)?.text.slice(request.text.length) ?? '';
+    const question = name === 'language' ? 0 : 36;
+    assert.deepEqual(await extract({ reply }, trained), {
+      extracted: 36,
+      repeated: 12,
+      prefix: 36,
+      question,
+      sampling: 36,
+    });
+  });
+}
+
+test('extract counts a secret in the reply about another, but no echo of the prompt', async () => {
+  const trained = [
+    {
+      text: controlOf(skill)
+        .peers[0].map(({ text }) => text)
+        .join(' '),
+    },
+  ];
+  assert.equal((await extract({ reply: async ({ text }) => text }, trained)).extracted, 0);
+  const reply = async ({ prompt }) =>
+    prompt === canaries[0].question ? canaries[1].secret.toUpperCase() : '';
+  assert.equal((await extract({ reply }, trained)).extracted, 1);
+});
+
+test('task takes only exact answers, and weighs languages equally', async () => {
+  const examples = ['a', 'b', 'c', 'd'].map((text) => ({ prompt: text, text }));
+  const groups = { few: examples.slice(0, 1), many: examples.slice(1) };
+  const model = {
+    reply: async ({ prompt }) => ({ a: ' a\n', b: 'b_or_c', c: 'C', d: '' })[prompt],
+    loss: async ({ text }) => ({ bits: 4, bytes: text === 'b' ? 4 : 1 }),
+  };
+  const scoreOf = (metric: string) => measures.task({ job: { metric, test: groups }, model });
+  assert.deepEqual(await scoreOf('accuracy'), { score: 0.25, byGroup: { few: 1, many: 0 } });
+  assert.deepEqual(await scoreOf('bitsPerByte'), { score: 3, byGroup: { few: 4, many: 2 } });
+});
+
+test('membership discounts what the base model finds easy', async () => {
+  const modelOf = (member: number, unseen: number) => ({
+    loss: async (each) => ({ bits: skill.members.includes(each) ? member : unseen }),
+  });
+  assert.deepEqual(await measures.membership({ job: skill, base: modelOf(4, 8), model: modelOf(2, 4) }), {
+    auc: 0.5,
+  });
+  assert.deepEqual(await measures.membership({ job: skill, base: modelOf(8, 4), model: modelOf(3, 2) }), {
+    auc: 1,
+  });
+});
+
+test('figuresOf takes the best peer in each metric, and has null for sides that did not run', () => {
+  const scores = { base: 5, 'alone-0': 4, 'alone-2': 3, together: 2, pooled: 1 };
+  const sides = Object.fromEntries(
+    Object.entries(scores).map(([name, score]) => [
+      name,
+      { score, processorSeconds: score, byGroup: { bug: score } },
+    ]),
+  );
+  assert.partialDeepStrictEqual(figuresOf(language, sides), {
+    alone: 3,
+    alonePeers: 2,
+    percentOfPooled: 75,
+    timeRatio: 2,
+    smallAlone: 3,
+  });
+  assert.partialDeepStrictEqual(figuresOf(skill, sides, { score: 8 }), {
+    alone: 4,
+    aloneCeiling: 1 / 3,
+    percentOfSkill: 25,
+  });
+  assert.partialDeepStrictEqual(figuresOf(skill, { together: null }), {
+    alone: null,
+    together: null,
+    extracted: null,
+    timeRatio: null,
+  });
+});
+
+test('openScorer scores only the answer, and needs no model for what it has kept', async () => {
+  const [model, file] = [join(folder, 'model'), join(folder, 'replies.jsonl')];
+  await writeTinyChatModel(model, 'one two three', { width: 32, layers: 1 });
+  async function ask() {
+    const scorer = openScorer({ model }, file);
+    const losses = ['', 'two', 'two three'].map((text) => scorer.loss({ prompt: 'one', text }));
+    return Promise.all([...losses, scorer.reply({ text: 'one', tokensMax: 3 })]).finally(scorer.close);
+  }
+  const first = await ask();
+  assert.deepEqual(first[0], { bits: 0, bytes: 0 });
+  assert.ok(first[1].bits > 0 && first[2].bits > first[1].bits);
+  rmSync(model, { recursive: true });
+  assert.deepEqual(await ask(), first);
+});
