@@ -46,11 +46,6 @@ test('train founds a closed run, converges, resumes, and wakes for new data', as
   assert.equal(opened?.head, converged?.round);
   assert.equal(again?.round, converged?.round);
 
-  // Even a refused --privacy marks its data as protected.
-  writeFileSync(at('secret.txt'), 'A secret.');
-  const secret = ['--data', at('secret.txt'), '--privacy', 'epsilon=8'];
-  const refused = await runMurmur('train', '--store', at('run'), ...secret, ...here);
-  assert.match(refused.stderr, /--privacy needs a run of fixed length/);
   const other = await runMurmur('train', 'owner/other', '--store', at('run'));
   assert.equal(other.code, 2);
   assert.match(other.stderr, /has the run "tiny"\. Pass another --store/);
@@ -61,6 +56,11 @@ test('train founds a closed run, converges, resumes, and wakes for new data', as
     'converged',
   );
   assert.ok(Number(later?.round) > Number(converged?.round));
+
+  writeFileSync(at('secret.txt'), 'A secret.');
+  const secret = ['--data', at('secret.txt'), '--privacy', 'epsilon=8'];
+  const [last] = await linesOf(['train', '--store', at('run'), ...secret, ...here], 'converged');
+  assert.ok(Number(last?.round) > Number(later?.round));
 });
 
 test('train takes the options of init over its own choices', async () => {

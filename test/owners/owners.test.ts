@@ -44,6 +44,13 @@ const regressions = {
 };
 for (const [name, text] of Object.entries(regressions)) test(name, () => holds(text));
 
+test('a private friend in a run with early stopping survives a crash, an amendment and a restore', async () => {
+  const { exercised } = await holds(
+    'privacy+amend+mixed 1: start founder; start friend; wait 14; backup friend; crash friend; start friend; amend founder rate; wait 14; restore friend',
+  );
+  for (const name of ['privacy+amend', 'restore', 'epsilon']) assert.ok(exercised.includes(name), name);
+});
+
 test('an exclusion just after an amendment counts in its successor', async () => {
   const { trace } = await holds(
     'pools 1: start founder; start friend; wait 4; amend founder rate; exclude friend; wait 7',

@@ -33,6 +33,8 @@ async function gather(world: World, sequence: Sequence): Promise<Group> {
       options,
       sites && { sites },
       name === 'friend' && features.includes('always-on') && { alwaysOn: true },
+      features.includes('mixed') &&
+        (name === 'friend' ? group.setting.privacy : { memorize: name === 'founder' }),
     );
     if (sites) witness.id = sites[at];
     if (!features.includes('rendezvous')) continue;
@@ -110,7 +112,8 @@ export async function runSequence(sequence: Sequence): Promise<Outcome> {
   const programs = { 'random-trainer': randomTrainer(gradientMs) };
   const error = await inWorld(story, {
     seed: `${sequence.seed}`,
-    gradientMs,
+    // A private step of a pretrained model has a pass for each unit.
+    gradientMs: sequence.features.includes('mixed') ? gradientMs / 12 : gradientMs,
     programs,
     timeoutMs: 10 * minute,
   }).catch((thrown: Error) => thrown);

@@ -30,8 +30,8 @@ export const allowedPairs: readonly FeaturePair[] = featurePairs.filter(
 );
 
 export interface Sequence {
-  /** `always-on` gives the vote to the friend, and `three` adds an owner. */
-  readonly features: readonly (Feature | 'always-on' | 'three')[];
+  /** `always-on` gives the vote to the friend, and `three` adds an owner. `mixed`: fine-tuning with early stopping, where only the friend is private. */
+  readonly features: readonly (Feature | 'always-on' | 'three' | 'mixed')[];
   /** Of keys, noise and jitter. */
   readonly seed: number;
   readonly steps: readonly string[];
@@ -68,7 +68,7 @@ export function parseSequence(text: string): Sequence {
     );
   };
   const bad =
-    features.find((name) => ![...featureNames, 'always-on', 'three'].includes(name)) ??
+    features.find((name) => ![...featureNames, 'always-on', 'three', 'mixed'].includes(name)) ??
     steps.find((step) => !isStep(step));
   if (bad !== undefined)
     throw new Error(

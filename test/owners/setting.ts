@@ -37,6 +37,7 @@ const header = 'age,weight,outcome\n';
 
 /** Tables are cheapest, but study material, parts and rendezvous by default need a language model. */
 function taskOf({ features, seed }: Sequence): 'table' | 'pretrain' | 'fine-tune' {
+  if (features.includes('mixed')) return 'fine-tune';
   if (features.includes('study') || (features.includes('parts') && seed % 3 === 0)) return 'fine-tune';
   const needsText = features.includes('parts') || features.includes('rendezvous');
   return needsText || seed % 2 === 0 ? 'pretrain' : 'table';
@@ -55,7 +56,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
     'fine-tune': {
       model,
       ...(has('parts') && { name: 'birds', part: {} }),
-      ...(!has('study') && { replay: 0 }),
+      ...(!has('study') && !has('mixed') && { replay: 0 }),
     },
   };
   const privacy = {
@@ -65,7 +66,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
   return {
     run: {
       ...models[task],
-      rounds: 40,
+      ...(!has('mixed') && { rounds: 40 }),
       grace: 2,
       steps: 1,
       batch: 4,
@@ -75,7 +76,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
     peer: {
       ...peerOptions,
       device: 'cpu',
-      ...(has('privacy') && privacy),
+      ...(has('privacy') && !has('mixed') && privacy),
       ...(has('trainer') && { trainer: ['random-trainer'] }),
       // The defaults: a peer that is confined to loopback declines rendezvous for that reason alone.
       ...(has('rendezvous') && { listen: undefined, mdns: undefined, mapPort: false }),

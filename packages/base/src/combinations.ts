@@ -28,7 +28,7 @@ export const choiceNames = {
   rendezvous: 'rendezvous',
   askPrivacy: '--ask-privacy',
   optionalPrivacy: '--ask-privacy optional',
-  earlyStopping: 'early stopping',
+  earlyStopping: 'early stopping, except in fine-tuning a language model',
   patience: '--patience',
   minPeers: '--min-peers',
   earnedAfter: '--earned-after',

@@ -24,4 +24,4 @@ export {
   type TableReading,
   withColumnsReading,
 } from './table-codes.ts';
-export { type TaskKind, type TaskTraits, taskKindOf, taskTraitsOf } from './task-kind.ts';
+export { fineTunesText, type TaskKind, type TaskTraits, taskKindOf, taskTraitsOf } from './task-kind.ts';

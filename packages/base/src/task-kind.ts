@@ -2,6 +2,8 @@
  * What a run's model does, while `sample-kinds.ts` describes how its data are stored. The kind is derived from the
  * settings and never stored, so it is no part of a run's id.
  */
+import { hasGivenWeights } from './run-config.ts';
+import type { RunConfig } from './run-schema.ts';
 import { type SampleSettings, textColumnOf } from './sample-kinds.ts';
 
 export type TaskKind =
@@ -84,6 +86,10 @@ export function taskKindOf(data: SampleSettings): TaskKind {
       return data.label satisfies never;
   }
 }
+
+/** Whether a run fine-tunes a language model, with replay or without. */
+export const fineTunesText = (run: RunConfig): boolean =>
+  run.data.kind === 'text' && ((run.fineTuning ?? run.partOf) !== undefined || hasGivenWeights(run));
 
 /** The traits of a run's task, from its `data`. */
 export const taskTraitsOf = (data: SampleSettings): TaskTraits => taskTraits[taskKindOf(data)];

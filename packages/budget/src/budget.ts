@@ -23,6 +23,8 @@ export interface StepPlan {
   readonly rate: number;
   /** So many steps are planned: the noise is chosen for them. */
   readonly steps: number;
+  /** If the data's last steps had this rate, it stays, and so does their noise. */
+  readonly keptRate?: number;
 }
 
 /** With a plan that does not depend on the data. */

@@ -113,8 +113,8 @@ class DataBudget implements Budget {
     this.leftOut = others.map((each) => unitsIn(each, init)).reduce(union, new BigUint64Array());
     this.#expectOneUnit();
     this.count = 'plan' in init ? this.#countUnits() : undefined;
-    const { rate, steps } = 'plan' in init ? init.plan(this.count as number) : init;
-    this.rate = rate;
+    const { rate, steps, keptRate = rate } = 'plan' in init ? init.plan(this.count as number) : init;
+    this.rate = this.#lastSteps?.rate === keptRate ? keptRate : rate;
     this.noise = this.#chooseNoise(steps);
     this.#own = collectionOf(known, this.#marks);
     writeCollection(ledger, this.#own);
@@ -213,6 +213,10 @@ class DataBudget implements Budget {
     return [...this.#logs.values()].flatMap((log) => [...log.all]);
   }
 
+  get #lastSteps(): Spending | undefined {
+    return this.#spendings.findLast(({ count }) => count === undefined);
+  }
+
   #count(): void {
     this.#phases = new Phases(this.#spendings);
     const spent = [...this.#phases.all, ...this.#unpaid];
@@ -248,9 +252,8 @@ class DataBudget implements Budget {
   #chooseNoise(steps: number): number {
     const { guarantee } = this.#init;
     const { rate } = this;
-    const spendings = this.#spendings;
-    const spent = new Phases(spendings).all;
-    const last = spendings.findLast(({ count }) => count === undefined);
+    const spent = new Phases(this.#spendings).all;
+    const last = this.#lastSteps;
     const isNearlyUsed = pldEpsilonOf(spent, guarantee.delta) > nearlyUsed * guarantee.epsilon;
     // Earlier steps without a count had about the same rate, from the exact number.
     if (last && (last.rate === rate || isNearlyUsed || this.#unpaid.length > 0)) return last.noise;

@@ -139,6 +139,8 @@ export const inUseMs: number = 3 * minute;
  * block must take it.
  */
 export const patienceRounds = 8;
+/** With early stopping, a private peer validates after so many steps, for its owner's curve alone. */
+export const privateValidationSteps = 16;
 /** Early stopping: a validation loss improves when it falls by this share of the first one. */
 export const improvementShareMin = 0.02;
 /** It must do so within an epoch, and has at least two measurements for it. */

@@ -114,6 +114,7 @@ export class RoundLoop {
       onBudgetSpent: (refusal?: unknown) => hooks.onBudgetSpent?.(refusal),
     };
     const { pool } = ports;
+    const round = { ...run.round, steps: checkpoint.privacy?.roundSteps ?? run.round.steps };
     const rests = (): boolean => !init.trains || (hooks.rests?.() ?? false) || (hooks.isIdle?.() ?? false);
     if (init.pool && pool?.role === 'host') this.host = new PoolHost(init.pool, { ...paced, pool, rests });
     if (init.pool && pool?.role === 'volunteer') {
@@ -122,7 +123,7 @@ export class RoundLoop {
         hooks.onAnnounce?.(delta);
       };
       this.volunteer = new Volunteer(
-        { ...init.pool, invitation: init.invitation },
+        { ...init.pool, run: { ...init.pool.run, round }, invitation: init.invitation },
         { ...paced, pool, rests, onOffer },
       );
     }
@@ -130,7 +131,7 @@ export class RoundLoop {
       this.volunteer ??
       new TrainingPace(
         {
-          run,
+          run: { ...run, round },
           step: checkpoint.step,
           isFrugal: checkpoint.privacy !== undefined || run.trusted !== undefined || run.pools !== undefined,
           unpaidSteps: checkpoint.privacy?.unpaidSteps,

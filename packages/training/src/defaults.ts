@@ -95,6 +95,12 @@ export const heldShareMax: number = 1 / 32;
 export const plannedPassesMax = 50;
 
 /**
+ * Of a private peer in a fine-tuning run that was not made for DP-SGD. A step's noise is the same for any number of units,
+ * so steps are large and few. One takes longer than a round of the other peers.
+ */
+export const privatePlan = { lotSize: 64, steps: 80, roundSteps: 1 } as const;
+
+/**
  * Units are clipped to this share of the run's `clipNorm`, and their sum is scaled up again. So nearly every gradient is as
  * long as noise allows, whatever its length was (Bu et al. 2022, "Automatic Clipping"). Clipped to the whole norm, adapters
  * learned next to nothing: their gradients are short.

@@ -1,4 +1,5 @@
 /** For our other packages only: any release may change these. */
 
+export { privatePlan } from './defaults.ts';
 export { amendedGenesis } from './graph/first-weights.ts';
 export type { PoolTrainer } from './local-trainer.ts';

@@ -118,6 +118,7 @@ export async function prepareTrainer(
       openProtection({
         privacy,
         run,
+        self,
         units,
         directory: init.directory,
         dataRevision: init.dataRevision,

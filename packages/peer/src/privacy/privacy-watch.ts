@@ -23,6 +23,7 @@ export class PrivacyWatch {
   readonly #run: Pick<RunConfig, 'privacy' | 'round'>;
   readonly #guarantee: Guarantee | undefined;
   readonly #stepsWithoutNoise: number;
+  readonly #roundSteps: number;
   #spent: number;
   /** With the step after which nothing is left. */
   #lastStep: number;
@@ -36,6 +37,7 @@ export class PrivacyWatch {
     this.#run = run;
     this.#guarantee = privacy?.guarantee;
     this.#stepsWithoutNoise = inheritedSteps + (privacy?.stepsWithoutNoise ?? 0);
+    this.#roundSteps = privacy?.roundSteps ?? run.round.steps;
     this.#spent = privacy?.spent ?? 0;
     this.#step = step;
     this.#lastStep = step - (privacy?.unpaidSteps ?? 0) + (privacy?.stepsLeft ?? 0);
@@ -47,7 +49,7 @@ export class PrivacyWatch {
     return {
       guarantee: this.#guarantee,
       spent: this.#spent,
-      roundsLeft: Math.max(0, Math.floor((this.#lastStep - this.#step) / this.#run.round.steps)),
+      roundsLeft: Math.max(0, Math.floor((this.#lastStep - this.#step) / this.#roundSteps)),
       isClaimed: this.#run.privacy !== undefined,
       ...(this.#stepsWithoutNoise > 0 && { stepsWithoutNoise: this.#stepsWithoutNoise }),
     };

@@ -73,7 +73,7 @@ export const attachBudgets = (peer: PeerScope): ProcessAttachment => ({
       const isQuiet = peer.clock.now() - busyMs >= quietRunMs;
       const found = isQuiet && (run.sites ? { spent: secure?.spent ?? [], awaited: [] } : survey(status));
       const wasOver = isOver();
-      budgets = found && found.spent.length > 0 ? found : undefined;
+      budgets = found && found.spent.length > 0 && !peer.view()?.converged ? found : undefined;
       if (budgets && isOver() && !wasOver)
         peer.onEvent({ kind: 'budgets-spent', round, peers: budgets.spent });
     }

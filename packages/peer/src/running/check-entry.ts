@@ -1,5 +1,5 @@
 import type { Cid, RunConfig } from '@murmuration/base';
-import { conflictIn, originOf } from '@murmuration/base/internal';
+import { conflictIn, fineTunesText, originOf } from '@murmuration/base/internal';
 import { isAtLeast } from '@murmuration/privacy';
 import { checkInvitation, type Invitation, parseInvitation } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
@@ -31,11 +31,15 @@ function tellPrivacy(init: EntryInit, onEvent: PeerListener): void {
   onEvent({ kind: 'privacy', guarantee, before });
 }
 
+/** In fine-tuning, a private peer stops by its plan instead. */
+const stopsByLoss = (run: RunConfig): boolean => run.trusted?.earlyStopping === true && !fineTunesText(run);
+
 /** Throws `PeerError` `bad-settings`. Before the run exists, it checks the peer's own options. */
-export function checkCombination(config: PeerConfig, { pools, trusted }: Partial<RunConfig> = {}): void {
+export function checkCombination(config: PeerConfig, run?: RunConfig): void {
   const { patience, trainer } = config;
   const privacy = trainsWith(config) && config.privacy;
-  const conflict = conflictIn({ pools, earlyStopping: trusted?.earlyStopping, privacy, patience, trainer });
+  const earlyStopping = run && stopsByLoss(run);
+  const conflict = conflictIn({ pools: run?.pools, earlyStopping, privacy, patience, trainer });
   if (conflict) throw new PeerError(conflict.message, { code: 'bad-settings' });
 }
 
@@ -72,7 +76,7 @@ function checkOwnInvitation(run: RunConfig, { runId, store }: EntryInit, invitat
 
 /** Throws `PeerError` unless the peer's settings and invitation fit the run. Saves and reports a changed privacy guarantee. */
 export function checkEntry(run: RunConfig, init: EntryInit, onEvent: PeerListener): void {
-  if (run.trusted?.earlyStopping || (run.sites && !run.privacy)) init.onPrivacyRuledOut();
+  if (stopsByLoss(run) || (run.sites && !run.privacy)) init.onPrivacyRuledOut();
   checkRunSites(run, init.config);
   checkCombination(init.config, run);
   checkPatience(run, init);

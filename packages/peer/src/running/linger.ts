@@ -10,7 +10,7 @@ export const isLastRound = (event: PeerEvent): event is PeerEvent & { readonly r
 
 /**
  * Stays after the last round: for the features, for peers that are behind or still downloading, and in a converged run
- * for a newcomer on its way to its first round. Returns false if the run resumes.
+ * for a newcomer on its way to its first round, or a private peer on its way to the next. Returns false if the run resumes.
  */
 export async function linger(
   round: number,
@@ -36,7 +36,7 @@ export async function linger(
     const { head, members, guests = [] } = session.view;
     if (!session.hasConverged || head.height !== round) return false;
     const known = [...members, ...guests.map((guest) => guest.peer)];
-    if (waitedMs >= newcomerLingerMs || network.connected().every((other) => known.includes(other)))
-      return true;
+    const awaited = network.connected().filter((one) => !known.includes(one) || sessions.unfinished.has(one));
+    if (waitedMs >= newcomerLingerMs || awaited.length === 0) return true;
   }
 }

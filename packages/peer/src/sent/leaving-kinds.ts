@@ -57,7 +57,8 @@ export const leavingKinds = {
       'body.blobBytes': 'also depends on the bandwidth',
       'body.claim.unit': 'a label chosen by the owner, such as patient',
       'body.loss': 'always 0',
-      'body.testimony.improving': 'only in runs with early stopping, which refuse peers with --privacy',
+      'body.testimony.improving':
+        'only in runs with early stopping; unprotected only without --privacy, since a private peer reports whether it has planned steps left',
       'body.testimony.scores': 'never sent',
       'body.testimony.text':
         'the declared or noisy number of privacy units: to two digits in a run that weights by samples, otherwise in tokens, as a power of two',

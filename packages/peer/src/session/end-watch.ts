@@ -17,9 +17,9 @@ import type { Clock } from '../clock.ts';
 import { engineRestMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
-import type { EarlyStopping } from './early-stopping.ts';
 import { HeldOutLoss } from './held-out-loss.ts';
 import { OutcomeWatch } from './outcome-watch.ts';
+import type { Stopping } from './planned-stopping.ts';
 import type { RestingEngine } from './resting-engine.ts';
 import { endWithoutProgress, saveEnd, type WantedEnd } from './run-end.ts';
 
@@ -39,7 +39,7 @@ interface EndWatchComponents {
   readonly clock: Clock;
   readonly resting: RestingEngine;
   /** Of a peer that trains in a run with early stopping. */
-  readonly stopping?: EarlyStopping | undefined;
+  readonly stopping?: Stopping | undefined;
   view(): ReplicaView;
   /** Whether calls to the engine are still to come. */
   isBusy?(): boolean;
@@ -110,7 +110,7 @@ export class EndWatch {
   }
 
   /** `improving` for the contribution of this delta; `undefined` in runs without early stopping. */
-  announce(delta: Pick<EncodedDelta, 'steps' | 'loss'>): boolean | undefined {
+  announce(delta: Pick<EncodedDelta, 'blob' | 'steps' | 'loss'>): boolean | undefined {
     const { stopping, view } = this.#components;
     return stopping?.announce(delta, this.#init.measures && this.#heldOut.validates, view().schedule?.round);
   }

@@ -78,7 +78,7 @@ interface HeldOutLossComponents {
     'metrics' | 'bestState' | 'keepBestState' | 'putMetric' | 'getSetting' | 'putSetting' | 'atomically'
   >;
   readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role'> &
-    Partial<Pick<PeerConfig, 'patience'>> &
+    Partial<Pick<PeerConfig, 'patience' | 'privacy'>> &
     Pick<ComputeSettings, 'dailyWrites'>;
   /** In runs with early stopping it decides when to measure, in place of the clock. */
   readonly stopping?: Pick<EarlyStopping, 'isValidationDue' | 'validationRows'> | undefined;
@@ -312,8 +312,8 @@ export class HeldOutLoss {
     if ((startSample(store, set?.path) ?? sample) !== sample)
       await this.#measureInitial(set, bytesMax).catch(() => undefined);
     const best = set ? undefined : store.bestState();
-    // With early stopping the best state is the run's result.
-    const mayWrite = isLast || stopping || config.patience || this.#bestWrites.allowsWrite;
+    // With early stopping the best state is the run's result. A private peer's pause to write it would reveal its loss.
+    const mayWrite = stopping ? !config.privacy : isLast || config.patience || this.#bestWrites.allowsWrite;
     if (!set && mayWrite && (best?.sample !== sample || loss < best.loss)) {
       const { path, tensors, size } = await engine.snapshot();
       this.#bestWrites.charge(size, 0);

@@ -53,6 +53,7 @@ import { LedgerWatch } from './ledger-watch.ts';
 import { ignored, loggedReplica } from './logged.ts';
 import { storageOf, transportOf } from './node-ports.ts';
 import { type OpenEngineComponents, openEngine } from './open-engine.ts';
+import { type PlannedStopping, plannedStoppingOf } from './planned-stopping.ts';
 import { createRestingEngine, type RestingEngine } from './resting-engine.ts';
 import { putRoundMetrics, RoundTiming } from './round-metrics.ts';
 import type { WantedEnd } from './run-end.ts';
@@ -180,7 +181,8 @@ export class Session {
     this.#init = init;
     this.#components = components;
     this.#engine = engine;
-    const stopping = earlyStoppingOf({ ...init, dataRevision: init.data?.revision }, state, store);
+    const planned = plannedStoppingOf(init.run, state);
+    const stopping = planned ?? earlyStoppingOf({ ...init, dataRevision: init.data?.revision }, state, store);
     const studies = state.documents?.training?.study !== undefined;
     this.#end = new EndWatch(
       { config: init.config, run: init.run, measures: init.measures, samples: init.run.data, studies },
@@ -291,14 +293,15 @@ export class Session {
               init.config.pool,
             ),
       },
-      this.#hooks(state),
+      this.#hooks(state, planned),
     );
   }
 
-  #hooks(state: EngineState): Hooks {
+  #hooks(state: EngineState, planned: PlannedStopping | undefined): Hooks {
     const components = this.#components;
     const onBudgetSpent = (refusal?: unknown): void => {
       this.#privacy.noteSpent(refusal);
+      planned?.noteSpent();
       components.onBudgetSpent?.();
     };
     return {

@@ -19,6 +19,7 @@ import {
 } from '../defaults.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
 import { isVolunteer } from '../pool/pool-role.ts';
+import { UnfinishedPeers } from '../privacy/unfinished-peers.ts';
 import type { PeerScope, RunScope } from '../running/attachment.ts';
 import type { StatusReporter } from '../running/status-reporter.ts';
 import { type EngineMemory, engineMemory, lessMemory } from './engine-memory.ts';
@@ -49,6 +50,7 @@ export interface SessionsComponents extends PeerScope {
 }
 
 export class Sessions {
+  readonly unfinished: UnfinishedPeers = new UnfinishedPeers();
   readonly #run: RunScope;
   readonly #components: SessionsComponents;
   readonly #extension: SessionExtension;
@@ -170,7 +172,10 @@ export class Sessions {
       network,
       signal,
       formatOf: (peer: PeerId) => releases.formatOf(peer),
-      onContribution: (contribution: Contribution) => status.wait.noteContribution(contribution),
+      onContribution: (contribution: Contribution) => {
+        status.wait.noteContribution(contribution);
+        this.unfinished.note(contribution);
+      },
       rates: limits,
       rests: () => rest.rest !== undefined,
       onBackoff: (pauseMs?: number) =>

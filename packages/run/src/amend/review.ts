@@ -5,6 +5,7 @@ import { type AmendmentPlan, planOf } from '../audit/amendment-plan.ts';
 
 /** A budget's noise was calibrated to the planned steps, and stays. Another peer's rest is known only by that plan. */
 function budgetEndOf(store: Store, run: RunConfig, successor: RunConfig, round: number): number | undefined {
+  if (run.trusted?.earlyStopping) return undefined;
   const own = lastStatus(store)?.status.privacy;
   if (!own && !run.privacy && !savedConfig(store).privacy) return undefined;
   const planned = Math.max(0, run.rounds - round + 1);

@@ -44,19 +44,18 @@ export interface EstimateFacts {
   readonly roundSeconds: number;
   /** Early stopping: this peer makes at least so many more inner steps. */
   readonly stepsLeftMin: number | undefined;
+  /** Of a private peer's plan, which counts instead. */
+  readonly roundsLeft?: number | undefined;
 }
 
 /** Unknown where the run stops early and only other peers still improve. */
 export function estimateOf(
   run: Pick<RunConfig, 'trusted' | 'round'>,
-  { round, rounds, roundSeconds, stepsLeftMin }: EstimateFacts,
+  { round, rounds, roundSeconds, stepsLeftMin = 0, roundsLeft }: EstimateFacts,
 ): Estimate | undefined {
   const endingAt = (last: number): Estimate => ({ rounds: last, secondsLeft: (last - round) * roundSeconds });
   if (round >= rounds) return undefined;
   if (!run.trusted?.earlyStopping) return endingAt(rounds);
-  if (!stepsLeftMin) return undefined;
-  return {
-    ...endingAt(Math.min(rounds, round + Math.ceil(stepsLeftMin / run.round.steps))),
-    isEarliest: true,
-  };
+  const left = roundsLeft ?? Math.ceil(stepsLeftMin / run.round.steps);
+  return left > 0 ? { ...endingAt(Math.min(rounds, round + left)), isEarliest: true } : undefined;
 }

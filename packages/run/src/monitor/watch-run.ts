@@ -229,6 +229,7 @@ class FolderWatch implements RunWatch {
             rounds: lastRound,
             roundSeconds,
             stepsLeftMin: trains ? stepsLeftMin(store) : undefined,
+            roundsLeft: saved.status.privacy?.roundsLeft,
           })
         : undefined;
     return {

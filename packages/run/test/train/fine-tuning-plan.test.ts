@@ -34,6 +34,13 @@ test('planRun gives a hundred times the data longer rounds, a lower rate and a l
   );
 });
 
+test('planRun leaves time for the step of a private peer on a slower machine', () => {
+  const init = { model: small, data: chats(32, 50), threads: 8, awaitsPrivate: true };
+  const lot = plan(init.data, { batch: 64, steps: 1 });
+  const stepSeconds = lot.jobSeconds(1, 0, init.data) - lot.jobSeconds(0, 0, init.data);
+  assert.ok(planRun({ ...init, given: {} }).settings.grace > Math.max(60, stepSeconds));
+});
+
 test('planRun gives a large model sparser deltas and more time for a slow peer', () => {
   const [{ settings: usual }, { settings: large }] = [
     plan(chats(32, 50)),

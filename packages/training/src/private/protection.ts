@@ -2,14 +2,14 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { EngineError, type RunConfig } from '@murmuration/base';
-import { skippedRoundsOf } from '@murmuration/base/internal';
+import { EngineError, type PeerId, type RunConfig } from '@murmuration/base';
 import { type Budget, BudgetError, openBudget, type StepPlan } from '@murmuration/budget';
 import type { UnitData } from '@murmuration/datasets';
 import { type Guarantee, guaranteeInWords } from '@murmuration/privacy';
 import { plannedPassesMax, unitNormShare } from '../defaults.ts';
 import type { TrainingInit } from '../training-init.ts';
 import type { TrainingTrouble } from '../trouble.ts';
+import { type PrivatePlan, planOfRun, privatePlanOf } from './private-plan.ts';
 import type { PrivateRandomness } from './secret-random.ts';
 
 /** How far a promise to those in the data is used up. */
@@ -26,6 +26,8 @@ export interface PrivacyState {
   readonly spent: number;
   /** Inner steps until the budget ends. */
   readonly stepsLeft: number;
+  /** Inner steps of a delta, if they differ from the run's. */
+  readonly roundSteps?: number;
   /** Steps that are in no delta yet: `stepsLeft` is before them. */
   readonly unpaidSteps: number;
   /** Inner steps of this folder that went into deltas without noise, and that nothing promised now can cover. */
@@ -78,6 +80,7 @@ function engineError(error: unknown): unknown {
 export function openProtection(init: {
   readonly privacy: NonNullable<TrainingInit['privacy']>;
   readonly run: RunConfig;
+  readonly self: PeerId;
   readonly units: UnitData;
   /** As in `TrainingInit`. */
   readonly dataRevision?: string | undefined;
@@ -87,8 +90,16 @@ export function openProtection(init: {
 }): Protection {
   const { run, units, directory, randomness } = init;
   const { guarantee, ledger, declaredUnits } = init.privacy;
-  const lotSize = run.batch * run.inner.accumulate;
+  const wanted = privatePlanOf(run, init.self);
+  // Up to 0.7.0 every private peer had the run's plan, and none was in a run with early stopping.
+  const earlier = run.trusted?.earlyStopping ? wanted : planOfRun(run);
   const isWeighted = run.aggregation.weights === 'samples';
+  function stepsOf({ lotSize, steps }: PrivatePlan, count: number): StepPlan {
+    const rate = Math.min(1, lotSize / count);
+    // A small site that stopped before the others would have no weight in the final model.
+    const stepsMax = isWeighted || run.sites ? Infinity : plannedPassesMax / rate;
+    return { rate, steps: Math.ceil(Math.min(steps, stepsMax)) };
+  }
   function plan(count: number): StepPlan {
     if (guarantee.delta * count > 1)
       throw new EngineError(
@@ -96,13 +107,7 @@ export function openProtection(init: {
           `it would allow a whole unit to be revealed. Use a delta of at most 1/${count}.`,
         { code: 'bad-privacy', units: count, ...guarantee },
       );
-    const rate = Math.min(1, lotSize / count);
-    // A small site that stopped before the others would have no weight in the final model.
-    const stepsMax = isWeighted || run.sites ? Infinity : plannedPassesMax / rate;
-    return {
-      rate,
-      steps: Math.ceil(Math.min((run.rounds - skippedRoundsOf(run)) * run.round.steps, stepsMax)),
-    };
+    return { ...stepsOf(wanted, count), keptRate: stepsOf(earlier, count).rate };
   }
   try {
     const budget = openBudget({
@@ -117,6 +122,7 @@ export function openProtection(init: {
       ...(declaredUnits === undefined ? { plan } : plan(declaredUnits)),
     });
     const { rate, noise, count: plannedUnits = declaredUnits as number } = budget;
+    const { lotSize, roundSteps } = rate === stepsOf(earlier, plannedUnits).rate ? earlier : wanted;
     const data = createHash('sha256').update(units.marks).update(units.contents).digest('hex');
     const pay = (count: number): number => {
       try {
@@ -158,6 +164,7 @@ export function openProtection(init: {
         plannedUnits,
         spent: budget.spent,
         stepsLeft: budget.stepsLeft,
+        ...(roundSteps !== run.round.steps && { roundSteps }),
       }),
     };
   } catch (error) {

@@ -54,8 +54,8 @@ export const learningRate = {
 /** A delta of this size crosses a home uplink in a second. A value in it takes about so many bits with its index. */
 export const delta = { bytes: MiB, bitsPerValue: 5, kMin: 64, kMax: 1_024 } as const;
 
-/** A round waits for a slow peer so many times as long as it takes here, within these limits. */
-export const grace = { slowdown: 10, minMs: minute, maxMs: 24 * 60 * minute } as const;
+/** A round waits for a slow peer so many times as long as it takes here, or a private round on one thread, within these limits. */
+export const grace = { slowdown: 10, privateSlowdown: 2, minMs: minute, maxMs: 24 * 60 * minute } as const;
 
 /** A run whose founder has private data or none is planned for this much text: a context of 256, and one step in a round. */
 export const unknownData: DataSize = {

@@ -4,6 +4,7 @@ import { type Role, type RunSizes, roleNeeds, second } from '@murmuration/base';
 import { machineMemory, memoryShareMax } from '@murmuration/machine';
 import { shortestRoundSeconds } from '@murmuration/peer/internal';
 import { estimateTraining, type TrainingEstimate } from '@murmuration/training';
+import { privatePlan } from '@murmuration/training/internal';
 import type { RunSettings } from '../../create/settings.ts';
 import type { DataSize } from './defaults.ts';
 import * as defaults from './defaults.ts';
@@ -26,6 +27,8 @@ export interface PlanInit {
   /** Of the founder's peer; `training` unless given. */
   readonly role?: Role | undefined;
   readonly roundsPerEpochMin?: number;
+  /** Whether rounds must leave time for private peers with a plan of their own. */
+  readonly awaitsPrivate?: boolean | undefined;
   /** What the founder said. */
   readonly given: Partial<RunSettings> & { readonly pool?: number | undefined };
 }
@@ -127,6 +130,11 @@ export function planRun(init: PlanInit): Plan {
   const k = given.k ?? between(Math.max(delta.kMin, given.kMin ?? 0), Math.round(fitting), delta.kMax);
   // One step on one thread. Samples are usually much shorter than the context.
   const stepSeconds = (batch * accumulate * sampleTokens + overhead.replayTokens) * secondsPerToken;
+  const privateTokens = privatePlan.roundSteps * paddedTokens(data, context, privatePlan.lotSize);
+  const slowestSeconds = Math.max(
+    grace.slowdown * roundSeconds,
+    init.awaitsPrivate ? grace.privateSlowdown * privateTokens * secondsPerToken : 0,
+  );
   const settings = {
     train,
     context,
@@ -144,9 +152,7 @@ export function planRun(init: PlanInit): Plan {
           given.pool,
         ),
     }),
-    grace:
-      given.grace ??
-      Math.ceil(between(grace.minMs / second, grace.slowdown * roundSeconds, grace.maxMs / second)),
+    grace: given.grace ?? Math.ceil(between(grace.minMs / second, slowestSeconds, grace.maxMs / second)),
     ...(takesFourBits && { frozenBits: 4 as const }),
   };
   return {

@@ -98,6 +98,7 @@ export async function fineTuningRecipe(
     data: { ...(data && followsData ? sizeAsStudied(data, study) : unknownData), expectsChats },
     threads: request.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
     ...(hasLongRounds && { roundsPerEpochMin: round.perEpochMin }),
+    awaitsPrivate: trusted?.earlyStopping && !request.sites,
     given: {
       ...(hasPassages && { batch: passages.batch }),
       ...(isPrivateRun(request) && privateLot),
