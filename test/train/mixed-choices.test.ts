@@ -92,14 +92,20 @@ for (const [kind, run, check] of [
       assert.equal(ownRounds(clinic).length, stepsOf(clinic).length);
       assert.equal(founder.of('certified')[0].authors.length, 3);
       for (const owner of [founder, friend, clinic]) assert.equal(owner.of('converged').length, 1);
-      console.log(
     }),
   );
 
 slowTest(
   'three choices train in one pool',
   story(async (founder, friend, clinic) => {
-    const { link } = await founder.start({ memorize: false, pool: 4, steps: 2, batch: 2, minRound: 3, rounds: 100 });
+    const { link } = await founder.start({
+      memorize: false,
+      pool: 4,
+      steps: 2,
+      batch: 2,
+      minRound: 3,
+      rounds: 100,
+    });
     const volunteers = [await friend.start({ memorize: true }, link), await clinic.start(shortBudget, link)];
     await clinic.until('rests');
     assertOwnPlan(clinic);
