@@ -69,9 +69,10 @@ const rules: Readonly<Record<string, Rule>> = {
   corpus: { layer: 5, doors: [], isFormer: true },
   images: { layer: 5, doors: [], isFormer: true },
   training: {
-    layer: 6,
+    layer: 5,
     doors: ['onnxruntime-node', 'node:module', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
   },
+  writer: { layer: 6, doors: [] },
   evaluator: { layer: 7, doors: ['node:child_process', 'node:fs', 'node:os', 'node:crypto'] },
   engine: {
     layer: 8,
@@ -104,7 +105,6 @@ const rules: Readonly<Record<string, Rule>> = {
     ],
   },
   session: { layer: 9, doors: pure },
-  writer: { layer: 10, doors: [] },
   peer: { layer: 10, doors: ['node:async_hooks', 'node:os', 'node:perf_hooks'] },
   endpoint: { layer: 11, doors: ['node:http', 'node:crypto'] },
   run: { layer: 11, doors: ['node:fs', 'node:os', 'node:v8', '@multiformats/'] },

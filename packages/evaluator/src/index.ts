@@ -7,7 +7,7 @@
  * const { bitsPerByte } = await evaluateFiles(model, ['texts/fr'], { field: 'answer' });
  */
 
-export { drawToken } from './draw-token.ts';
+export { drawToken } from '@murmuration/writer/internal';
 export { evaluateFiles, evaluateText, openTextModel } from './evaluate-file.ts';
 export type { Evaluation, Evaluator } from './evaluator.ts';
 export {

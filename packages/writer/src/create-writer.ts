@@ -1,5 +1,5 @@
 import { createRandom, EngineError } from '@murmuration/base';
-import { drawToken } from '@murmuration/evaluator';
+import { drawToken } from './draw-token.ts';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { promptsMax, stopCharactersMax, stopsMax } from './defaults.ts';
 import { WriterError } from './errors.ts';

@@ -1,6 +1,12 @@
 /** A graph that knows whole texts alone: all tokens are read again for each new one. */
-import type { ExportedModel } from '@murmuration/evaluator';
 import type { LanguageModel } from './language-model.ts';
+
+/** What is used of the evaluator's model of this name. */
+interface ExportedModel {
+  readonly context: number;
+  logits(tokens: BigInt64Array): Promise<Float32Array>;
+  release(): Promise<void>;
+}
 
 export function createRereadingModel(model: ExportedModel): LanguageModel {
   const logitsOf = (tokens: readonly number[]): Promise<Float32Array> =>

@@ -1,4 +1,5 @@
 /** A model with parts for somebody to talk to: the trunk stays in memory, and each answer gets the weights of one part. */
+import { storageFor } from '@murmuration/writer/internal';
 import type { Checkpoint } from '@murmuration/checkpoints';
 import { editionOf, findPart, PartsError, trunkName } from '@murmuration/parts';
 import { encodePrompt } from '@murmuration/tokenizer';
@@ -15,7 +16,6 @@ import {
   type NewestModelOptions,
   type PartWish,
   type ReadyModel,
-  storageFor,
 } from '../use/newest-model.ts';
 import { PartsAccess, type PartsPlace } from './parts-access.ts';
 

@@ -6,7 +6,7 @@ import type { OfflineRun, StateChoice } from '@murmuration/peer';
 import { loadRuntime } from '@murmuration/training';
 import { createRememberingModel, type LanguageModel, type Reading } from '@murmuration/writer';
 import { readCommonModel } from './common-model.ts';
-import { storageFor } from './newest-model.ts';
+import { storageFor } from '@murmuration/writer/internal';
 
 export interface PromptedModel extends Pick<MeasuredModel, 'context' | 'tokenizer'> {
   readonly checkpoint: Checkpoint;

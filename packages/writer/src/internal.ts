@@ -1,0 +1,3 @@
+/** For our other packages only: any release may change these. */
+export { drawToken, notFinite } from './draw-token.ts';
+export { sizeOf, storageFor } from './storage.ts';
