@@ -382,3 +382,7 @@ export const missingDurationsMax = { share: 0.1, count: 4 } as const;
 export const leakingShare = { classes: 0.9, numbers: 0.98 } as const;
 /** Columns of a table that are tried as its patient column. */
 export const patientCandidatesMax = 8;
+
+/** Samples and tokens that generated answers and recitation are measured on at most. Reading them takes milliseconds. */
+export const examplesMax = 1_024;
+export const exampleTokensMax: number = 2 ** 17;

@@ -3,7 +3,7 @@
 import type { Cid, ComputeSettings, FactError } from '@murmuration/base';
 import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
 import type { Evaluator, ExportOptions } from '@murmuration/evaluator';
-import type { SiteAnswers } from '@murmuration/evaluator/internal';
+import type { OwnText, SiteAnswers } from '@murmuration/evaluator/internal';
 import type { EncodedDelta, ReplicatedParameters } from '@murmuration/parameters';
 import type {
   DeviceChoice,
@@ -99,7 +99,7 @@ export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator {
 }
 
 /** What `createEngine` returns, beyond its public interface. */
-export type SiteEngine = Engine & SiteAnswers & SiteTrainer;
+export type SiteEngine = Engine & OwnText & SiteAnswers & SiteTrainer;
 
 /** The same, with the calls of hosts and volunteers. */
 export type PoolEngine = Omit<SiteEngine, keyof PoolTrainer> & PoolTrainer;

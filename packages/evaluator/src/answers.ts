@@ -17,7 +17,7 @@ export type Answers = readonly (readonly Prediction[])[];
 /** The smallest float32 above zero. */
 const probabilityMin = 2 ** -149;
 
-function predictionOf(row: Float32Array, target: number): Prediction {
+export function predictionOf(row: Float32Array, target: number): Prediction {
   let best = 0;
   for (let token = 1; token < row.length; token++)
     if ((row[token] as number) > (row[best] as number)) best = token;

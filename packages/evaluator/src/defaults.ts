@@ -96,3 +96,35 @@ export const paddedWidthMin = 32;
 
 /** Conversations are evaluated together once they fill a few packed passes. */
 export const joinedTokensMin = 640;
+
+/**
+ * Recitation, in bits (`own-text/passages.ts`). A span is about five rare English words, a passage about 25 words. No token
+ * counts for more than `token`, so that no lucky guess makes a span.
+ */
+export const recitedBits = { span: 48, passage: 256, token: 12 } as const;
+
+/** The n-gram model's longest context. Text of `copyTokens` that occurs up to `copiesMax` times is a copy, beyond that a pattern. */
+export const nGrams = { context: 3, copyTokens: 12, copiesMax: 4 } as const;
+
+/** So many characters in a row that stand earlier in a sample may be copied. One character may take three tokens. */
+export const copied = { characters: 3, tokensMax: 10 } as const;
+
+/**
+ * A model recites if it completes this share of the training passages, this many times the held-out share, and chance would
+ * explain that with at most this probability. A check doubles its passages while only chance is in doubt.
+ */
+export const reciting = {
+  shareMin: 0.15,
+  ratioMin: 2,
+  chanceMax: 0.000_5,
+  /** Held-out passages that are assumed where there are fewer: three of three are then significant. */
+  controlsMin: 24,
+  passagesMin: 16,
+  passagesMax: 64,
+} as const;
+
+/** A generated answer is cut at this multiple of the reference's tokens, and some more: base models ramble. */
+export const answerLength = { factor: 1.5, spare: 4 } as const;
+
+/** Peak memory of loading a model for generation, as a multiple of its weights. */
+export const writerMemoryFactor = 5;

@@ -1,10 +1,13 @@
 import { tmpdir } from 'node:os';
 import { EngineError, type TextSettings } from '@murmuration/base';
 import { evaluationBatches, evaluationContextMax, readCorpusOnce } from '@murmuration/datasets';
+import { examplesOf } from '@murmuration/datasets/internal';
 import { surprise } from '@murmuration/evaluations';
 import { checkGrows } from '@murmuration/training';
+import type { Writer } from '@murmuration/writer';
 import type { Evaluation } from './evaluator.ts';
 import { type ExportedModel, openExportedModel } from './exported-model.ts';
+import { exchangesOf, type GeneratedAnswers, scoreAnswers } from './own-text/generated-answers.ts';
 
 /** No token: the target of one that is read and never predicted. */
 const ignored = -1;
@@ -74,6 +77,26 @@ export async function evaluateFiles(
     unit: 'tokens',
     ...(skipped && { skipped }),
   };
+}
+
+/** Generates answers for up to `examples` conversations of some text. The writer is opened only if there are any. */
+export async function answerFiles(
+  { tokenizer, context }: ExportedModel,
+  openWriter: () => Promise<Writer>,
+  { examples, ...files }: TextSettings & { readonly paths: readonly string[]; readonly examples: number },
+): Promise<GeneratedAnswers | undefined> {
+  const text = await readCorpusOnce(tmpdir(), { ...files, seed: '', tokenizer, learnsAll: false }, 0);
+  let writer: Writer | undefined;
+  try {
+    const { conversations } = examplesOf(undefined, text.training, { context, ignored, seed: '' });
+    const exchanges = exchangesOf(conversations, examples);
+    if (exchanges.length === 0) return undefined;
+    writer = await openWriter();
+    return { examples: exchanges.length, ...(await scoreAnswers(writer, tokenizer, exchanges)) };
+  } finally {
+    text.close();
+    await writer?.close();
+  }
 }
 
 /** `evaluateFiles` with positional settings, as earlier releases export it. */

@@ -1,8 +1,8 @@
 import { createRandom, EngineError } from '@murmuration/base';
 import { encodePrompt, type Tokenizer } from '@murmuration/tokenizer';
 import type { Job } from '@murmuration/training';
-import { generateBytesMax } from './defaults.ts';
 import { drawToken, notFinite } from '@murmuration/writer/internal';
+import { generateBytesMax } from './defaults.ts';
 
 export interface GenerationOptions {
   /** The text ends with the token that reaches so many. */

@@ -23,6 +23,8 @@ import type { HeldParameters } from './held-parameters.ts';
 import { fixedBatch } from './metrics/fixed-batch.ts';
 import { createMeasuringPass } from './metrics/measuring-pass.ts';
 import { importanceFor } from './metrics/permutation-importance.ts';
+import { guessTokens } from './own-text/guesses.ts';
+import type { Guess } from './own-text/recitation.ts';
 import { createSetEvaluation } from './set-evaluation.ts';
 import { type ExportOptions, writeExportedModel } from './write-exported-model.ts';
 
@@ -35,6 +37,8 @@ export interface Inference {
     },
   ): Promise<Evaluation>;
   forward(parameters: HeldParameters, inputs: Inputs, output: string): Promise<Float32Array>;
+  /** `parameters` is called only if there are passages. */
+  guessWith(parameters: () => HeldParameters): Guess;
   /** `Evaluation.kept`. */
   kept(parameters: HeldParameters, base: () => Float32Array): Promise<number | undefined>;
   /** Throws `EngineError` `not-a-text-model`. */
@@ -165,6 +169,15 @@ export function createInference(
     },
 
     forward,
+
+    guessWith: (parameters) => async (passages) =>
+      passages.length === 0
+        ? []
+        : guessTokens(passages, parameters(), {
+            passes: passesOfJob(),
+            packed,
+            context: textContextOf(run, runModel),
+          }),
 
     async kept(parameters, base) {
       if (!packed || !answerWith) return undefined;

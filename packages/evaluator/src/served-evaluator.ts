@@ -1,5 +1,5 @@
 import { textSettingsOf } from '@murmuration/base';
-import { shareFiles } from '@murmuration/datasets';
+import { type EvaluationRequest, shareFiles } from '@murmuration/datasets';
 import { copyVector, currentLocal, type Head, nameOfVector, valuesAt } from '@murmuration/parameters';
 import type { RunModel, TrainerParts, TrainingState } from '@murmuration/training';
 import {
@@ -8,12 +8,14 @@ import {
   type OpenedRun,
   type TrainingInit,
 } from '@murmuration/training';
+import { samplerSeedOf } from '@murmuration/training/internal';
 import { DeltaScores } from './delta-scores.ts';
 import type { Evaluator } from './evaluator.ts';
 import type { GenerationOptions } from './generation.ts';
 import { gradientsOfLearner, gradientsOfTrainer, type HeldOutGradients } from './held-out-gradient.ts';
 import { CopyOnWrite, type HeldParameters } from './held-parameters.ts';
 import { createInference } from './inference.ts';
+import { type ChosenText, type OwnText, ownText } from './own-text/own-text.ts';
 import { type SiteAnswers, siteAnswers } from './sites/site-answers.ts';
 import type { ExportOptions } from './write-exported-model.ts';
 
@@ -23,7 +25,7 @@ export interface EvaluatorParts
   readonly init: TrainingInit;
 }
 
-interface ServedEvaluator extends Evaluator, SiteAnswers {
+interface ServedEvaluator extends Evaluator, SiteAnswers, OwnText {
   generate(prompt: string, options: GenerationOptions): Promise<string>;
   exportOnnx(path: string, options?: ExportOptions): Promise<void>;
   /** Must be called before θ changes. */
@@ -48,7 +50,9 @@ function gradientsAt(
 /** `Evaluator` in the engine's process, with the other calls that only read the model. */
 export function serveEvaluator(
   parts: EvaluatorParts,
-  state: () => Pick<TrainingState, 'head' | 'counters'>,
+  state: () => Pick<TrainingState, 'head' | 'counters'> & {
+    readonly trainer?: { readonly position: number };
+  },
 ): ServedEvaluator {
   const { init, runModel, data: own } = parts;
   const inference = createInference({
@@ -103,24 +107,37 @@ export function serveEvaluator(
   const keptBy = (held: HeldParameters): Promise<number | undefined> =>
     inference.kept(held, () => firstParameters(init, runModel));
 
+  function requestOf(options: ChosenText): Omit<EvaluationRequest, 'batch' | 'bytesMax'> {
+    const { data } = options;
+    const isTrainedOn =
+      !data ||
+      // A folder to train on may have got new files.
+      (shareFiles(data, init.trainedOn ?? init.data) && shareFiles(data, own.filesRead?.() ?? data));
+    const { part = isTrainedOn ? 'held-out' : 'all' } = options;
+    const settings = { ...(isTrainedOn && textSettingsOf(init)), ...textSettingsOf(options) };
+    return { ...settings, data, part };
+  }
+
   return {
+    ...ownText(parts, {
+      examples: (text) =>
+        own.examples?.(
+          { ...requestOf(text), batch: 1, bytesMax: undefined },
+          { seed: samplerSeedOf(init), position: state().trainer?.position ?? 0 },
+        ),
+      initial: () => firstParameters(init, runModel),
+      withCommon: (use) => using('common', use),
+      guessWith: inference.guessWith,
+    }),
     ...siteAnswers(init.run, parts, {
       name: () => nameOfVector(state().head.runner, state().head.parameters).cid,
       copy: () => copyOf('common'),
     }),
     async evaluate(options = {}) {
-      const { data, parameters = 'common', bytesMax, withImportance } = options;
-      const isTrainedOn =
-        !data ||
-        // A folder to train on may have got new files.
-        (shareFiles(data, init.trainedOn ?? init.data) && shareFiles(data, own.filesRead?.() ?? data));
-      const { part = isTrainedOn ? 'held-out' : 'all' } = options;
-      const settings = { ...(isTrainedOn && textSettingsOf(init)), ...textSettingsOf(options) };
+      const { parameters = 'common', bytesMax, withImportance } = options;
       return using(parameters, async (held) => {
         const evaluation = await inference.evaluate(held, {
-          ...settings,
-          data,
-          part,
+          ...requestOf(options),
           bytesMax,
           withImportance,
         });

@@ -24,7 +24,7 @@ export { restartOf, startBefore } from './ledger/ledger-base.ts';
 export { openLedgerNear } from './ledger/ledger-source.ts';
 export { isRolledBack, runAt, type StoredRun, storedChain } from './ledger/stored-chain.ts';
 export { storedSuccessions } from './ledger/stored-successions.ts';
-export { type Outcome, outcomeOf } from './outcome.ts';
+export { type Outcome, type OwnOutcome, outcomeOf } from './outcome.ts';
 export { saveConfig } from './peer-config.ts';
 export { allWays } from './policy/policy-keys.ts';
 export { checkHostData } from './pool/check-pool.ts';

@@ -1,6 +1,8 @@
 /** What fine-tuning has taught the shared model and what it has cost, as the data directory stores it. */
+import type { GeneratedAnswers, Recitation } from '@murmuration/engine/internal';
 import type { Store } from '@murmuration/store';
-import { measuredRounds } from './measured-rounds.ts';
+import { getJson } from './json-settings.ts';
+import { measuredCurve, measuredRounds } from './measured-rounds.ts';
 
 /** The newest measurements, as shares from 0 to 1. */
 export interface Outcome {
@@ -8,6 +10,31 @@ export interface Outcome {
   readonly recall?: { readonly round: number; readonly share: number; readonly before?: number };
   /** `Evaluation.kept`. */
   readonly kept?: { readonly round: number; readonly share: number };
+}
+
+/** With the figures that stay on the machine: `outcomeOf`, which exports read, has none of them. */
+export interface OwnOutcome extends Outcome {
+  /** On so many bytes of held-out text; `before` is that of the base model. */
+  readonly gain?: {
+    readonly round: number;
+    readonly bitsPerByte: number;
+    readonly before: number;
+    readonly bytes: number;
+  };
+  /** For held-out conversations. */
+  readonly answers?: GeneratedAnswers & { readonly round: number };
+  /** `hasStopped`: this peer contributes no more because of it. */
+  readonly recitation?: Recitation & { readonly round: number; readonly hasStopped?: boolean };
+}
+
+/** Of the validation split, as it was measured last. */
+export const validatedBytesSetting = 'validated-bytes';
+
+export function gainOf(store: Pick<Store, 'metrics' | 'getSetting'>): OwnOutcome['gain'] {
+  const { rounds } = measuredCurve(store);
+  const [first, last, bytes] = [rounds[0], rounds.at(-1), getJson<number>(store, validatedBytesSetting)];
+  if (first?.round !== 0 || !last?.round || !bytes) return undefined;
+  return { round: last.round, bitsPerByte: last.loss / Math.LN2, before: first.loss / Math.LN2, bytes };
 }
 
 export function putOutcome(

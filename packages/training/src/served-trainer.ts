@@ -65,6 +65,9 @@ export interface TrainingState {
   readonly moments: CommonMoments | undefined;
 }
 
+/** Decides the order of a peer's training samples. */
+export const samplerSeedOf = (init: TrainerParts['init']): string => `${originOf(init)}/${init.self}`;
+
 const nothingUnsent = { stepsSinceEncode: 0, lossSum: 0, moreTokens: 0 } as const;
 
 /** `LocalTrainer` in the engine's process. Whoever holds it makes the state durable after `encode`. */
@@ -88,7 +91,7 @@ export class ServedTrainer {
     this.#firstPosition = position;
     if (!learner && !trainer) return;
     assert(!init.run.sites || parts.summed, 'a site steps only by sums');
-    this.#source = lots ?? data.source({ seed: `${originOf(init)}/${init.self}`, position });
+    this.#source = lots ?? data.source({ seed: samplerSeedOf(init), position });
     this.#training = this.#source && this.#trainingOn(this.#source);
     if (this.#training) this.#startUnder(protection?.terms);
   }

@@ -1,7 +1,7 @@
 import { createRandom, EngineError } from '@murmuration/base';
-import { drawToken } from './draw-token.ts';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { promptsMax, stopCharactersMax, stopsMax } from './defaults.ts';
+import { drawToken } from './draw-token.ts';
 import { WriterError } from './errors.ts';
 import type { LanguageModel } from './language-model.ts';
 import { penalized } from './penalties.ts';

@@ -16,4 +16,3 @@ export function storageFor(checkpoint: Checkpoint, mayRound: boolean): Omit<Reme
   if (!mayRound || size < bytesFrom) return { bits: 32, usesFiles: 4 * size > inGraphBytesMax };
   return size > inGraphBytesMax ? { bits: 4, usesFiles: true } : { bits: 8 };
 }
-

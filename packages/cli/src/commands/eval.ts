@@ -11,7 +11,7 @@ import {
   type SetProgress,
   valueInWords,
 } from '@murmuration/run';
-import { outcomeRows, outcomeWarnings } from '@murmuration/run/internal';
+import { outcomeWarnings } from '@murmuration/run/internal';
 import { type Command, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { allSitesView } from '../terminal/all-sites-view.ts';
@@ -20,6 +20,7 @@ import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
 import { createTimedLine, type TimedLine } from '../terminal/timed-line.ts';
 import { counted } from '../words/format.ts';
+import { type Figures, ownOutcomeRows } from '../words/own-outcome-in-words.ts';
 import { partInWords } from '../words/part-in-words.ts';
 import { remarksInWords } from '../words/samples-in-words.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
@@ -51,6 +52,7 @@ interface EvalOptions extends TextSettings, Pick<DataOptions, 'mapClass'> {
   readonly all?: boolean;
   readonly allSites?: boolean;
   readonly heldOut?: boolean;
+  readonly examples?: number;
   readonly threads: number;
 }
 
@@ -63,13 +65,27 @@ function inWords({ data, loss, bitsPerByte, part, measured, unit, skipped, recal
   return `${value} on ${what} (${measured.toLocaleString('en')} ${unit})${left}`;
 }
 
-function outcomeParagraphs({ recall, recallBefore, kept, unit }: EvaluatedData): readonly string[] {
-  const outcome = {
-    ...(recall !== undefined && { recall: { share: recall, before: recallBefore } }),
+function outcomeParagraphs(result: EvaluatedData): readonly string[] {
+  const {
+    recall,
+    recallBefore,
+    kept,
+    unit,
+    bitsPerByte = 0,
+    bitsPerByteBefore: before,
+    bytes,
+    answers,
+    recitation,
+  } = result;
+  const outcome: Figures = {
+    ...(before !== undefined && { gain: { bitsPerByte, before, bytes } }),
+    ...(answers && { answers }),
+    ...(recitation && { recitation }),
+    ...(recall !== undefined && { recall: { share: recall, before: recallBefore ?? 0 } }),
     ...(kept !== undefined && { kept: { share: kept } }),
   };
   return [
-    ...outcomeRows(outcome).map((row) => row.join(': ')),
+    ...ownOutcomeRows(outcome, result.part === 'held-out').map((row) => row.join(': ')),
     ...warningsInWords(outcomeWarnings(outcome, false), unit),
   ];
 }
@@ -156,7 +172,14 @@ async function runEval(options: EvalOptions): Promise<void> {
     chosen: { readonly modelPart?: string } = {},
   ): Promise<unknown> =>
     evaluate(
-      { ...place, ...chosen, data: paths, ...textSettingsOf(how), ...(part && { part }) },
+      {
+        ...place,
+        ...chosen,
+        data: paths,
+        examples: how.examples,
+        ...textSettingsOf(how),
+        ...(part && { part }),
+      },
       (result) => {
         if (json) return tell({ ...result, ...chosen });
         const by = chosen.modelPart === undefined ? '' : `, with ${partInWords({ part: chosen.modelPart })}`;
@@ -199,7 +222,8 @@ export function addEval(program: Command): void {
       'Evaluate the shared model: bits per byte on text, loss on other data (lower is better for both), ' +
         'and scores on multiple-choice benchmarks and prompt tests. A classifier also gets accuracy, F1, AUC ' +
         'and a confusion matrix, and a regression RMSE, MAE and R². Both get calibration and confidence intervals, ' +
-        'and a table the permutation importance of its columns.',
+        'and a table the permutation importance of its columns. A fine-tuned language model gets its gain over the base ' +
+        'model, exact match and chrF of generated answers, and how much of your training text it recites.',
     )
     .option(
       '--model <file>',
@@ -237,6 +261,11 @@ export function addEval(program: Command): void {
         '--all-sites',
         "show the results of secure aggregation: all sites' cohort, regression and validation metrics",
       ).conflicts(['data', 'model', 'evaluation', 'best', 'part', 'all', 'heldOut', 'mapClass']),
+    )
+    .option(
+      '--examples <count>',
+      'conversations to answer, and passages to test for recitation; 0 also skips the base model (default: 64)',
+      wholeNumber(0, 1_024),
     )
     .option('--threads <count>', 'CPU threads', wholeNumber(1, 256), 1)
     .addHelpText(

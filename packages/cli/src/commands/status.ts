@@ -12,7 +12,6 @@ import {
   type Stall,
   stallOf,
 } from '@murmuration/run';
-import { outcomeRows } from '@murmuration/run/internal';
 import type { Command } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
@@ -27,6 +26,7 @@ import { restReason } from '../words/limits-in-words.ts';
 import { lossInWords } from '../words/loss-in-words.ts';
 import { metricsLine } from '../words/metrics-in-words.ts';
 import { missingIn } from '../words/missing-in-words.ts';
+import { ownOutcomeRows } from '../words/own-outcome-in-words.ts';
 import { shortName, withNickname } from '../words/peer-names.ts';
 import { isQueued, mergedParts, poolParts } from '../words/pool-in-words.ts';
 import { privacyInWords } from '../words/privacy-in-words.ts';
@@ -144,7 +144,7 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
     ...(heldOut?.recall === undefined
       ? []
       : [['', 'on new prompts for trained facts, not on held-out text']]),
-    ...outcomeRows(status.outcome),
+    ...ownOutcomeRows(status.outcome),
     ...sets.flatMap((set) => [
       ['evaluated', `${lossInWords(set.loss, unit)} on ${set.set} after round ${set.round}`],
       ...metricsLines(set),

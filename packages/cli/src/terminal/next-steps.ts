@@ -1,12 +1,14 @@
 /** What a peer's owner can type next: as a guest, and when training is done. */
+
 import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
 import type { Peer, PeerStatus } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
-import { outcomeRows, outcomeWarnings } from '@murmuration/run/internal';
+import { outcomeWarnings } from '@murmuration/run/internal';
 import { defaultStore } from '../default-store.ts';
 import { commandLine } from '../words/command-line.ts';
 import { formatShare } from '../words/format.ts';
+import { ownOutcomeRows } from '../words/own-outcome-in-words.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
 import type { PeerView } from './peer-view.ts';
 
@@ -70,8 +72,9 @@ export function tellNextSteps(
       view.tell(guestInWords(await settingsOf(store), peer.id), 'warning');
   });
   peer.on(async ({ kind }) => {
-    if (kind !== 'ended' && kind !== 'converged') return;
-    const { outcome, unit } = peer.status();
+    if (kind !== 'ended' && kind !== 'converged' && kind !== 'budgets-spent') return;
+    const { outcome, unit, privacy } = peer.status();
+    if (kind === 'budgets-spent' && !outcome) return;
     const commands = modelCommands(await settingsOf(store), store, peer.status());
     if (serves)
       view.tell(
@@ -80,9 +83,14 @@ export function tellNextSteps(
     else if (kind === 'converged')
       view.tell('this peer stops soon; pass --no-until-end to keep it running for peers that join late');
     const warnings = warningsInWords(outcomeWarnings(outcome, true), unit);
-    for (const row of outcomeRows(outcome)) view.tell(row.join(': '));
+    for (const row of ownOutcomeRows(outcome)) view.tell(row.join(': '));
+    if (outcome && privacy)
+      view.tell('with --privacy, only `murmur eval --data PATH` measures answers and recitation');
     for (const warning of warnings) view.tell(warning, 'warning');
-    const next = warnings.length > 0 ? 'to use the model as it is' : 'the model is ready. Next';
+    const next =
+      warnings.length > 0 || outcome?.recitation?.hasStopped
+        ? 'to use the model as it is'
+        : 'the model is ready. Next';
     view.tell(`${next}${serves ? ', in another terminal' : ''}:`);
     for (const command of commands) view.give(`  ${command}`);
   });

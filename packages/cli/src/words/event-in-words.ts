@@ -214,7 +214,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'converged':
       return `converged after round ${event.round}: no peer's validation loss is improving (early stopping)`;
     case 'budgets-spent':
-      return `training is over after round ${event.round}, before the last one: too little privacy budget is left`;
+      return `training is over after round ${event.round}, before the last one: peers have too little privacy budget left, or have stopped at recitation`;
     case 'resumed':
       return 'training resumes: a peer has joined, has new data, or is improving again';
     case 'fetching':

@@ -28,7 +28,7 @@ export function levelOf(event: PeerEvent): Level {
         ? 'warning'
         : 'info';
     case 'rests':
-      return event.reason === 'budget-spent' ? 'warning' : 'info';
+      return event.reason === 'budget-spent' || event.reason === 'recites' ? 'warning' : 'info';
     case 'volunteer':
       return event.state === 'no-host' ? 'warning' : 'info';
     case 'recovery':

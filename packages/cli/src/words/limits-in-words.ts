@@ -20,6 +20,8 @@ const reasons: Readonly<Record<Rest['reason'], string>> = {
   data: 'the data files have changed and cannot be used (the log has the cause); fix them, and training resumes',
   'deltas-expire':
     "this guest's deltas keep expiring, because the run is full or this peer is too slow for its rounds (ask a founder for an invitation, or for a run with pools)",
+  recites:
+    'the model has begun to recite your text, which --no-memorize forbids (see `murmur status`). To contribute again, add more text, or allow it with `murmur start --memorize`',
   'budget-spent':
     'the privacy budget is spent (see `murmur status`; data about other people gets its own budget with --privacy-new-cohort)',
 };
@@ -33,6 +35,7 @@ const shortReasons: Readonly<Record<Rest['reason'], string>> = {
   memory: 'not enough memory',
   data: 'data unusable',
   'deltas-expire': 'deltas keep expiring',
+  recites: 'the model recites',
   'budget-spent': 'privacy budget spent',
 };
 

@@ -24,7 +24,7 @@ function noTrainerLines(stall: NoTrainer, command: (...words: string[]) => strin
   const { cause, own, invite, sinceMs, budgets } = stall;
   if (budgets)
     return [
-      `no round can be certified: the privacy budget is spent at ${budgets.spent.join(', ')}`,
+      `no round can be certified: recitation has begun or the privacy budget is spent at ${budgets.spent.join(', ')}`,
       budgets.awaited.length > 0
         ? `the run waits for ${budgets.awaited.join(', ')}: start, resume or update these peers, or use the model as it is:`
         : 'more training needs data of other people, or a weaker guarantee. To use the model as it is:',

@@ -142,7 +142,14 @@ const validationParts = ({ trusted, heldOut, unit }: PeerStatus): readonly strin
 
 /** On the validation split; an observer has only evaluation sets. */
 function newestMetrics({ heldOut, sets = [], outcome }: PeerStatus): readonly string[] {
-  if (outcome) return Object.entries(outcome).map(([name, { share }]) => `${name} ${formatShare(share)}`);
+  const { recall, kept, recitation } = outcome ?? {};
+  const { completed, passages } = recitation?.training ?? {};
+  if (outcome)
+    return [
+      ...(recall ? [`recall ${formatShare(recall.share)}`] : []),
+      ...(kept ? [`kept ${formatShare(kept.share)}`] : []),
+      ...(passages ? [`verbatim ${completed} of ${passages}`] : []),
+    ];
   const [set] = heldOut ? [] : sets;
   const parts = metricParts(heldOut ?? set ?? {});
   return parts.length === 0 ? [] : [`${parts.join(', ')} on ${set?.set ?? 'the validation split'}`];

@@ -113,6 +113,7 @@ export const withCheckedSamples = (
   sampleShapes: data.sampleShapes,
   samples: data.samples,
   ...(data.digest && { digest: data.digest }),
+  ...(data.examples && { examples: data.examples }),
   report: data.report,
   filesRead: () => data.filesRead?.(),
   tokensPerByte: data.tokensPerByte,

@@ -7,6 +7,7 @@ import type { TextSettings } from '@murmuration/base';
 import type { TokenFile } from '../corpus/stored-stream.ts';
 import type { Inputs } from './inputs.ts';
 import type { MeasuredPart, SamplesReport, TextsReport } from './reports.ts';
+import type { TextExamples } from './text/text-examples.ts';
 import type { UnitData } from './unit-samples.ts';
 
 /** Gives training samples without end. */
@@ -77,6 +78,8 @@ export interface RunData {
   units?(): UnitData;
   /** What is open for it is closed at its end. Throws `EngineError` `no-data`, or as reading does. */
   batches(request: EvaluationRequest): Promise<EvaluationBatches>;
+  /** Of text: some samples of each side. `order` is that of `source`. With the part `all`, all count as held out. */
+  examples?(request: EvaluationRequest, order: Parameters<RunData['source']>[0]): Promise<TextExamples>;
   /** What rows there are; absent for text, and when there is nothing to train on. */
   readonly samples?: SamplesReport | undefined;
   /** Of a table in a run with secure aggregation: the label, the columns other than text, and the duration, as they were read. */

@@ -45,6 +45,8 @@ const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
   undo: 'parameters',
   evaluate: 'parameters',
   evaluateKept: 'parameters',
+  evaluateAnswers: 'parameters',
+  evaluateRecitation: 'parameters',
   evaluateSets: 'parameters',
   answerQuery: 'parameters',
   forward: 'parameters',

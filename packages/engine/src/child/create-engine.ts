@@ -53,6 +53,8 @@ const callNames: { readonly [Call in EngineCall]: true } = {
   rewind: true,
   evaluate: true,
   evaluateKept: true,
+  evaluateAnswers: true,
+  evaluateRecitation: true,
   evaluateSets: true,
   answerQuery: true,
   rowsDigest: true,

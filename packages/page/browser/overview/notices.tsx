@@ -107,7 +107,7 @@ function remedyOf(finding: Finding, store: string): string | undefined {
     case 'held':
       return `murmur chat ${on}`;
     case 'resting':
-      if (['budget-spent', 'deltas-expire'].includes(finding.reason)) return `murmur status ${on}`;
+      if (['budget-spent', 'recites', 'deltas-expire'].includes(finding.reason)) return `murmur status ${on}`;
       return `murmur ${finding.reason === 'paused' ? 'resume' : 'limits'} ${on}`;
     default:
       return undefined;
@@ -160,7 +160,9 @@ export function Notices(props: ViewProps): preact.JSX.Element {
   const { findings: found, warnings: all, round, peers, store, status } = heard.picture;
   const light = all.filter(({ kind }) => kind === 'low-weight');
   const warnings = [...all.filter(({ kind }) => kind !== 'low-weight'), ...light.slice(0, lowWeightsMax)];
-  const isUnready = all.some(({ kind }) => kind === 'damaged' || kind === 'low-recall');
+  const isUnready =
+    status?.outcome?.recitation?.hasStopped ||
+    all.some(({ kind }) => kind === 'damaged' || kind === 'low-recall');
   // Good news is stale once the connection is lost, and misleading beside a warning or before the first round.
   const findings = found.filter(({ kind, weight }) =>
     heard.problem || isUnready ? weight !== 'good' : kind !== 'well' || (warnings.length === 0 && round > 0),

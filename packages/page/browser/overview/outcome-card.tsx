@@ -1,32 +1,78 @@
 import type { ViewProps } from '../view-props.ts';
 
-/** What a fine-tuned model recalls of this peer's data, and what it has kept. A public dashboard has no status, so none. */
+const change = (before: number | undefined, now: number, format: (value: number) => string): string =>
+  `${before === undefined ? '' : `${format(before)} → `}${format(now)}`;
+
+/** What a fine-tuned model has gained, recites, recalls and has kept. A public dashboard has no status, so none. */
 export function OutcomeCard({ heard, words }: ViewProps): preact.JSX.Element | null {
-  const { texts, say, share, number } = words;
-  const { recall, kept } = heard.picture.status?.outcome ?? {};
-  if (!recall && !kept) return null;
-  const stats = [
-    ['recall', recall, recall?.before === undefined ? '' : `${share(recall.before)} → `],
-    ['kept', kept, ''],
-  ] as const;
+  const {
+    texts: { outcome: texts },
+    say,
+    share,
+    number,
+    decimal,
+  } = words;
+  const { outcome } = heard.picture.status ?? {};
+  if (!outcome) return null;
+  const { gain, answers, recitation, recall, kept } = outcome;
+  const stat = (
+    name: string,
+    { round }: { readonly round: number },
+    value: string,
+    meaning: string,
+  ): preact.JSX.Element => (
+    <div>
+      <dt>{say(name, { round: number(round) })}</dt>
+      <dd>
+        <strong>
+          <bdi dir="ltr">{value}</bdi>
+        </strong>{' '}
+        <span class="quiet">{meaning}</span>
+      </dd>
+    </div>
+  );
+  function recited(found: NonNullable<typeof recitation>): preact.JSX.Element {
+    const { training, heldOut, isReciting } = found;
+    const counts = ({ completed, passages }: typeof training): string =>
+      `${number(completed)}/${number(passages)}`;
+    if (training.passages === 0) return stat(texts.recitation, found, '–', texts.noPassages);
+    const control = heldOut.passages > 0 ? say(texts.control, { counts: counts(heldOut) }) : '';
+    return stat(
+      texts.recitation,
+      found,
+      counts(training),
+      `${texts.recitationMeans} ${control} ${isReciting ? texts.recites : texts.noEvidence}`,
+    );
+  }
+  const answered = say(texts.answersMeans, { count: number(answers?.examples ?? 0) });
   return (
     <article class="metrics">
-      <h2>{texts.outcome.title}</h2>
+      <h2>{texts.title}</h2>
       <dl class="stats">
-        {stats.map(
-          ([name, measured, before]) =>
-            measured && (
-              <div key={name}>
-                <dt>{say(texts.outcome[name], { round: number(measured.round) })}</dt>
-                <dd>
-                  <strong>
-                    <bdi dir="ltr">{before + share(measured.share)}</bdi>
-                  </strong>{' '}
-                  <span class="quiet">{texts.outcome[`${name}Means`]}</span>
-                </dd>
-              </div>
-            ),
-        )}
+        {gain &&
+          stat(
+            texts.gain,
+            gain,
+            change(gain.before, gain.bitsPerByte, decimal),
+            say(texts.gainMeans, { count: number(gain.bytes) }),
+          )}
+        {answers &&
+          stat(
+            texts.exactMatch,
+            answers,
+            change(answers.before?.exactMatch, answers.exactMatch, share),
+            answered,
+          )}
+        {answers &&
+          stat(
+            texts.chrF,
+            answers,
+            change(answers.before?.chrF, answers.chrF, (score) => number(Math.round(score))),
+            texts.chrFMeans,
+          )}
+        {recitation && recited(recitation)}
+        {recall && stat(texts.recall, recall, change(recall.before, recall.share, share), texts.recallMeans)}
+        {kept && stat(texts.kept, kept, share(kept.share), texts.keptMeans)}
       </dl>
     </article>
   );

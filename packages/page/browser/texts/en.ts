@@ -92,6 +92,7 @@ export const en = {
     'in-use': 'the machine is in use',
     disk: 'the disk is nearly full',
     memory: 'the memory limit is too low to train',
+    recites: 'the model has begun to recite your text; add more text, or allow it with --memorize',
     'budget-spent': 'the privacy budget (ε) is exhausted',
   },
   now: {
@@ -251,6 +252,19 @@ export const en = {
     sample: 'Sample output after round {round}:',
   },
   outcome: {
+    gain: 'Bits per byte, round {round}',
+    gainMeans: 'On {count} bytes of held-out text, before and after training. Lower is better.',
+    exactMatch: 'Exact match, round {round}',
+    answersMeans: 'Generated answers, before and after training. Held-out conversations: {count}.',
+    chrF: 'chrF, round {round}',
+    chrFMeans: 'Character overlap of those answers with yours, from 0 to 100.',
+    recitation: 'Recitation, round {round}',
+    recitationMeans: 'Training passages with a span completed word for word.',
+    control: 'Held-out passages: {counts}.',
+    recites: 'The model recites your text.',
+    noEvidence: 'That is no evidence of recitation.',
+    noPassages:
+      'Nothing to test: the text is too short, or consists of labels, patterns and values from the prompt.',
     title: 'Learned and kept',
     recall: 'Recall of your data, round {round}',
     recallMeans:

@@ -90,6 +90,7 @@ export const fr: Texts = {
     'in-use': 'la machine est utilisée',
     disk: 'le disque est presque plein',
     memory: 'la limite de mémoire est trop basse pour entraîner',
+    recites: 'le modèle commence à réciter votre texte ; ajoutez du texte, ou autorisez-le avec --memorize',
     'budget-spent': 'le budget de confidentialité (ε) est épuisé',
   },
   now: {
@@ -252,6 +253,20 @@ export const fr: Texts = {
     sample: 'Exemple de texte généré après le tour {round} :',
   },
   outcome: {
+    gain: 'Bits par octet, tour {round}',
+    gainMeans:
+      "Sur {count} octets de texte de validation, avant et après l'entraînement. Plus bas est meilleur.",
+    exactMatch: 'Réponses exactes, tour {round}',
+    answersMeans: "Réponses générées, avant et après l'entraînement. Conversations de validation : {count}.",
+    chrF: 'chrF, tour {round}',
+    chrFMeans: 'Recouvrement en caractères de ces réponses avec les vôtres, de 0 à 100.',
+    recitation: 'Récitation, tour {round}',
+    recitationMeans: "Passages d'entraînement dont un segment est complété mot pour mot.",
+    control: 'Passages de validation : {counts}.',
+    recites: 'Le modèle récite votre texte.',
+    noEvidence: "Cela n'indique pas de récitation.",
+    noPassages:
+      "Rien à tester : le texte est trop court, ou composé d'étiquettes, de motifs et de valeurs de la question.",
     title: 'Appris et conservé',
     recall: 'Rappel de vos données, tour {round}',
     recallMeans:

@@ -197,7 +197,7 @@ export type PeerEvent =
    * Early stopping: no peer's validation loss is improving (`converged`), or one is improving again (`resumed`).
    */
   | { readonly kind: 'converged' | 'resumed'; readonly round: number }
-  /** No round can follow this one, because these peers have spent their privacy budgets. The peer finishes as after `ended`. */
+  /** No round can follow this one, because these peers have spent their privacy budgets, or stopped at recitation. The peer finishes as after `ended`. */
   | { readonly kind: 'budgets-spent'; readonly round: number; readonly peers: readonly PeerId[] }
   /**
    * A volunteer's `state` changed: `seeking` a host, `queued` at `position` for about `rounds` rounds, `placed` in the pool

@@ -41,6 +41,7 @@ export interface Rest {
     | 'disk'
     | 'memory'
     | 'budget-spent'
+    | 'recites'
     | 'data'
     | 'deltas-expire';
   /** When it ends, in ms since 1970, where that is known. */
@@ -48,6 +49,10 @@ export interface Rest {
   /** For `memory`: bytes that the peer would need. */
   readonly needs?: number | undefined;
 }
+
+/** Whether the peer has given all that its owner allows of its data. Other peers are not told which limit it was. */
+export const isSpent = (rest: Rest | undefined): boolean =>
+  rest?.reason === 'budget-spent' || rest?.reason === 'recites';
 
 export const changedLimits = (limits: PeerLimits, change: LimitsChange): PeerLimits =>
   Object.fromEntries(

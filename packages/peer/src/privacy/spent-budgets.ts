@@ -1,12 +1,15 @@
 /**
  * A round needs a delta, so a run whose privacy budgets end early never reaches its last round. Peers then tell their
  * neighbors who cannot train, and finish as in a converged run. Sites announce it in their sums, where one is enough.
+ * A peer that has stopped at recitation counts as spent.
  */
+
 import { type Cid, encodeCbor, type PeerId } from '@murmuration/base';
 import * as z from 'zod';
 import { fieldsOf } from '../connecting/read-notices.ts';
 import { idlePeersMax, quietRunMs } from '../defaults.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
+import { isSpent } from '../limits/peer-limits.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 
 const peers = z.array(z.string().transform((peer) => peer as PeerId)).max(idlePeersMax);
@@ -45,7 +48,7 @@ export const attachBudgets = (peer: PeerScope): ProcessAttachment => ({
       const others = run.trusted ? [self, ...guests.map((guest) => guest.peer), ...network.connected()] : [];
       const counted = [...new Set([...members, ...others])].sort();
       told.set(self, {
-        spent: rests?.reason === 'budget-spent' ? [self] : [],
+        spent: isSpent(rests) ? [self] : [],
         observers: trains ? [] : [self],
       });
       const is = (kind: keyof Idle, one: PeerId): boolean =>
@@ -70,6 +73,8 @@ export const attachBudgets = (peer: PeerScope): ProcessAttachment => ({
       const { phase, round, head, wait, secure, trusted, trains } = status;
       const awaitsJoiners = trusted?.peersMissing && !trains && !run.sites;
       if (phase !== 'running' || head > round || wait?.deltas || awaitsJoiners) busyMs = peer.clock.now();
+      // The owner gets the final figures with the event.
+      if (status.rests?.reason === 'recites' && peer.session()?.isMeasuringFinal) return;
       const isQuiet = peer.clock.now() - busyMs >= quietRunMs;
       const found = isQuiet && (run.sites ? { spent: secure?.spent ?? [], awaited: [] } : survey(status));
       const wasOver = isOver();

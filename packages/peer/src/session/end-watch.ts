@@ -14,11 +14,12 @@ import {
 } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import type { Clock } from '../clock.ts';
-import { engineRestMs } from '../defaults.ts';
+import { engineRestMs, quietRunMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { HeldOutLoss } from './held-out-loss.ts';
 import { OutcomeWatch } from './outcome-watch.ts';
+import type { OwnTextWatch } from './own-text-watch.ts';
 import type { Stopping } from './planned-stopping.ts';
 import type { RestingEngine } from './resting-engine.ts';
 import { endWithoutProgress, saveEnd, type WantedEnd } from './run-end.ts';
@@ -40,6 +41,7 @@ interface EndWatchComponents {
   readonly resting: RestingEngine;
   /** Of a peer that trains in a run with early stopping. */
   readonly stopping?: Stopping | undefined;
+  readonly ownText?: OwnTextWatch | undefined;
   view(): ReplicaView;
   /** Whether calls to the engine are still to come. */
   isBusy?(): boolean;
@@ -57,6 +59,7 @@ export class EndWatch {
   readonly #heldOut: HeldOutLoss;
   readonly #outcome: OutcomeWatch | undefined;
   #isMeasuringFinal = false;
+  #settledMs = Number.NEGATIVE_INFINITY;
   /** The event `ended`, while it waits for the outcome. */
   #ended: PeerEvent | undefined;
   #commanded: WantedEnd | undefined;
@@ -67,7 +70,7 @@ export class EndWatch {
   #convergedAfter: number | undefined;
 
   constructor(init: EndWatchInit, components: EndWatchComponents) {
-    const { store, resting, stopping, onEvent } = components;
+    const { store, resting, stopping, ownText, clock, onEvent } = components;
     this.#init = init;
     this.#components = components;
     this.#heldOut = new HeldOutLoss({
@@ -79,8 +82,9 @@ export class EndWatch {
       stopping,
       onEvent,
     });
-    if (init.run.fineTuning && trainsWith(init.config))
-      this.#outcome = new OutcomeWatch({ engine: resting.engine, store, clock: components.clock });
+    const replays = init.run.fineTuning !== undefined;
+    if (ownText || (replays && trainsWith(init.config)))
+      this.#outcome = new OutcomeWatch({ engine: resting.engine, store, clock, ownText, replays });
   }
 
   /** What was measured last, on held-out data and on evaluation sets. */
@@ -101,7 +105,19 @@ export class EndWatch {
   /** Whether the run has converged, and this peer has nothing to add. A site never trains alone. */
   get isIdle(): boolean {
     const { view, stopping } = this.#components;
-    return view().converged === true && (this.#init.run.sites !== undefined || !stopping?.isUnfinished);
+    return (
+      view().converged === true &&
+      (this.#init.run.sites !== undefined || !stopping?.isUnfinished || this.isStopped)
+    );
+  }
+
+  /** Whether this peer contributes no more, because the model recites its text. */
+  get isStopped(): boolean {
+    return this.#components.ownText?.isStopped ?? false;
+  }
+
+  get isMeasuringFinal(): boolean {
+    return this.#isMeasuringFinal;
   }
 
   /** Whether it is idle, and the model is on the disk. */
@@ -112,6 +128,7 @@ export class EndWatch {
   /** `improving` for the contribution of this delta; `undefined` in runs without early stopping. */
   announce(delta: Pick<EncodedDelta, 'blob' | 'steps' | 'loss'>): boolean | undefined {
     const { stopping, view } = this.#components;
+    this.#components.ownText?.noteSteps(delta.steps);
     return stopping?.announce(delta, this.#init.measures && this.#heldOut.validates, view().schedule?.round);
   }
 
@@ -139,6 +156,14 @@ export class EndWatch {
     if (this.#isMeasuringFinal) return;
     if (now.phase === 'ended') await this.#lookAtEnd(now);
     else if (this.isIdle || this.hasConverged) await this.#lookAtConvergence(now);
+    // If nobody else trains, no later round will come.
+    else if (this.#components.ownText?.owesFinal && this.#isQuiet(now))
+      await this.#measureFinal(now.head.height);
+  }
+
+  #isQuiet({ head, final }: ReplicaView): boolean {
+    const { clock, isBusy } = this.#components;
+    return head.height === final.height && !isBusy?.() && clock.now() - this.#settledMs >= quietRunMs / 2;
   }
 
   /** Returns whether the round is still the newest. */
@@ -179,7 +204,11 @@ export class EndWatch {
   /** The engine stands at this final block until the promise resolves. Who catches up measures later. */
   async settled({ id, height }: Block): Promise<void> {
     const { known, end } = this.#components.view();
-    if (!this.#init.measures || known > height + 1) return;
+    const { ownText, clock } = this.#components;
+    if (ownText) this.#settledMs = clock.now();
+    if (known > height + 1) return;
+    // The owner's choice holds also after a crash of the engine.
+    if (!this.#init.measures) return ownText?.settled(height, false);
     const occasion = await this.#heldOut.settled(id, height, height === end.rounds);
     if (height === end.rounds) this.#reportFinal(height);
     const { status } = this.#heldOut;

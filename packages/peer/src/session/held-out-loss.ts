@@ -37,7 +37,7 @@ import {
   putMeasured,
   startSample,
 } from '../measured-rounds.ts';
-import { putOutcome } from '../outcome.ts';
+import { putOutcome, validatedBytesSetting } from '../outcome.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import type { EarlyStopping } from './early-stopping.ts';
 import { type EvaluationSet, evaluationSets, type SetStatus, setStatuses } from './evaluation-sets.ts';
@@ -296,10 +296,11 @@ export class HeldOutLoss {
     if (Number.isFinite(measured.loss)) this.#put(0, set, measured);
   }
 
-  #put(round: number, set: EvaluationSet | undefined, { loss, sample, report }: MeasuredLoss): void {
+  #put(round: number, set: EvaluationSet | undefined, { loss, sample, report, bytes }: MeasuredLoss): void {
     const { store } = this.#components;
     if (report) putReport(store, set?.path, { round, ...report });
     if (!set) putOutcome(store, 'recall', round, report?.recall);
+    if (!set) putJson(store, validatedBytesSetting, bytes);
     putMeasured(store, { round, loss, sample, set: set?.path });
   }
 

@@ -4,39 +4,58 @@ import type { Engine } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import type { Clock } from '../clock.ts';
 import { keptEveryMs } from '../defaults.ts';
-import { type Outcome, outcomeOf, putOutcome } from '../outcome.ts';
+import { gainOf, type OwnOutcome, outcomeOf, putOutcome } from '../outcome.ts';
+import type { OwnTextWatch } from './own-text-watch.ts';
 
 interface OutcomeWatchComponents {
   readonly clock: Clock;
   readonly engine: Pick<Engine, 'evaluate' | 'evaluateKept'>;
-  readonly store: Pick<Store, 'metrics' | 'putMetric'>;
+  readonly store: Pick<Store, 'metrics' | 'putMetric' | 'getSetting'>;
+  readonly ownText?: OwnTextWatch | undefined;
+  /** Only a run with replay measures `kept`. */
+  readonly replays: boolean;
 }
 
 export class OutcomeWatch {
   readonly #components: OutcomeWatchComponents;
-  #status: Outcome | undefined;
+  #status: OwnOutcome | undefined;
   #keptMs: number;
   #finalRound = 0;
 
   constructor(components: OutcomeWatchComponents) {
     this.#components = components;
     this.#keptMs = components.clock.now();
-    this.#status = outcomeOf(components.store);
+    this.#read();
   }
 
-  get status(): Outcome | undefined {
-    return this.#status;
+  get status(): OwnOutcome | undefined {
+    const status = { ...this.#status, ...this.#components.ownText?.figures };
+    return Object.keys(status).length > 0 ? status : undefined;
+  }
+
+  #read(): void {
+    const { store } = this.#components;
+    const outcome = outcomeOf(store);
+    // Study material has no held-out text.
+    const gain = !outcome?.recall && gainOf(store);
+    this.#status = { ...outcome, ...(gain && { gain }) };
   }
 
   /** The engine stands at this round until the promise resolves. */
   async settled(round: number): Promise<void> {
-    if (this.#components.clock.now() - this.#keptMs >= keptEveryMs) await this.#measureKept(round);
-    this.#status = outcomeOf(this.#components.store);
+    const isDue = this.#components.clock.now() - this.#keptMs >= keptEveryMs;
+    if (isDue) await this.#measureKept(round);
+    this.#read();
+    await this.#components.ownText?.settled(round, isDue);
   }
 
   /** The engine stands at this round while `isCurrent`: a late delta may make another one. */
   async measureFinal(round: number, isCurrent: () => boolean): Promise<void> {
-    if (round === this.#finalRound) return;
+    if (round !== this.#finalRound) await this.#complete(round, isCurrent);
+    await this.#components.ownText?.measureFinal(round, isCurrent);
+  }
+
+  async #complete(round: number, isCurrent: () => boolean): Promise<void> {
     this.#finalRound = round;
     const { engine, store } = this.#components;
     if (this.#status?.kept?.round !== round) await this.#measureKept(round);
@@ -45,12 +64,12 @@ export class OutcomeWatch {
       const quiz = await engine.evaluate({ part: 'held-out' }).catch(() => undefined);
       putOutcome(store, 'recall', round, quiz?.recall);
     }
-    this.#status = outcomeOf(store);
+    this.#read();
   }
 
   async #measureKept(round: number): Promise<void> {
-    const { engine, store } = this.#components;
-    putOutcome(store, 'kept', round, await engine.evaluateKept().catch(() => undefined));
+    const { engine, store, replays } = this.#components;
+    if (replays) putOutcome(store, 'kept', round, await engine.evaluateKept().catch(() => undefined));
     this.#keptMs = this.#components.clock.now();
   }
 }

@@ -53,6 +53,7 @@ import { LedgerWatch } from './ledger-watch.ts';
 import { ignored, loggedReplica } from './logged.ts';
 import { storageOf, transportOf } from './node-ports.ts';
 import { type OpenEngineComponents, openEngine } from './open-engine.ts';
+import { watchOwnText } from './own-text-watch.ts';
 import { type PlannedStopping, plannedStoppingOf } from './planned-stopping.ts';
 import { createRestingEngine, type RestingEngine } from './resting-engine.ts';
 import { putRoundMetrics, RoundTiming } from './round-metrics.ts';
@@ -87,6 +88,7 @@ export interface SessionComponents extends PoolComponents, OpenEngineComponents 
   rests?(): boolean;
   /** What the peer promises to the people in its data is used up: it trains no more. */
   onBudgetSpent?(): void;
+  onReciting?(isStopped: boolean): void;
   /** Training pauses for at most this time, because this guest's deltas keep expiring; `undefined`: it resumes. */
   onBackoff?(pauseMs: number | undefined): void;
   /** A delta was announced, by this peer or another. */
@@ -191,6 +193,7 @@ export class Session {
         clock,
         resting,
         stopping,
+        ownText: watchOwnText(init, state, { ...components, engine }),
         view: () => this.#replica.view,
         isBusy: () => this.#loop.isBusy,
         wake: () => this.restChanged(),
@@ -322,7 +325,7 @@ export class Session {
       onSettled: (block) => this.#end.settled(block).then(() => this.#evaluation.settled(block)),
       onCatchUp: components.onEvent,
       rests: () => components.rests?.() ?? false,
-      isIdle: () => this.#end.isIdle,
+      isIdle: () => this.#end.isIdle || this.#end.isStopped,
       onBackoff: (pauseMs) => components.onBackoff?.(pauseMs),
       onProgress: (progress) => this.#masked || this.noteProgress(progress),
       onBudgetSpent,
@@ -408,7 +411,11 @@ export class Session {
 
   /** Whether this peer has data on which it has not stopped improving. */
   get isImproving(): boolean {
-    return this.#trains && !this.#end.isIdle;
+    return this.#trains && !this.#end.isIdle && !this.#end.isStopped;
+  }
+
+  get isMeasuringFinal(): boolean {
+    return this.#end.isMeasuringFinal;
   }
 
   get progress(): TrainProgress | undefined {

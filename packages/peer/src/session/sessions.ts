@@ -180,6 +180,7 @@ export class Sessions {
       rests: () => rest.rest !== undefined,
       onBackoff: (pauseMs?: number) =>
         rest.note({ reason: 'deltas-expire', until: clock.wallMs() + (pauseMs ?? 0) }, pauseMs !== undefined),
+      onReciting: (isStopped: boolean) => rest.note({ reason: 'recites' }, isStopped),
       onBudgetSpent: () => rest.note({ reason: 'budget-spent' }, true),
     };
     // A new round loop begins without a pause.

@@ -2,6 +2,7 @@ import { runDigest } from '@murmuration/base';
 import { StepSums, stepExtras, summedDataOf } from '@murmuration/secure';
 import { verifySignature } from '@murmuration/store';
 import { newcomerLingerMs } from '../defaults.ts';
+import { isSpent } from '../limits/peer-limits.ts';
 import { trainsWith } from '../peer-config.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { FrozenRows, type FrozenRowsInit } from './frozen-rows.ts';
@@ -40,7 +41,7 @@ export const attachSums = (init: FrozenRowsInit, peer: PeerScope): ProcessAttach
       look: () => study?.look(),
       handle(event) {
         if (event.kind === 'summed') peer.saveStatus('soon');
-        if (event.kind === 'status' && event.status.rests?.reason === 'budget-spent') steps.announceSpent();
+        if (event.kind === 'status' && isSpent(event.status.rests)) steps.announceSpent();
       },
       lingerMs() {
         if (study && !study.status.complete) return Number.POSITIVE_INFINITY;

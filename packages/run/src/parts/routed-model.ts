@@ -1,5 +1,5 @@
 /** A model with parts for somebody to talk to: the trunk stays in memory, and each answer gets the weights of one part. */
-import { storageFor } from '@murmuration/writer/internal';
+
 import type { Checkpoint } from '@murmuration/checkpoints';
 import { editionOf, findPart, PartsError, trunkName } from '@murmuration/parts';
 import { encodePrompt } from '@murmuration/tokenizer';
@@ -10,13 +10,9 @@ import {
   type Writer,
   WriterError,
 } from '@murmuration/writer';
+import { storageFor } from '@murmuration/writer/internal';
 import { type CertifiedModel, type CommonModel, readCommonModel } from '../use/common-model.ts';
-import {
-  type NewestModel,
-  type NewestModelOptions,
-  type PartWish,
-  type ReadyModel,
-} from '../use/newest-model.ts';
+import type { NewestModel, NewestModelOptions, PartWish, ReadyModel } from '../use/newest-model.ts';
 import { PartsAccess, type PartsPlace } from './parts-access.ts';
 
 /** Parts are compared on the end of a text, in one pass each. */

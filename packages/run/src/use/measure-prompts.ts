@@ -5,8 +5,8 @@ import { keepsTo } from '@murmuration/evaluations/internal';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
 import { loadRuntime } from '@murmuration/training';
 import { createRememberingModel, type LanguageModel, type Reading } from '@murmuration/writer';
-import { readCommonModel } from './common-model.ts';
 import { storageFor } from '@murmuration/writer/internal';
+import { readCommonModel } from './common-model.ts';
 
 export interface PromptedModel extends Pick<MeasuredModel, 'context' | 'tokenizer'> {
   readonly checkpoint: Checkpoint;

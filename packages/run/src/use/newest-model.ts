@@ -1,5 +1,5 @@
 /** A model that somebody talks to while it may still learn. */
-import { storageFor } from '@murmuration/writer/internal';
+
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { mergeAdapters } from '@murmuration/autodiff';
@@ -20,9 +20,9 @@ import {
   createRereadingModel,
   createWriter,
   type RememberingModel,
-  type RememberingModelInit,
   type Writer,
 } from '@murmuration/writer';
+import { storageFor } from '@murmuration/writer/internal';
 import type { CertifiedModel, CommonModel } from './common-model.ts';
 import { createCachedModel } from './quantized-cache.ts';
 

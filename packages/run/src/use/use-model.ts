@@ -3,6 +3,7 @@
 import type { ClassMap, TextSettings } from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
 import type { Evaluation } from '@murmuration/evaluator';
+import type { GeneratedAnswers, Recitation } from '@murmuration/evaluator/internal';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
 import type { ModelPlace, NewestModel } from './newest-model.ts';
 import { openNewestModel } from './open-model.ts';
@@ -23,6 +24,8 @@ export interface EvaluateOptions extends TextSettings {
   /** Of a model with parts: the part to measure, whose weights the directory has. */
   readonly modelPart?: string | undefined;
   readonly threads?: number;
+  /** Conversations to answer, and passages of each side to test for recitation: 64 unless given, at most 1,024. 0 skips both, and `bitsPerByteBefore`. */
+  readonly examples?: number | undefined;
   /** Replaces the peer's saved map of labels to classes. */
   readonly classMap?: ClassMap | undefined;
   /** Also writes the results as an offline HTML page to this path. Refused for data that differential privacy protects. */
@@ -33,7 +36,7 @@ export interface EvaluateOptions extends TextSettings {
  * A model of text in a file that `exportModel` wrote, or an open one on disk. All of the text is measured: the file tells
  * no run.
  */
-export interface EvaluateFileOptions extends TextSettings, Pick<EvaluateOptions, 'data'> {
+export interface EvaluateFileOptions extends TextSettings, Pick<EvaluateOptions, 'data' | 'examples'> {
   readonly file: string;
 }
 
@@ -41,6 +44,12 @@ export interface EvaluatedData extends Evaluation {
   readonly data: string;
   /** With `recall`: that of the base model. */
   readonly recallBefore?: number;
+  /** Of a pretrained language model: `bitsPerByte` of the base model. */
+  readonly bitsPerByteBefore?: number | undefined;
+  /** Of conversations. */
+  readonly answers?: GeneratedAnswers;
+  /** Of the text that the peer trains on. */
+  readonly recitation?: Recitation;
 }
 
 export const temperatureDefault = 0.8;

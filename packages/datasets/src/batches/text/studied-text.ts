@@ -1,11 +1,13 @@
 /** Puts study material in the place of a peer's text, where it has any. */
+
 import { textSettingsOf } from '@murmuration/base';
+import { examplesMax } from '../../defaults.ts';
 import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
 import { unlearned } from '../../sampling/token-stream.ts';
 import { readStudyMaterial, type StudyMaterial } from '../../study/study-material.ts';
 import { createInput, type Inputs } from '../inputs.ts';
 import type { SampleFiles } from '../reader.ts';
-import type { EvaluationBatch, RunData, SampleSource } from '../samples.ts';
+import type { EvaluationBatch, EvaluationRequest, RunData, SampleSource } from '../samples.ts';
 import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
 import { reportAsStudied } from './text-report.ts';
@@ -72,21 +74,35 @@ export async function withStudyMaterial(data: RunData, init: Init): Promise<RunD
   const { paths, trainedOn = paths, tokenizer, context } = init;
   const trainingTokenizer = init.learnsPrompts ? withLearnedPrompts(tokenizer) : undefined;
   const own = paths.length > 0 ? await readStudyMaterial({ ...init, trainingTokenizer }) : undefined;
-  const batches: RunData['batches'] = async (request) => {
-    const { data: files, part, batch, isPadded } = request;
-    if (part !== 'held-out' || (files && !shareFiles(files, trainedOn))) return data.batches(request);
+  async function materialFor(request: EvaluationRequest): Promise<StudyMaterial | undefined> {
+    const { data: files, part } = request;
+    if (part !== 'held-out' || (files && !shareFiles(files, trainedOn))) return undefined;
     // Files that are gone must not keep the others from being measured.
     const whole =
       paths.length > 0 ? own : await readStudyMaterial({ ...init, paths: trainedOn }).catch(() => undefined);
-    if (!whole) return data.batches(request);
+    if (!whole) return undefined;
     const some = files && (await readStudyMaterial({ ...init, ...textSettingsOf(request), paths: files }));
-    return quizBatches(some ?? whole, init, batch, isPadded ? context : undefined);
+    return some ?? whole;
+  }
+  const batches: RunData['batches'] = async (request) => {
+    const material = await materialFor(request);
+    return material
+      ? quizBatches(material, init, request.batch, request.isPadded ? context : undefined)
+      : data.batches(request);
+  };
+  const examples: RunData['examples'] = async (request, order) => {
+    const material = await materialFor(request);
+    const none = { trained: [], waiting: [], heldOut: [], conversations: [] };
+    if (!material) return data.examples?.(request, order) ?? none;
+    const length = Math.min(examplesMax, material.passages + material.conversations);
+    return { ...none, trained: Array.from({ length }, (_, at) => material.sampleAt(order.seed, at)) };
   };
   const training = data.report?.training;
-  if (!own || !data.report || !training) return { ...data, batches };
+  if (!own || !data.report || !training) return { ...data, batches, examples };
   return {
     ...data,
     batches,
+    examples,
     source: ({ seed, position }) => sourceOf(own, init, seed, position),
     tokenFile() {
       const file = data.tokenFile?.();

@@ -23,6 +23,7 @@ import { shareFiles } from './shared-files.ts';
 import { withStudyMaterial } from './studied-text.ts';
 import { digestOfCorpus } from './text-digest.ts';
 import { evaluationBatches } from './text-evaluation.ts';
+import { examplesOf } from './text-examples.ts';
 import { type PlannedText, planText } from './text-report.ts';
 import { textUnits } from './text-units.ts';
 
@@ -50,6 +51,8 @@ function* batchesOf(
 
 interface MeasuredText {
   readonly stream: TokenStream;
+  /** Beside a validation split. */
+  readonly training?: TokenStream;
   readonly close?: () => void;
 }
 
@@ -137,7 +140,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
     const from = data ?? paths;
     if (from.length === 0)
       throw new EngineError('Cannot evaluate: this peer has no data.', { code: 'no-data' });
-    if (corpus && !data && part === 'held-out') return { stream: corpus.heldOut };
+    if (corpus && !data && part === 'held-out') return { stream: corpus.heldOut, training: corpus.training };
     const settings = dataSettingsOf({ ...init, ...noTextSettings, ...textSettingsOf(request) });
     const files = {
       ...reading,
@@ -146,10 +149,10 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
       inherits: shareFiles(from, trainedOn) ? inherits : () => isInherited(from),
     };
     if (part === 'held-out') {
-      const { heldOut, close } =
+      const { heldOut, training, close } =
         (await recallText(texts, files)) ??
         (await readCorpusOnce(directory, { ...files, split: await splitFor(from) }));
-      return { stream: heldOut, close };
+      return { stream: heldOut, training, close };
     }
     const beginning = bytesMax && bytesMax + beyondTokenBytes * request.batch * context;
     const all = { ...files, tokenizer, unit: undefined, bytesMax: beginning };
@@ -199,6 +202,18 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
         ? withLongInWindows(text.stream, { context: conversationContext, ignored, unit })
         : text.stream;
       return batchesOf({ ...text, stream }, { ...request, context, conversationContext, ignored });
+    },
+    async examples(request, order) {
+      const { stream, training, close } = await measured(request);
+      try {
+        return examplesOf(training, stream, {
+          ...order,
+          context,
+          ignored,
+        });
+      } finally {
+        close?.();
+      }
     },
     report: corpus?.report && planned && { ...corpus.report, training: planned.report, ...counted },
     close: () => corpus?.close(),

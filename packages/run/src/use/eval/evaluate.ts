@@ -1,11 +1,40 @@
 import { type TextSettings, textSettingsOf } from '@murmuration/base';
+import { fineTunesText } from '@murmuration/base/internal';
 import type { Evaluation } from '@murmuration/evaluator';
+import type { OwnText } from '@murmuration/evaluator/internal';
+import type { OfflineRun } from '@murmuration/peer';
+import type { Writer } from '@murmuration/writer';
+import { badOption } from '../../errors.ts';
+import { openNewestModel } from '../open-model.ts';
 import {
   type EvaluatedData,
   type EvaluateFileOptions,
   type EvaluateOptions,
   withOffline,
 } from '../use-model.ts';
+import { evaluatedExamples } from './defaults.ts';
+
+/** What a language model has gained over the one that the run began with, and what it recites. */
+async function againstBase(
+  { run, engine: opened, store }: OfflineRun,
+  samples: Parameters<OwnText['evaluateAnswers']>[0],
+  { recall, loss, part }: Evaluation,
+): Promise<Partial<EvaluatedData>> {
+  const { savedConfig } = await import('@murmuration/peer');
+  const engine = opened as typeof opened & OwnText;
+  const initial = (): Promise<Evaluation> => engine.evaluate({ ...samples, parameters: 'initial' });
+  const quiz = recall !== undefined && { recallBefore: (await initial()).recall ?? 0 };
+  const isWanted = fineTunesText(run) || savedConfig(store).memorize !== undefined;
+  if (run.data.kind !== 'text' || !isWanted || samples.examples === 0 || !Number.isFinite(loss))
+    return { ...quiz };
+  const recitation = part === 'held-out' && (await engine.evaluateRecitation(samples));
+  const answers = await engine.evaluateAnswers(samples);
+  return {
+    ...(quiz || { bitsPerByteBefore: (await initial()).bitsPerByte }),
+    ...(answers && { answers }),
+    ...(recitation && { recitation }),
+  };
+}
 
 /**
  * Measures the model: bits per byte of text, the loss of other samples. Each result says what was measured; `onResult`
@@ -24,6 +53,9 @@ export async function evaluate(
     }
     return results;
   }
+  const { examples = evaluatedExamples.usual } = options;
+  if (!Number.isInteger(examples) || examples < 0 || examples > evaluatedExamples.max)
+    throw badOption(`--examples: expected an integer from 0 to ${evaluatedExamples.max}, got ${examples}.`);
   // An empty value counts as not given.
   const settings: TextSettings = Object.fromEntries(
     Object.entries(textSettingsOf(options)).filter(([, value]) => value !== ''),
@@ -31,7 +63,19 @@ export async function evaluate(
   if ('file' in options) {
     const { withFile } = await import('../evaluate-file.ts');
     const { evaluateFiles } = await import('@murmuration/evaluator');
-    return withFile(options.file, (model) => measureEach((path) => evaluateFiles(model, [path], settings)));
+    const { answerFiles } = await import('@murmuration/evaluator/internal');
+    const openWriter = async (): Promise<Writer> =>
+      (await (await openNewestModel({ file: options.file })).newest()).writer;
+    return withFile(options.file, (model) =>
+      measureEach(async (path) => {
+        const result = await evaluateFiles(model, [path], settings);
+        const answers =
+          examples > 0 &&
+          Number.isFinite(result.loss) &&
+          (await answerFiles(model, openWriter, { ...settings, paths: [path], examples }));
+        return { ...result, ...(answers && { answers }) };
+      }),
+    );
   }
   const { directory, part, best, round, modelPart, threads, classMap, report } = options;
   return withOffline(
@@ -44,9 +88,7 @@ export async function evaluate(
         const samples = { ...settings, data: [path], ...(part && { part }) };
         const withKept = run.fineTuning !== undefined && path === options.data.at(-1);
         const result = await engine.evaluate({ ...samples, withKept, withImportance: true });
-        if (result.recall === undefined) return result;
-        const { recall } = await engine.evaluate({ ...samples, parameters: 'initial' });
-        return { ...result, recallBefore: recall };
+        return { ...result, ...(await againstBase(offline, { ...samples, examples }, result)) };
       });
       if (report !== undefined) await writeReport(report, offline, options, results);
       return results;

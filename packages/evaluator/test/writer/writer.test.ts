@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { byteTokenizerSource, graphOf } from '@murmuration/checkpoints';
-import { createExportedModel } from '@murmuration/evaluator';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
-import { tinyModel } from '../../../test/tiny-model.ts';
 import {
   createRememberingModel,
   createRereadingModel,
@@ -12,7 +10,9 @@ import {
   promptOfText,
   promptOfTurns,
   type Writer,
-} from '../src/index.ts';
+} from '@murmuration/writer';
+import { tinyModel } from '../../../../test/tiny-model.ts';
+import { createExportedModel } from '../../src/index.ts';
 
 const context = 48;
 const checkpoint = tinyModel(context);

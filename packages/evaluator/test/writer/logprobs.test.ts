@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { graphOf } from '@murmuration/checkpoints';
-import { createExportedModel } from '@murmuration/evaluator';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { loadRuntime } from '@murmuration/training';
-import { tinyModel } from '../../../test/tiny-model.ts';
 import {
   createRememberingModel,
   createRereadingModel,
@@ -12,7 +10,9 @@ import {
   promptOfText,
   type ScoredToken,
   type Writer,
-} from '../src/index.ts';
+} from '@murmuration/writer';
+import { tinyModel } from '../../../../test/tiny-model.ts';
+import { createExportedModel } from '../../src/index.ts';
 
 const context = 24;
 const checkpoint = tinyModel(context);

@@ -1,0 +1,45 @@
+/** Gain and recitation, beside recall and kept. Only the peer's owner sees them. */
+import type { OwnOutcome } from '@murmuration/peer/internal';
+import { outcomeRows } from '@murmuration/run/internal';
+import { counted, formatBytes, formatShare } from './format.ts';
+
+type Figure<Name extends keyof OwnOutcome> = Omit<NonNullable<OwnOutcome[Name]>, 'round'> & {
+  readonly round?: number;
+};
+export type Figures = { readonly [Name in keyof OwnOutcome]?: Figure<Name> };
+
+const change = (before: number | undefined, now: number, format: (value: number) => string): string =>
+  `${before === undefined ? '' : `${format(before)} → `}${format(now)}`;
+
+function recitationInWords({ training, heldOut, isReciting, hasStopped }: Figure<'recitation'>): string {
+  if (training.passages === 0)
+    return 'nothing to test: the text is too short, or consists of labels, patterns and values from the prompt';
+  const control =
+    heldOut.passages > 0 ? `, against ${heldOut.completed} of ${heldOut.passages} held-out ones` : '';
+  const verdict = isReciting ? 'The model recites your text' : 'That is no evidence of recitation';
+  return (
+    `${training.completed} of ${counted(training.passages, 'training passage')} have a span completed word for word${control}. ` +
+    `${verdict}${hasStopped ? `${isReciting ? '' : '. An earlier round recited'}, so this peer has stopped contributing` : ''}`
+  );
+}
+
+/** A name and a text for each that was measured. `isHeldOut`: on the validation split. */
+export function ownOutcomeRows(figures: Figures = {}, isHeldOut = true): [string, string][] {
+  const { gain, answers, recitation } = figures;
+  const side = isHeldOut ? 'held-out ' : '';
+  const texts = {
+    gain:
+      gain &&
+      `${change(gain.before, gain.bitsPerByte, (bits) => bits.toFixed(3))} bits per byte on ${formatBytes(gain.bytes)} of ${side}text`,
+    answers:
+      answers &&
+      `exact match ${change(answers.before?.exactMatch, answers.exactMatch, formatShare)}, ` +
+        `chrF ${change(answers.before?.chrF, answers.chrF, (score) => score.toFixed(1))} on ${counted(answers.examples, `${side}conversation`)}`,
+    recitation: recitation && recitationInWords(recitation),
+  };
+  const rows = (['gain', 'answers', 'recitation'] as const).flatMap((name): [string, string][] => {
+    const round = figures[name]?.round;
+    return texts[name] ? [[name, `${texts[name]}${round ? ` (round ${round})` : ''}`]] : [];
+  });
+  return [...rows, ...outcomeRows(figures)];
+}

@@ -1,0 +1,106 @@
+/** What the model has gained on a peer's text, and what it recites of it. Both are for the owner alone. */
+import { trainedWeights } from '@murmuration/autodiff';
+import type { TextSettings } from '@murmuration/base';
+import { type Checkpoint, checkpointIn } from '@murmuration/checkpoints';
+import type { MeasuredPart } from '@murmuration/datasets';
+import type { TextExamples } from '@murmuration/datasets/internal';
+import { machineMemory, memoryShareMax } from '@murmuration/machine';
+import type { OpenedRun, TrainingInit } from '@murmuration/training';
+import { createRememberingModel, createWriter, type RememberingModel } from '@murmuration/writer';
+import { sizeOf, storageFor } from '@murmuration/writer/internal';
+import { reciting, writerMemoryFactor } from '../defaults.ts';
+import type { HeldParameters } from '../held-parameters.ts';
+import type { Inference } from '../inference.ts';
+import { exchangesOf, type GeneratedAnswers, scoreAnswers } from './generated-answers.ts';
+import { passagesOf } from './passages.ts';
+import { measureRecitation, type Recitation } from './recitation.ts';
+
+/** As for `Evaluator.evaluate`. */
+export interface ChosenText extends TextSettings {
+  readonly data?: readonly string[];
+  readonly part?: MeasuredPart;
+}
+
+/** Of the certified parameters. */
+export interface OwnText {
+  /** `undefined` for text that the peer does not train on. */
+  evaluateRecitation(
+    options: ChosenText & { readonly examples?: number; readonly isBrief?: boolean },
+  ): Promise<Recitation | undefined>;
+  /** Loads a second copy of the model. `undefined` without conversations, or if the copy exceeds the memory or `weightBytesMax`. */
+  evaluateAnswers(
+    options: ChosenText & {
+      readonly examples: number;
+      readonly tokensMax?: number;
+      readonly weightBytesMax?: number;
+    },
+  ): Promise<GeneratedAnswers | undefined>;
+}
+
+interface OwnTextComponents extends Pick<Inference, 'guessWith'> {
+  examples(text: ChosenText): Promise<TextExamples> | undefined;
+  initial(): Float32Array;
+  withCommon<Result>(use: (parameters: HeldParameters) => Promise<Result>): Promise<Result>;
+}
+
+function checkpointAt(
+  { exported: { model }, frozen }: OpenedRun,
+  parameters: Float32Array,
+): Checkpoint | undefined {
+  const { plain, adapters } = trainedWeights(model, { parameters, frozen });
+  const weights = new Map(
+    [...plain].map(([name, values]) => [
+      name,
+      { ...values, readNibbles: () => frozen.nibbles(name), readBytes: () => frozen.bytes(name) },
+    ]),
+  );
+  const found = checkpointIn(model, { weights, adapters });
+  return found && { ...found, tokenizer: undefined };
+}
+
+export function ownText(
+  opened: OpenedRun & { readonly init: TrainingInit },
+  { examples: examplesOf, initial, withCommon, guessWith }: OwnTextComponents,
+): OwnText {
+  const { tokenizer, init } = opened;
+  return {
+    evaluateRecitation: ({ examples: least = reciting.passagesMin, isBrief = false, ...text }) =>
+      withCommon(async (held) => {
+        const examples = await examplesOf(text);
+        if (!examples?.trained.length) return undefined;
+        const passages = passagesOf(examples, tokenizer, Math.max(least, reciting.passagesMax));
+        const models = { tuned: guessWith(() => held), base: guessWith(() => ({ values: initial() })) };
+        return measureRecitation(passages, models, { least, isBrief });
+      }),
+
+    evaluateAnswers: ({ examples, tokensMax, weightBytesMax = Number.POSITIVE_INFINITY, ...text }) =>
+      withCommon(async (held) => {
+        const exchanges = exchangesOf((await examplesOf(text))?.conversations ?? [], examples, tokensMax);
+        const shape = exchanges.length > 0 && checkpointAt(opened, held.values);
+        if (!shape) return undefined;
+        const storage = { threads: init.threads, ...storageFor(shape, shape.adapters !== undefined) };
+        const free =
+          (init.memoryMaxBytes ?? memoryShareMax * machineMemory().bytes) - process.memoryUsage.rss();
+        if ((sizeOf(shape) * storage.bits) / 8 > Math.min(weightBytesMax, free / writerMemoryFactor))
+          return undefined;
+        let model: RememberingModel | undefined;
+        async function scoresAt(parameters: Float32Array): ReturnType<typeof scoreAnswers> {
+          const checkpoint = checkpointAt(opened, parameters) as Checkpoint;
+          if (model && checkpoint.adapters) model.adapt(checkpoint);
+          else {
+            await model?.close();
+            model = undefined;
+            model = await createRememberingModel(checkpoint, storage);
+          }
+          return scoreAnswers(createWriter(model, tokenizer), tokenizer, exchanges);
+        }
+        try {
+          // Generation runs outside the schedule, where θ may change.
+          const scores = await scoresAt(held.values.slice());
+          return { examples: exchanges.length, ...scores, before: await scoresAt(initial()) };
+        } finally {
+          await model?.close();
+        }
+      }),
+  };
+}

@@ -1,0 +1,87 @@
+/**
+ * How many passages the model completes word for word. Greedy decoding reproduces a span exactly if each of its tokens is
+ * the likeliest one after the true text, so one forward pass tests all spans of a passage. Any one of them counts: the
+ * goldfish loss leaves gaps even in text that is learned by heart.
+ */
+import { recitedBits, reciting } from '../defaults.ts';
+import type { Passage, passagesOf } from './passages.ts';
+
+interface Completed {
+  readonly passages: number;
+  /** Those with a span that the model completes and the base model does not. */
+  readonly completed: number;
+}
+
+export interface Recitation {
+  readonly training: Completed;
+  readonly heldOut: Completed;
+  /** Whether neither chance nor a skill explains the difference. */
+  readonly isReciting: boolean;
+}
+
+/** For each predicted token of each passage: whether it is the model's likeliest one. */
+export type Guess = (passages: readonly Passage[]) => Promise<readonly (readonly boolean[])[]>;
+
+function hasSpan({ bits }: Passage, right: readonly boolean[] = [], known: readonly boolean[] = []): boolean {
+  let sum = 0;
+  return bits.some((own, at) => {
+    sum = right[at] ? sum + (known[at] ? 0 : own) : 0;
+    return sum >= recitedBits.span;
+  });
+}
+
+const shareOf = ({ passages, completed }: Completed): number => completed / Math.max(1, passages);
+
+function logChoose(all: number, some: number): number {
+  let sum = 0;
+  for (let i = 1; i <= some; i++) sum += Math.log((all - some + i) / i);
+  return sum;
+}
+
+/** The p-value of Fisher's exact test, one-sided. */
+function chanceOf(training: Completed, heldOut: Completed): number {
+  const completed = training.completed + heldOut.completed;
+  const ways = logChoose(training.passages + heldOut.passages, completed);
+  let chance = 0;
+  for (let own = training.completed; own <= Math.min(completed, training.passages); own++)
+    chance += Math.exp(
+      logChoose(training.passages, own) + logChoose(heldOut.passages, completed - own) - ways,
+    );
+  return chance;
+}
+
+const isSuspect = (training: Completed, heldOut: Completed): boolean =>
+  shareOf(training) >= Math.max(reciting.shareMin, reciting.ratioMin * shareOf(heldOut));
+
+/** With few held-out passages or none, no difference is significant. Then half of the training passages against none suffice. */
+export function isReciting(training: Completed, heldOut: Completed): boolean {
+  const isClear = shareOf(training) >= 0.5 && heldOut.completed === 0;
+  const passages = Math.max(heldOut.passages, isClear ? reciting.controlsMin : 0);
+  return isSuspect(training, heldOut) && chanceOf(training, { ...heldOut, passages }) <= reciting.chanceMax;
+}
+
+/** Tests `least` passages of each side, and more while in doubt. `isBrief`: held-out ones only if they could matter. */
+export async function measureRecitation(
+  all: ReturnType<typeof passagesOf>,
+  models: { readonly tuned: Guess; readonly base: Guess },
+  { least, isBrief }: { readonly least: number; readonly isBrief: boolean },
+): Promise<Recitation> {
+  const sides = { training: { passages: 0, completed: 0 }, heldOut: { passages: 0, completed: 0 } };
+  const { training, heldOut } = sides;
+  async function extend(side: keyof typeof sides, count: number): Promise<void> {
+    const passages = all[side].slice(sides[side].passages, count);
+    const right = await models.tuned(passages);
+    const found = passages.flatMap((passage, at) =>
+      hasSpan(passage, right[at]) ? [{ passage, right: right[at] }] : [],
+    );
+    const known = await models.base(found.map(({ passage }) => passage));
+    sides[side].passages += passages.length;
+    sides[side].completed += found.filter((one, at) => hasSpan(one.passage, one.right, known[at])).length;
+  }
+  for (let count = least; ; count *= 2) {
+    await extend('training', count);
+    if (!isBrief || isSuspect(training, heldOut)) await extend('heldOut', count);
+    const result = { ...sides, isReciting: isReciting(training, heldOut) };
+    if (result.isReciting || !isSuspect(training, heldOut) || count >= reciting.passagesMax) return result;
+  }
+}
