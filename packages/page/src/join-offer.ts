@@ -5,7 +5,7 @@ import { formatRunWord, type RunLink, type RunPicture } from '@murmuration/run';
 export interface JoinOffer {
   /** Absent if they must ask for it. */
   readonly link?: string;
-  /** Whether small data sets become study material. */
+  /** Whether small data sets can become study material. The offered command then has `--no-memorize`. */
   readonly quotes: boolean;
 }
 

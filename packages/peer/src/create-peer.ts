@@ -11,6 +11,7 @@ import { PeerError } from './errors.ts';
 import { pinCheckpoint } from './fetching/fetch-checkpoint.ts';
 import { keepInheritedPaths } from './inherited-data.ts';
 import { putJson } from './json-settings.ts';
+import { checkMemorize } from './memorizing/review.ts';
 import type { Peer, PeerComponents, PeerInit } from './peer.ts';
 import {
   configSetting,
@@ -58,6 +59,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       { code: 'bad-settings' },
     );
   checkTrainer(config);
+  checkMemorize({ ...config, memorize: init.config.memorize });
   runDigest(runId);
   // Before others hear of a peer that could do nothing.
   if (trainsWith(config)) await loadRuntime();
@@ -76,11 +78,15 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       { config, waives: init.config.privacy === null, newCohort, spent, onEvent: components.onEvent },
       store,
     );
+    // Even if this start fails. But consent for new data must not apply to the saved data.
+    if (config.memorize === false || (config.memorize && !saved.data?.length))
+      save({ memorize: config.memorize });
     withdraw = () => protectedData.withdraw();
     await protectedData.check();
     settleRetention(store, retention);
     if (config.archive) save({ archive: true });
     const link = usableLink(store, runId, init);
+    const isNew = !saved.data?.length && (trainsWith(config) || !store.lastHeight());
     peer = new RunningPeer({
       ports: currentPorts(),
       runId: store.lineage?.()[0]?.runId ?? runId,
@@ -95,6 +101,11 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       secret: link.secret ?? store.runSecret,
       store,
       onSend: components.onSend,
+      onReview: isNew ? components.onReview : undefined,
+      choose(memorize) {
+        config.memorize = settled.memorize = memorize;
+        save({ memorize });
+      },
       enter() {
         enterRun(store, runId, link);
         // A peer that is killed before its settings have proved to work must not come back open to everybody.
@@ -104,8 +115,6 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
         );
         if (allow) save({ allow });
         if (role === 'observer' && config.data.length === 0) save({ role });
-        // Consent for new data must not apply to the saved data.
-        if (config.memorize === false || !saved.data?.length) save(given({ memorize: config.memorize }));
         if (mdns === false) save({ mdns });
       },
       checkData: () => protectedData.check(),
@@ -134,7 +143,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
 }
 
 /** What is `undefined` is not given, and counts on as it was. */
-const given = <Settings extends object>(settings: Settings): Settings =>
+export const given = <Settings extends object>(settings: Settings): Settings =>
   Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as Settings;
 
 type Link = Pick<PeerInit, 'amended' | 'invitation' | 'secret' | 'checkpoint'>;

@@ -219,6 +219,10 @@ export const trialRouterMs: number = 12 * second;
 export const trialLookMs: number = 100;
 /** Addresses of peers from earlier lives that a trial dials and tells of. */
 export const trialAddressesMax = 8;
+/** A dry run of `join` gives up after so long without an answer: time for a search in the DHT and a hole punch. */
+export const previewSilenceMs: number = 60 * second;
+/** With them, a review fits a terminal of 24 rows. */
+export const reviewedSentences = 3;
 
 /** A peer that reads text for longer takes part meanwhile, which takes a few seconds to begin and to end. */
 export const interimReadingMinSeconds = 20;

@@ -24,6 +24,15 @@ export { restartOf, startBefore } from './ledger/ledger-base.ts';
 export { openLedgerNear } from './ledger/ledger-source.ts';
 export { isRolledBack, runAt, type StoredRun, storedChain } from './ledger/stored-chain.ts';
 export { storedSuccessions } from './ledger/stored-successions.ts';
+export { type JoinPlan, previewJoin } from './memorizing/preview-join.ts';
+export {
+  askOwner,
+  audienceOf,
+  checkMemorize,
+  type DataReview,
+  reviewData,
+  whyNotMemorized,
+} from './memorizing/review.ts';
 export { type Outcome, type OwnOutcome, outcomeOf } from './outcome.ts';
 export { saveConfig } from './peer-config.ts';
 export { allWays } from './policy/policy-keys.ts';

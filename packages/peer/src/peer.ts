@@ -5,6 +5,7 @@ import type { PeerListener } from './events/listeners.ts';
 import type { PeerEvent } from './events/peer-event.ts';
 import type { PeerStatus } from './events/peer-status.ts';
 import type { LimitsChange, PeerLimits } from './limits/peer-limits.ts';
+import type { OnReview } from './memorizing/review.ts';
 import type { PeerConfigInput } from './peer-config.ts';
 
 /** Which run, in which folder, and how. */
@@ -44,6 +45,8 @@ export interface PeerComponents {
   onEvent?(event: PeerEvent): void;
   /** Hears of each message that the peer sends, before it leaves. The folder's book has them, too. */
   readonly onSend?: OnSend;
+  /** Called once, before a new peer without `memorize` fine-tunes a language model. The answer is saved as `memorize`. */
+  readonly onReview?: OnReview | undefined;
 }
 
 /** A peer that runs. */

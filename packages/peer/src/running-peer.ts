@@ -3,6 +3,7 @@
  * part in one `CurrentRun` after another. A run owns one `Session` after another, each with its engine. Features attach
  * to the process or to a run, by the hooks of `running/attachment.ts`.
  */
+
 import { once } from 'node:events';
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
 import type { Verdict } from '@murmuration/network';
@@ -19,6 +20,7 @@ import { fetchRun, fetchSettings } from './fetching/fetch-run.ts';
 import { LimitsWatch } from './limits/limits-watch.ts';
 import { checkMachineFits } from './limits/machine-fit.ts';
 import type { PeerLimits } from './limits/peer-limits.ts';
+import type { ChoiceInit } from './memorizing/attach-choice.ts';
 import type { Peer } from './peer.ts';
 import { PolicyWatch, type PolicyWatchInit } from './policy/policy-watch.ts';
 import type { Ports, RunNetwork } from './ports.ts';
@@ -34,7 +36,7 @@ import { ignored } from './session/logged.ts';
 import type { SessionHistory } from './session/sessions.ts';
 import { TrainingData } from './session/training-data.ts';
 
-interface RunningPeerInit extends EntryInit, PolicyWatchInit, PeerNetworkInit, CurrentRunInit {
+interface RunningPeerInit extends EntryInit, PolicyWatchInit, PeerNetworkInit, CurrentRunInit, ChoiceInit {
   /** `runId` is the first of a chain of runs, and this the one that the peer is to train in. */
   readonly wantedRunId: Cid;
   /** Whether it goes on after the run's end. */

@@ -28,9 +28,10 @@ export { settingsOf } from './run-of.ts';
 
 // Train: what `murmur train`, `murmur part found` and `murmur join` do.
 
+export type { DataReview, JoinPlan } from '@murmuration/peer/internal';
 export type { Progress } from './create/progress.ts';
 export type { PeerRequest, TrainRequest } from './create/request.ts';
-export { join, planTraining, train } from './train/open-training.ts';
+export { join, planJoin, planTraining, train } from './train/open-training.ts';
 export type { TrainingPlan } from './train/plan.ts';
 export type { Job, TrainingJob, TrainOptions } from './train/train.ts';
 

@@ -1,16 +1,35 @@
-import { join } from '@murmuration/run';
+import { join, planJoin, type RunLink } from '@murmuration/run';
 import type { Command } from 'commander';
 import { readLinkArguments } from './link-arguments.ts';
 import { type PeerOptions, savedOptionsNote, withPeerOptions } from './options.ts';
 
+async function showPlan(link: RunLink, options: PeerOptions): Promise<void> {
+  const { peerRequestOf } = await import('./peer-request.ts');
+  const { printJoinPlan } = await import('../terminal/data-review.ts');
+  const { untilInterrupted } = await import('../terminal/signals.ts');
+  await untilInterrupted(async (signal) => {
+    const plan = await planJoin(link, { ...peerRequestOf(options), signal });
+    if (options.json)
+      console.log(JSON.stringify({ name: plan.run.name, memorize: plan.memorize, ...plan.review }));
+    else printJoinPlan(plan);
+  });
+}
+
 export function addJoin(program: Command): void {
-  withPeerOptions(program.command('join'))
+  withPeerOptions(
+    program
+      .command('join')
+      .option(
+        '--dry-run',
+        'show what the model could memorize and who can get it, and exit; sends nothing derived from the data',
+      ),
+  )
     .argument('<link...>', 'run link, as printed by `murmur train`, `murmur start` or `murmur link`')
     .description(
       'Join a run and train on your own data. Your files stay on this machine. The model updates and ' +
         'statistics that the peer sends can reveal their content, unless you pass --privacy (see `murmur ' +
-        'sent --fields`). Without it, a fine-tuned chat model learns to quote small data sets: everybody with the ' +
-        'model can read their sentences.',
+        'sent --fields`). A fine-tuned chat model can memorize a small data set for everybody to read: ' +
+        'a terminal asks first, and a script should pass --memorize or --no-memorize.',
     )
     .addHelpText(
       'after',
@@ -24,8 +43,9 @@ block, and the earlier ledger is not fetched. Ctrl-C stops the peer cleanly, and
 
 ${savedOptionsNote}`,
     )
-    .action(async (words: readonly string[], options: PeerOptions) => {
+    .action(async (words: readonly string[], options: PeerOptions & { readonly dryRun?: boolean }) => {
       const link = readLinkArguments(words);
+      if (options.dryRun) return showPlan(link, options);
       const { runPeer } = await import('./run-peer.ts');
       await runPeer(options, (request, onPrepared) => {
         onPrepared();

@@ -12,6 +12,8 @@ import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
 import { logToTensorboard } from '../tensorboard/log-peer.ts';
+import { askToMemorize, canAsk } from '../terminal/data-review.ts';
+import { type HeldView, withHold } from '../terminal/held-view.ts';
 import { canRedraw } from '../terminal/live-view.ts';
 import { logStalls } from '../terminal/log-stalls.ts';
 import { tellNextSteps, tellStopped } from '../terminal/next-steps.ts';
@@ -41,7 +43,7 @@ export async function runPeer(options: PeerOptions, start: PeerStart): Promise<v
   if (options.tensorboard) checkTensorboardFolder(options.tensorboard);
   const request = peerRequestOf(options);
   const createView = canRedraw(process.stdout, process.env) ? createPeerScreen : createPeerLog;
-  let view: PeerView | undefined;
+  let view: HeldView | undefined;
   let status: PeerStatus | undefined;
   const onEvent = (event: PeerEvent): void => {
     if (event.kind === 'status') status = event.status;
@@ -55,15 +57,25 @@ export async function runPeer(options: PeerOptions, start: PeerStart): Promise<v
   let signals: SignalWatch | undefined;
   function onPrepared(): void {
     preparation.close();
-    view = options.json ? undefined : createView();
+    view = options.json ? undefined : withHold(createView());
     signals = stopOnSignals(
       () => stopping.abort(),
       view?.tell,
       () => running?.isSaving === true,
     );
   }
+  const onReview: PeerRequest['onReview'] = (review, signal) => {
+    preparation.clear();
+    return view ? view.hold(() => askToMemorize(review, signal)) : askToMemorize(review, signal);
+  };
+  const onProgress: PeerRequest['onProgress'] = (progress) => {
+    // Standard error would tear the lines that are redrawn.
+    if (progress.kind === 'notice' && view && createView === createPeerScreen) view.tell(progress.message);
+    else preparation.following.onProgress(progress);
+  };
   const { peer, plan } = await withPreparation(
-    (following) => start({ ...request, ...following, onEvent }, onPrepared),
+    ({ signal }) =>
+      start({ ...request, signal, onProgress, onEvent, ...(canAsk(options) && { onReview }) }, onPrepared),
     preparation,
   );
   running = peer;

@@ -112,6 +112,14 @@ function trainerLines({ name, stopped }: NonNullable<PeerStatus['trainer']>): st
   ];
 }
 
+function memorizingInWords({ choice, studies }: NonNullable<PeerStatus['memorizing']>): string {
+  if (choice === false) return 'no (--no-memorize): the model learns language, style and skill';
+  const effect = studies
+    ? 'everybody with the model can read your sentences'
+    : 'once the data suit study material, which they do not now';
+  return choice ? `yes (--memorize): ${effect}` : `yes: ${effect}; choose with --memorize or --no-memorize`;
+}
+
 function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): string[][] {
   const { step, loss, heldOut, sets = [], tokensPerSecond, unit, time, device, blobs, traffic } = status;
   const speed = tokensPerSecond > 0 ? `, ${formatCount(tokensPerSecond)} ${unit}/s` : '';
@@ -139,6 +147,7 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
               : 'none: deltas can reveal the training data (see murmur start --privacy)',
           ],
         ]),
+    ...(status.memorizing && !status.privacy ? [['memorize', memorizingInWords(status.memorizing)]] : []),
     ...(isRunning && status.rests ? [['paused', restReason(status.rests)]] : []),
     ...(heldOut ? [['validation', heldOutInWords(heldOut, unit)], ...metricsLines(heldOut)] : []),
     ...(heldOut?.recall === undefined

@@ -96,6 +96,10 @@ export function createPeerScreen({ date = () => new Date(), ...init }: PeerScree
     },
     tell,
     give: (word) => view.tell(word),
+    clear() {
+      view.show([]);
+      view.tell('');
+    },
     close() {
       download = download.filter(({ name }) => name !== 'saving');
       draw();

@@ -8,5 +8,7 @@ export interface PeerView {
   tell(line: string, level?: Level): void;
   /** A word to be copied, such as a link: it has a line to itself, whole and without anything else. */
   give(word: string): void;
+  /** Removes the lines that are redrawn, until the next event. */
+  clear?(): void;
   close(): void;
 }

@@ -15,6 +15,8 @@ export interface PreparationView {
   readonly following: Following;
   /** A peer's event without the warnings that were shown as notices; absent if nothing else is left. */
   withoutShown(event: PeerEvent): PeerEvent | undefined;
+  /** Ends the current progress bar. */
+  clear(): void;
   close(): void;
 }
 
@@ -58,6 +60,7 @@ export function createPreparationView(stopping: AbortController = new AbortContr
       notices.clear();
       return warnings.length > 0 ? { ...report, warnings } : report;
     },
+    clear: () => begin(''),
     close() {
       begin('');
       signals?.dispose();

@@ -93,7 +93,7 @@ const dataRows = ({ data, leftOut, patients, classWeights }: TrainingPlan): Rows
   weights: classWeights?.map(([name, weight]) => `${name}=${weight}`),
 });
 
-function fineTuningRows({ task, run, data, study }: TrainingPlan, isPrivate: boolean): Rows {
+function fineTuningRows({ task, run, data, study, memorize }: TrainingPlan, isPrivate: boolean): Rows {
   if (!run.fineTuning)
     return {
       replay: task === 'fine-tune' && [
@@ -105,7 +105,8 @@ function fineTuningRows({ task, run, data, study }: TrainingPlan, isPrivate: boo
   const hasChatTemplate = tokenizerFileOf(run.data)?.chat !== undefined;
   return {
     study:
-      data && studyParts(study, { isPrivate: isPrivate || Boolean(run.privacy?.asked), hasChatTemplate }),
+      data &&
+      studyParts(study, { isPrivate: isPrivate || Boolean(run.privacy?.asked), hasChatTemplate, memorize }),
     replay: replayParts(run.fineTuning.replay),
   };
 }
@@ -192,7 +193,7 @@ export const planRows = (plan: TrainingPlan, isPrivate: boolean): readonly Statu
     ...fineTuningRows(plan, isPrivate),
     ...trainingRows(plan),
     ...siteRows(plan),
-    warning: plan.study && quotingParts,
+    warning: plan.study && [...quotingParts, !plan.memorize && 'choose with --memorize or --no-memorize'],
   })
     .map(([name, parts]) => ({
       name,

@@ -41,6 +41,7 @@ function printPlanEvent(plan: TrainingPlan): void {
       steps: round.steps,
       learningRate: inner.learningRate,
       k: delta.k,
+      ...(plan.memorize !== undefined && { memorize: plan.memorize }),
       ...fineTuningOf(plan),
     }),
   );

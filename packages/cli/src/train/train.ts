@@ -1,10 +1,12 @@
 /** `murmur train` and `murmur part found`: from flags to a request. */
-import { planTraining, type TrainRequest, train } from '@murmuration/run';
+
+import { type DataReview, planTraining, type TrainRequest, train } from '@murmuration/run';
 import type { Command } from 'commander';
 import type { PeerOptions } from '../commands/options.ts';
 import { peerRequestOf } from '../commands/peer-request.ts';
 import { runPeer } from '../commands/run-peer.ts';
 import { typedSettings } from '../commands/setting-options.ts';
+import { canAsk, printReview } from '../terminal/data-review.ts';
 import { withPreparation } from '../terminal/preparation-view.ts';
 import { advise } from '../words/advice.ts';
 import { printPlan } from './print-plan.ts';
@@ -17,10 +19,16 @@ export async function runTraining(
   const settings = { ...typedSettings(command), ...job };
   if (options.dryRun) {
     const request = { ...peerRequestOf(options), ...settings };
-    return printPlan(
-      await withPreparation((following) => planTraining({ ...request, ...following })),
-      options,
-    );
+    let review: DataReview | undefined;
+    // A dry run takes the default answer.
+    const onReview = (given: DataReview): boolean => {
+      review = given;
+      return false;
+    };
+    const asking = canAsk(options) && { onReview };
+    const plan = await withPreparation((following) => planTraining({ ...request, ...following, ...asking }));
+    if (review?.study) printReview(review);
+    return printPlan(plan, options);
   }
   await runPeer(options, (request, onPrepared) =>
     train({

@@ -21,7 +21,12 @@ export function studyParts(
   {
     isPrivate = false,
     hasChatTemplate = true,
-  }: { readonly isPrivate?: boolean; readonly hasChatTemplate?: boolean } = {},
+    memorize,
+  }: {
+    readonly isPrivate?: boolean;
+    readonly hasChatTemplate?: boolean;
+    readonly memorize?: boolean | undefined;
+  } = {},
 ): readonly string[] {
   if (study)
     return [
@@ -32,6 +37,7 @@ export function studyParts(
     ];
   const none = 'none, the data train as plain text or conversations';
   if (isPrivate) return [none, '--privacy turns study material off'];
+  if (memorize === false) return ['none (--no-memorize)', 'the model learns language, style and skill'];
   if (!hasChatTemplate) return [none, 'the model has no chat template'];
   return [
     none,

@@ -21,6 +21,7 @@ export interface StudyMaterial {
   readonly passages: number;
   /** With the questions of a FAQ, which need the same recipe. */
   readonly conversations: number;
+  readonly files: readonly string[];
   /** The exchange at a position of an endless order, in which each pass has every item once. */
   turnsAt(seed: string, position: number): readonly Turn[];
   /** Its tokens; empty if the prompt does not fit the context. */
@@ -35,14 +36,15 @@ export interface StudyInit extends Encoding, DataSettings {
   readonly trainingTokenizer?: Tokenizer | undefined;
 }
 
-/** `undefined` beyond `studied.bytesMax`. */
-async function readItems(init: StudyInit): Promise<readonly Item[] | undefined> {
+/** `undefined` beyond `studied.bytesMax`. Adds the paths that it reads to `files`. */
+async function readItems(init: StudyInit, files: string[]): Promise<readonly Item[] | undefined> {
   const items: Item[] = [];
   const pieces: TextPiece[] = [];
   const taker: TextTaker = {
     recall: () => undefined,
     take: (piece) => void pieces.push({ ...piece, bytes: Uint8Array.from(piece.bytes) }),
     keep({ path }) {
+      files.push(path);
       const name = parse(path).name.replace(/[_-]+/g, ' ');
       const document: Uint8Array[] = [];
       for (const { bytes, isContinued, turns } of pieces.splice(0)) {
@@ -86,7 +88,8 @@ const isDialogue = (item: Item): boolean =>
 export async function readStudyMaterial(init: StudyInit): Promise<StudyMaterial | undefined> {
   if (init.memorize === false) return undefined;
   const { tokenizer, trainingTokenizer, context } = init;
-  const all = (tokenizer.applyChatTemplate && (await readItems(init))) ?? [];
+  const files: string[] = [];
+  const all = (tokenizer.applyChatTemplate && (await readItems(init, files))) ?? [];
   const chats = all.filter((item) => 'turns' in item);
   if (chats.length > studied.conversationsMax || 2 * chats.filter(isDialogue).length >= all.length)
     return undefined;
@@ -116,6 +119,7 @@ export async function readStudyMaterial(init: StudyInit): Promise<StudyMaterial 
   return {
     passages,
     conversations: items.length - passages,
+    files,
     turnsAt: (seed, position) => draw(seed, position).turns,
     sampleAt(seed, position) {
       const { turns, isShort } = draw(seed, position);

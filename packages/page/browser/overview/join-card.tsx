@@ -7,7 +7,7 @@ export function JoinCard({ heard, words: { texts } }: ViewProps): preact.JSX.Ele
   const [isCopied, note] = useState(false);
   const { join } = heard.picture;
   if (!join) return null;
-  const command = `murmur join ${join.link ?? 'LINK'} --data PATH`;
+  const command = `murmur join ${join.link ?? 'LINK'} --data PATH${join.quotes ? ' --no-memorize' : ''}`;
   const copy = (): void => void navigator.clipboard.writeText(command).then(() => note(true));
   return (
     <article class="join">

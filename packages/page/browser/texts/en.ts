@@ -140,7 +140,7 @@ export const en = {
     reveals:
       'The updates and the shared model can reveal your data. `--privacy` limits that with differential privacy.',
     quotes:
-      'Without `--privacy`, this model learns to quote small data sets: everybody with the model can read your sentences.',
+      'With `--no-memorize`, the model learns language, style and skill. With `--memorize`, it learns to quote small data sets: everybody with the model can read your sentences.',
   },
   pools: {
     members: 'Members',

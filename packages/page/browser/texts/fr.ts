@@ -139,7 +139,7 @@ export const fr: Texts = {
     reveals:
       'Les mises à jour et le modèle partagé peuvent révéler vos données. `--privacy` limite ce risque par la confidentialité différentielle.',
     quotes:
-      'Sans `--privacy`, ce modèle apprend à citer les petits jeux de données : toute personne qui a le modèle peut lire vos phrases.',
+      'Avec `--no-memorize`, le modèle apprend la langue, le style et le savoir-faire. Avec `--memorize`, il apprend à citer les petits jeux de données : toute personne qui a le modèle peut lire vos phrases.',
   },
   pools: {
     members: 'Membres',

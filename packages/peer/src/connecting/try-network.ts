@@ -10,6 +10,7 @@ import {
   isInOurNetwork,
   isWebSocket,
   type Network,
+  type NetworkComponents,
   parseAddress,
   reachOf,
   type Surroundings,
@@ -47,6 +48,12 @@ export interface NetworkTrial {
   readonly addresses: readonly string[];
   readonly surroundings: Surroundings;
 }
+
+export const visitorComponents: Pick<NetworkComponents, 'blobs' | 'ledger' | 'onMessage'> = {
+  blobs: { openBlob: async () => undefined },
+  ledger: { entries: () => [] },
+  onMessage: () => 'ignore',
+};
 
 const noSettings: Pick<Store, 'getSetting'> = { getSetting: () => undefined };
 
@@ -113,9 +120,7 @@ async function tryWith(
         knownAddresses: known,
       },
       {
-        blobs: { openBlob: async () => undefined },
-        ledger: { entries: () => [] },
-        onMessage: () => 'ignore',
+        ...visitorComponents,
         admits,
         onDial: (report) => dialled.set(report.address, report),
       },

@@ -102,7 +102,11 @@ export type PeerEvent =
    */
   | ({
       readonly kind: 'documents';
-      readonly fineTuning?: { readonly replay: number; readonly hasChatTemplate: boolean };
+      readonly fineTuning?: {
+        readonly replay: number;
+        readonly hasChatTemplate: boolean;
+        readonly memorize?: boolean;
+      };
     } & TextsReport)
   /** Data files were added, replaced or removed. The peer reloads them: `documents` or `samples`, and `opened` follow. */
   | { readonly kind: 'data-changed' }

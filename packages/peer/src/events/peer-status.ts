@@ -124,6 +124,8 @@ export interface PeerStatus {
   readonly stepParts?: StepParts | undefined;
   /** What it promises to the people in its data; absent where it trains without noise, and before its engine is open. */
   readonly privacy?: PrivacyStatus | undefined;
+  /** In fine-tuning: the owner's `memorize`, and whether the data are study material. */
+  readonly memorizing?: { readonly choice: boolean | null; readonly studies: boolean };
   /** What the owner allows this peer. Older releases did not note it. */
   readonly limits?: PeerLimits;
   /** Why the peer trains nothing at the moment, though it would; absent while it trains. */

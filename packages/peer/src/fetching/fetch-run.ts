@@ -172,6 +172,18 @@ export async function fetchSettings(
   return decodeRunConfig(settings);
 }
 
+/** Stores the run's tokenizer, if it has one, without the model. */
+export async function fetchTokenizer(
+  run: RunConfig,
+  components: FetchComponents,
+  signal: AbortSignal,
+): Promise<void> {
+  const file = filesOf(run).find(({ part }) => part === 'tokenizer');
+  if (!file) return;
+  checkSize(file.part, file.bytes, file.bytesMax);
+  await havePart(file, components, signal);
+}
+
 /**
  * The run's settings and its graph, from the store or from whoever has them; waits until somebody does. Afterwards its
  * files are in the store too. Throws `PeerError` `bad-run` for a run of which a part is too large or not what it

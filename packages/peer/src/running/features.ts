@@ -2,6 +2,7 @@ import { attachAmendments } from '../amendment/attach-amendments.ts';
 import { type Admission, attachAdmission } from '../connecting/admission.ts';
 import { ClassOrderCheck } from '../connecting/class-order.ts';
 import { hasContributed } from '../ledger/has-contributed.ts';
+import { attachChoice, type ChoiceInit } from '../memorizing/attach-choice.ts';
 import { attachNicknames } from '../nicknames/nickname-notices.ts';
 import { OwnKeeper } from '../parts/own-keeper.ts';
 import { trainsWith } from '../peer-config.ts';
@@ -15,11 +16,12 @@ import type { PeerScope, ProcessAttachment } from './attachment.ts';
 
 /** In the order of their notices: an exchange that is too large drops the last ones. */
 export const attachFeatures = (
-  init: FrozenRowsInit,
+  init: FrozenRowsInit & ChoiceInit,
   peer: PeerScope,
   admission: Admission,
 ): readonly ProcessAttachment[] => [
   attachAmendments(peer),
+  attachChoice(init, peer),
   attachAdmission(admission, peer),
   attachSums(init, peer),
   attachReleases(peer),

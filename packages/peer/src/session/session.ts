@@ -519,13 +519,16 @@ export class Session {
       data,
       fineTuning,
     } = this.#init.run;
+    const { memorize } = this.#init.config;
     noteDataRead(store, state);
     const hasChatTemplate = tokenizerFileOf(data)?.chat !== undefined;
     if (state.documents)
       onEvent({
         kind: 'documents',
         ...state.documents,
-        ...(fineTuning && { fineTuning: { ...fineTuning, hasChatTemplate } }),
+        ...(fineTuning && {
+          fineTuning: { ...fineTuning, hasChatTemplate, ...(memorize !== undefined && { memorize }) },
+        }),
       });
     if (state.samples) onEvent({ kind: 'samples', ...state.samples });
     onEvent({

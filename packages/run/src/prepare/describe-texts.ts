@@ -34,6 +34,8 @@ export interface DescribedTexts extends TextsReport {
     readonly conversations: number;
     readonly samples: readonly (readonly Turn[])[];
   };
+  /** The choice in the options, or else that of the folder's peer. */
+  readonly memorize?: boolean;
   /** Why it would not start. */
   readonly refusal?: string;
 }
@@ -46,6 +48,7 @@ const studySamples = 3;
 interface Reader {
   /** False in a run without study material. */
   readonly studies?: boolean;
+  readonly memorize?: boolean | undefined;
   readonly tokenizer: Tokenizer;
   readonly run?: CheckedRun;
   readonly inherits?: ((path: string) => boolean) | undefined;
@@ -78,6 +81,7 @@ async function readerOf(directory: string, { paths, field }: TextsOptions): Prom
       tokenizer: run.partOf ? withLearnedPrompts(tokenizer) : tokenizer,
       run: { runId: originOf({ run, runId }), data, graph },
       studies: run.fineTuning !== undefined,
+      memorize: savedConfig(store).memorize,
       unit: savedConfig(store).privacy?.unit,
     };
   });
@@ -171,12 +175,15 @@ export async function describeTexts(options: TextsOptions): Promise<DescribedTex
   const found: Reader =
     directory === undefined ? { tokenizer: await tokenizerFor(options) } : await readerOf(directory, options);
   const reader = { ...found, unit: options.unit ?? found.unit };
+  const { memorize = found.memorize } = options;
   try {
     const report = await read(options, reader);
-    const checked = report.documents > 0 ? await check(options, reader, report.bytes) : { warnings: [] };
+    const checked =
+      report.documents > 0 ? await check({ ...options, memorize }, reader, report.bytes) : { warnings: [] };
     return {
       ...report,
       ...checked,
+      ...(memorize !== undefined && { memorize }),
       warnings: [...new Set([...checked.warnings, ...(report.warnings ?? [])])],
     };
   } catch (error) {

@@ -1,5 +1,7 @@
 /** The entry points of training. Their code is loaded on the first call: most programs and commands do not need it. */
+
 import type { Peer } from '@murmuration/peer';
+import type { JoinPlan } from '@murmuration/peer/internal';
 import type { PeerRequest, TrainRequest } from '../create/request.ts';
 import { badOption } from '../errors.ts';
 import { formatRunWord } from '../join/link-word.ts';
@@ -22,8 +24,7 @@ export const planTraining = async (request: TrainRequest): Promise<TrainingPlan>
 export const startPeer = async (request: PeerRequest, link?: RunLink): Promise<Peer> =>
   (await import('./start-peer.ts')).startPeer(request, link);
 
-/** `murmur join`: starts a peer in the run of a link. Throws `RunError` `bad-link` or `bad-option`, and as `createPeer`. */
-export async function join(link: string | RunLink, request: PeerRequest): Promise<Job> {
+async function runLinkOf(link: string | RunLink): Promise<RunLink> {
   const parsed = typeof link === 'object' ? link : parseRunLink(String(link));
   const { isModelLink } = await import('@murmuration/parts');
   if (isModelLink(parsed))
@@ -31,6 +32,19 @@ export async function join(link: string | RunLink, request: PeerRequest): Promis
       'This is the link of a model with parts, and each part is a run with a link of its own. To join a part, ask ' +
         'its founder for that link. To create one, pass this link to `murmur part found`; to see them, to `murmur part list`.',
     );
+  return parsed;
+}
+
+/**
+ * `murmur join --dry-run`: what the model could memorize of the data, and who can get it. Sends nothing derived from the
+ * data, and leaves `directory` as it is. Throws as `join`, and `PeerError` `unreachable`.
+ */
+export const planJoin = async (link: string | RunLink, request: PeerRequest): Promise<JoinPlan> =>
+  (await import('./start-peer.ts')).planPeer(request, await runLinkOf(link));
+
+/** `murmur join`: starts a peer in the run of a link. Throws `RunError` `bad-link` or `bad-option`, and as `createPeer`. */
+export async function join(link: string | RunLink, request: PeerRequest): Promise<Job> {
+  const parsed = await runLinkOf(link);
   const { invitation: _, ...shared } = parsed;
   return { link: formatRunWord(shared), peer: await startPeer(request, parsed) };
 }

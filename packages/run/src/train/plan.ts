@@ -3,7 +3,7 @@
  * and length, the task's recipe, the request, and what the model fixes.
  */
 
-import { peerIdOf, type RunConfig, second } from '@murmuration/base';
+import { peerIdOf, type RunConfig, second, tokenizerFileOf } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
 import { keepingTokenizer } from '@murmuration/tokenizer/internal';
 import { combine } from '../create/combine.ts';
@@ -16,6 +16,7 @@ import { flagOf, type NamedWeights, withDefaults } from '../create/settings.ts';
 import { badOption } from '../errors.ts';
 import { checkedDraft } from '../govern/found.ts';
 import { rememberBaseModel } from './base-model.ts';
+import { idleMemorize } from './memorizing-notices.ts';
 import { planWarnings } from './plan-warnings.ts';
 import { balancedWeights } from './recipes/balanced-weights.ts';
 import { maskedRecipe } from './recipes/masked.ts';
@@ -102,7 +103,16 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
     run,
   });
   return {
-    preview: async () => planOf((await checkedDraft(options, peerIdOf(new Uint8Array(32)))).run),
+    async preview() {
+      const { run } = await checkedDraft(options, peerIdOf(new Uint8Array(32)));
+      // Otherwise the peer warns.
+      if (request.memorize && request.data && !facts.study)
+        notify(
+          request,
+          idleMemorize(run.fineTuning !== undefined, tokenizerFileOf(run.data)?.chat !== undefined),
+        );
+      return planOf(run);
+    },
     async create() {
       const { run } = await found(options, request);
       if (request.model && chosen.model) rememberBaseModel(request.directory, request.model, chosen.model);

@@ -3,12 +3,13 @@ import { describeIssues, noTextSettings, textSettingsOf } from '@murmuration/bas
 import {
   createPeer,
   type Peer,
+  type PeerConfigInput,
   type PeerInit,
   type PeerLimits,
   parsePeerConfig,
   savedConfig,
 } from '@murmuration/peer';
-import { rendezvousOf } from '@murmuration/peer/internal';
+import { type JoinPlan, previewJoin, rendezvousOf } from '@murmuration/peer/internal';
 import { StoreError } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
 import * as z from 'zod';
@@ -17,13 +18,14 @@ import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 import { badOption } from '../errors.ts';
 import type { RunLink } from '../join/run-link.ts';
+import { memorizingNotices } from './memorizing-notices.ts';
 
 /** `createPeer` reports a data directory that cannot be opened. */
-function wasObserver(directory: string): boolean {
+function savedIn(directory: string): Partial<PeerConfigInput> {
   try {
-    return readStore(directory, savedConfig).role === 'observer';
+    return readStore(directory, savedConfig);
   } catch (error) {
-    if (error instanceof StoreError) return false;
+    if (error instanceof StoreError) return {};
     throw error;
   }
 }
@@ -45,6 +47,7 @@ const unchecked = z
     signal: z.instanceof(AbortSignal),
     onProgress: z.function(),
     onEvent: z.function(),
+    onReview: z.function(),
     data: z.array(z.string()).min(1),
   })
   .partial();
@@ -60,6 +63,7 @@ export function peerInitOf(request: PeerRequest): PeerInit {
     onProgress,
     onEvent,
     onSend,
+    onReview,
     ...given
   } = request;
   const { error } = unchecked.safeParse(request);
@@ -84,17 +88,25 @@ export function withFinish(peer: Peer, finished: Promise<void>): Peer {
   return Object.assign(peer, { finished });
 }
 
+const linkedInit = (request: PeerRequest, { peers }: RunLink): PeerInit =>
+  peerInitOf({ ...request, bootstrap: [...peers, ...(request.bootstrap ?? [])] });
+
+export const planPeer = (request: PeerRequest, link: RunLink): Promise<JoinPlan> =>
+  previewJoin({ ...linkedInit(request, link), ...link, signal: request.signal, onSend: request.onSend });
+
 /** Starts a peer in the run of a link, or of its directory. It has stopped, and saved everything, when `finished` settles. */
 export async function startPeer(request: PeerRequest, link?: RunLink): Promise<Peer> {
-  const { signal, data, role, directory, bootstrap = [] } = request;
-  const init = peerInitOf(link ? { ...request, bootstrap: [...link.peers, ...bootstrap] } : request);
-  if (data && role === undefined && wasObserver(directory))
+  const { signal, data, role, directory } = request;
+  const init = link ? linkedInit(request, link) : peerInitOf(request);
+  const saved = savedIn(directory);
+  if (data && role === undefined && saved.role === 'observer')
     notify(
       request,
       'Warning: this peer does not train on --data, because --observer is saved. Pass --no-observer to train.',
     );
   signal?.throwIfAborted();
   const peer = await createPeer({ ...link, ...init }, request);
+  peer.on(memorizingNotices(request, saved));
   const aborted = Promise.withResolvers<void>();
   const onAbort = (): void => aborted.resolve();
   if (signal?.aborted) onAbort();

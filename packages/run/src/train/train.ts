@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeTree } from '@murmuration/files';
 import { checkCertificate, freshNonce, type Peer, parsePeerConfig } from '@murmuration/peer';
-import { checkCombination, checkHostData, checkTrainer } from '@murmuration/peer/internal';
+import { checkCombination, checkHostData, checkMemorize, checkTrainer } from '@murmuration/peer/internal';
 import {
   checkedRequest,
   isSetting,
@@ -47,7 +47,8 @@ async function resumed(request: Request): Promise<TrainingPlan | undefined> {
   const plan = await planResumedRun(request);
   if (plan) return plan;
   checkCertificate({ ...request, tls: config.tls });
-  for (const check of [checkHostData, checkTrainer, checkCombination]) check(parsePeerConfig(config));
+  for (const check of [checkHostData, checkTrainer, checkCombination, checkMemorize])
+    check(parsePeerConfig(config));
   return undefined;
 }
 
@@ -81,7 +82,8 @@ export async function train({ onPlan, ...given }: TrainOptions): Promise<Trainin
   const nodes = firstRendezvous(request, plan.task);
   const rendezvous = nodes.length > 0 && { bootstrap: [...(request.bootstrap ?? []), ...nodes] };
   const mapped = plan.classMap && { classMap: plan.classMap };
-  const peer = await startPeer({ ...peerRequestOf(request), ...rendezvous, ...mapped }).catch(fail);
+  const { memorize = request.memorize } = plan;
+  const peer = await startPeer({ ...peerRequestOf(request), memorize, ...rendezvous, ...mapped }).catch(fail);
   const link = formatRunWord(await currentLink(directory));
   return { plan, link, peer: withFinish(peer, peer.finished.catch(fail)) };
 }

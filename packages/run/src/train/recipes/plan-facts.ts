@@ -16,6 +16,8 @@ export interface PlanFacts {
   readonly data?: { readonly conversations: number; readonly tokens: number } | { readonly bytes: number };
   /** Present if this peer's data become study material: sentences of documents, and conversations. */
   readonly study?: { readonly passages: number; readonly conversations: number };
+  /** Of fine-tuning: the choice in the request, or the answer of `onReview`. */
+  readonly memorize?: boolean;
   /** Columns that the model does not read. */
   readonly leftOut?: readonly { readonly name: string; readonly reason: string }[];
   /** Present if this peer's rows are split by patient. */

@@ -3,8 +3,9 @@ import { chooseModel } from '../../create/choose-model.ts';
 import type { Request } from '../../create/request.ts';
 import { resolveModelOptions, trainingUse } from '../../create/resolve-model.ts';
 import { knownOf } from '../../create/training-request.ts';
+import { chosenRecipe } from '../chosen-recipe.ts';
 import { rank } from '../recipes/defaults.ts';
-import { fineTuningRecipe, sizeOf } from '../recipes/fine-tuning.ts';
+import { sizeOf } from '../recipes/fine-tuning.ts';
 import type { PreparedTask, Task } from './task.ts';
 
 async function prepare(request: Request & { readonly model: string }): Promise<PreparedTask> {
@@ -12,7 +13,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
   const use = trainingUse({ train: { kind: 'lora', rank: rank.usual }, frozenBits: 4, ...request });
   const resolved = await resolveModelOptions(request, use, request);
   const { model: path, tokenizer = path } = resolved;
-  const { recipe, facts } = await fineTuningRecipe(request, sizeOf(path), tokenizer);
+  const { recipe, facts } = await chosenRecipe(request, sizeOf(path), tokenizer);
   const { model } = await chooseModel(await knownOf(path, { ...resolved, ...recipe }));
   return {
     model,

@@ -11,8 +11,8 @@ import { whyPrivate } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 import { localPartOf, modelOfTrunk } from '../../parts/operations.ts';
+import { chosenRecipe } from '../chosen-recipe.ts';
 import { chooseTrunk, partWeights } from '../recipes/choose-trunk.ts';
-import { fineTuningRecipe } from '../recipes/fine-tuning.ts';
 import type { ModelSize } from '../recipes/fine-tuning-plan.ts';
 import type { PreparedTask, Task } from './task.ts';
 
@@ -53,7 +53,7 @@ async function prepare(request: Request, workspace: string): Promise<PreparedTas
     throw badOption(
       `--context must be at most ${size.contextMax}, the trunk's context length, got ${context}.`,
     );
-  const { recipe, facts } = await fineTuningRecipe(
+  const { recipe, facts } = await chosenRecipe(
     { ...request, train: partWeights },
     size,
     tokenizerOf(shared, trunk),

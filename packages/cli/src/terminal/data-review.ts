@@ -1,0 +1,79 @@
+/** The question about memorizing. It quotes the owner's files, so it is asked only in a terminal, and never logged. */
+import { createInterface } from 'node:readline';
+import type { DataReview, JoinPlan } from '@murmuration/run';
+import type { PeerOptions } from '../commands/options.ts';
+import { counted } from '../words/format.ts';
+import { sayWrapped } from './say-wrapped.ts';
+import { fitWidth, printable } from './text-width.ts';
+
+const filesShown = 4;
+/** Two lines of a terminal. */
+const sentenceWidth = 130;
+
+const audiences: Readonly<Record<DataReview['audience'], string>> = {
+  closed: "everybody who has or later gets the run's link, or an export",
+  strangers: 'anybody: this run is open to strangers',
+  pool: 'anybody: this run is public, and every volunteer downloads the model',
+  part: 'everybody who uses or keeps the model of this part, or gets an export',
+};
+
+export const canAsk = ({ json, whileStdinOpen }: PeerOptions): boolean =>
+  Boolean(process.stdin.isTTY && process.stdout.isTTY) && !json && !whileStdinOpen && !process.env.CI;
+
+const say = (text: string): void => sayWrapped(text, 0);
+
+function sayList(title: string, items: readonly string[]): void {
+  if (items.length > 0) say([title, ...items.map((item) => `  ${printable(item)}`)].join('\n'));
+}
+
+export function printReview({ files, study, obstacle, audience }: DataReview): void {
+  const more = files.length > filesShown ? [`and ${files.length - filesShown} more`] : [];
+  sayList(study ? `The model can memorize ${counted(files.length, 'file')}:` : 'Your data:', [
+    ...files.slice(0, filesShown),
+    ...more,
+  ]);
+  const quotes = study?.sentences.map((text) => `"${fitWidth(text.replace(/\s+/g, ' '), sentenceWidth)}"`);
+  sayList('It would then recite them, names and passwords included. For example:', quotes ?? []);
+  sayList('Who can get the model:', [audiences[audience]]);
+  say(study ? '' : `Nothing becomes study material: ${obstacle}.`);
+  if (!study) return;
+  sayWrapped('--memorize     It learns facts, and these people can read your sentences.', 15);
+  sayWrapped(
+    '--no-memorize  It learns language, style and skill. It is not trained to recite, but only --privacy gives a guarantee.\n',
+    15,
+  );
+}
+
+const flagOf = (memorize: boolean): string => (memorize ? '--memorize' : '--no-memorize');
+
+export function printJoinPlan({ run, review, memorize }: JoinPlan): void {
+  say(`Run: ${printable(run.name)}`);
+  printReview(review);
+  if (memorize !== undefined) say(`Your choice: ${flagOf(memorize)}.`);
+  else if (review.study) say('Without either flag, a new peer in a terminal asks, and any other memorizes.');
+  say('Nothing derived from your data was sent, and nothing was saved.');
+}
+
+/** The terminal edits the line itself, so Ctrl-C stays a signal. */
+async function readYes(question: string, signal: AbortSignal): Promise<boolean> {
+  const lines = createInterface({ input: process.stdin, terminal: false, signal });
+  process.stdout.write(question);
+  const { value, done } = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  if (done) console.log();
+  signal.throwIfAborted();
+  return !done && /^y(es)?$/i.test(value.trim());
+}
+
+export async function askToMemorize(review: DataReview, signal: AbortSignal): Promise<boolean> {
+  if (!review.study) {
+    say(
+      `Saving --no-memorize, because ${review.obstacle}. It also applies to later data. To teach facts, pass --memorize.\n`,
+    );
+    return false;
+  }
+  printReview(review);
+  const memorize = await readYes('Memorize these files, and any that you add later? [y/N] ', signal);
+  say(`Saving ${flagOf(memorize)}. To change it, start this peer with ${flagOf(!memorize)}.\n`);
+  return memorize;
+}

@@ -1,0 +1,36 @@
+/** Asks a new peer's owner about memorizing, before the model is downloaded and before an engine reads the data. */
+import type { Cid, RunConfig } from '@murmuration/base';
+import { fetchTokenizer } from '../fetching/fetch-run.ts';
+import type { RunNetwork } from '../ports.ts';
+import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
+import { askOwner, type OnReview, reviewInRun } from './review.ts';
+
+export interface ChoiceInit {
+  /** Absent for a peer that has run before. */
+  readonly onReview: OnReview | undefined;
+  /** Applies and saves the answer. */
+  choose(memorize: boolean): void;
+}
+
+const isFineTuning = ({ fineTuning, data, model }: RunConfig): boolean =>
+  fineTuning !== undefined || (data.kind === 'text' && model.frozen !== undefined);
+
+export function attachChoice({ onReview, choose }: ChoiceInit, peer: PeerScope): ProcessAttachment {
+  const { config, store, life } = peer;
+  let studies: boolean | undefined;
+  return {
+    async beforeRun() {
+      if (!onReview || config.memorize !== undefined) return;
+      const run = await peer.settingsOf(store.runId as Cid);
+      if (!isFineTuning(run)) return;
+      const onWait = (): void => peer.onEvent({ kind: 'waiting', for: 'tokenizer' });
+      await fetchTokenizer(run, { store, network: peer.network() as RunNetwork, onWait }, life.signal);
+      choose(await askOwner(onReview, await reviewInRun(config, run, store, store.runSecret), life.signal));
+    },
+    handle(event) {
+      if (event.kind === 'documents' && event.fineTuning) studies = event.training?.study !== undefined;
+    },
+    status: () =>
+      studies === undefined ? undefined : { memorizing: { choice: config.memorize ?? null, studies } },
+  };
+}

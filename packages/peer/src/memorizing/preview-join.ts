@@ -1,0 +1,95 @@
+/** The review of a run that is not joined. A visitor fetches its settings and tokenizer, and is gone before the data are read. */
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type Cid, type RunConfig, second } from '@murmuration/base';
+import { removeTree } from '@murmuration/files';
+import { createNetwork, type OnSend } from '@murmuration/network';
+import { openStore, processUsing, type Store, StoreError } from '@murmuration/store';
+import { Admission } from '../connecting/admission.ts';
+import { rendezvousOf } from '../connecting/rendezvous.ts';
+import { visitorComponents } from '../connecting/try-network.ts';
+import { given } from '../create-peer.ts';
+import { previewSilenceMs } from '../defaults.ts';
+import { PeerError } from '../errors.ts';
+import { fetchSettings, fetchTokenizer } from '../fetching/fetch-run.ts';
+import type { PeerInit } from '../peer.ts';
+import { type PeerConfig, parsePeerConfig, savedConfig } from '../peer-config.ts';
+import { checkMemorize, type DataReview, reviewInRun } from './review.ts';
+
+/** What `join` would do with the data. */
+export interface JoinPlan {
+  readonly run: RunConfig;
+  readonly review: DataReview;
+  /** The choice of the request, or else the saved one. */
+  readonly memorize?: boolean | undefined;
+}
+
+interface PreviewInit extends PeerInit {
+  readonly runId: Cid;
+  readonly signal?: AbortSignal | undefined;
+  readonly onSend?: OnSend | undefined;
+}
+
+function existingStore({ config: { directory }, runId }: PreviewInit): Store | undefined {
+  try {
+    return openStore({ directory, readOnly: true, runId });
+  } catch (error) {
+    if (error instanceof StoreError && error.code === 'missing') return undefined;
+    throw error;
+  }
+}
+
+async function visit(
+  init: PreviewInit,
+  config: PeerConfig,
+  seed: Uint8Array,
+  store: Store,
+): Promise<RunConfig> {
+  const { runId, amended = runId, secret, onSend } = init;
+  const admission = new Admission({ allow: config.allow, store, onEvent: () => undefined });
+  const route = { ...rendezvousOf(config), rendezvousServe: undefined, mdns: config.mdns };
+  const network = await createNetwork(
+    { ...route, runId, seed, secret, listen: [], isVisitor: true, mapPort: false, dht: 'client' },
+    { ...visitorComponents, admits: (peer) => admission.admits(peer), ...(onSend && { onSend }) },
+  );
+  const silence = new AbortController();
+  const timer = setTimeout(() => silence.abort(), previewSilenceMs);
+  const signal = AbortSignal.any([silence.signal, init.signal ?? silence.signal]);
+  const components = { store, network, onWait: () => timer.refresh(), onProgress: () => timer.refresh() };
+  try {
+    const run = await fetchSettings(amended, components, signal);
+    await fetchTokenizer(run, components, signal);
+    return run;
+  } catch (error) {
+    if (!silence.signal.aborted) throw error;
+    throw new PeerError(
+      `Cannot fetch the run's settings: no peer answered for ${previewSilenceMs / second} s. ` +
+        'Ask the founder to start its peer, or pass the link to `murmur doctor`.',
+      { code: 'unreachable' },
+    );
+  } finally {
+    clearTimeout(timer);
+    await network.stop();
+  }
+}
+
+export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
+  const own = existingStore(init);
+  const directory = mkdtempSync(join(tmpdir(), 'murmur-plan-'));
+  let store: Store | undefined;
+  try {
+    store = openStore({ directory });
+    const config = parsePeerConfig({ ...(own && savedConfig(own)), ...given(init.config) });
+    checkMemorize({ ...config, memorize: init.config.memorize });
+    // An allowlist admits only the directory's key, but its running peer must not meet a copy.
+    const { seed } = (own && processUsing(own.directory) === undefined ? own : store).identity;
+    const secret = init.secret ?? own?.runSecret;
+    const run = await visit({ ...init, secret }, config, seed, store);
+    return { run, review: await reviewInRun(config, run, store, secret), memorize: config.memorize };
+  } finally {
+    own?.close();
+    store?.close();
+    removeTree(directory);
+  }
+}

@@ -1,0 +1,111 @@
+/** What an owner sees before choosing whether the model memorizes its data. It is never stored, logged or sent. */
+import { once } from 'node:events';
+import { dataSettingsOf, KiB, type RunConfig, tokenizerFileOf } from '@murmuration/base';
+import { openRunTokenizer, readStudyMaterial } from '@murmuration/datasets';
+import { studied } from '@murmuration/datasets/internal';
+import type { Store } from '@murmuration/store';
+import { reviewedSentences } from '../defaults.ts';
+import { PeerError } from '../errors.ts';
+import type { PeerConfigInput } from '../peer-config.ts';
+
+/** What `memorize: true` would reveal, and to whom. */
+export interface DataReview {
+  /** Who can get the model: holders of a secret link, anybody who finds the run, its volunteers, or users of a model with parts. */
+  readonly audience: 'closed' | 'strangers' | 'pool' | 'part';
+  /** The files that would be memorized, or else the paths of the data. */
+  readonly files: readonly string[];
+  /** The size of the study material, and a few of its sentences or answers. They may contain control characters. */
+  readonly study?: {
+    readonly passages: number;
+    readonly conversations: number;
+    readonly sentences: readonly string[];
+  };
+  /** Without `study`: why these data cannot be memorized. */
+  readonly obstacle?: string;
+}
+
+/** Returns whether to memorize; only `true` for a review with `study` is consent. `signal` aborts when the peer stops. */
+export type OnReview = (review: DataReview, signal: AbortSignal) => boolean | Promise<boolean>;
+
+/** What matters of a run, which need not exist yet. */
+interface ReviewedRun extends Pick<Parameters<typeof readStudyMaterial>[0], 'tokenizer' | 'context'> {
+  readonly audience: DataReview['audience'];
+  readonly replays: boolean;
+}
+
+export function audienceOf({
+  part,
+  pool,
+  closed,
+}: Readonly<Record<'part' | 'pool' | 'closed', unknown>>): DataReview['audience'] {
+  if (part) return 'part';
+  if (pool) return 'pool';
+  return closed ? 'closed' : 'strangers';
+}
+
+/** Why a peer that trains without noise has no study material. */
+export function whyNotMemorized(replays: boolean, hasChatTemplate: boolean): string {
+  if (!replays) return 'the run does not fine-tune a language model, or was created with --replay 0';
+  if (!hasChatTemplate) return 'the model has no chat template';
+  return (
+    `the data exceed ${studied.bytesMax / KiB} KiB or ${studied.conversationsMax} conversations, ` +
+    'have no sentences, or are mostly multi-turn dialogues or longer than the context'
+  );
+}
+
+export async function reviewData(
+  config: PeerConfigInput,
+  { audience, replays, ...encoding }: ReviewedRun,
+): Promise<DataReview> {
+  const { data: paths = [], role, privacy } = config;
+  const without = (obstacle: string): DataReview => ({ audience, files: paths, obstacle });
+  if (paths.length === 0 || role === 'observer') return without('this peer does not train');
+  if (privacy) return without('--privacy turns study material off');
+  const material =
+    replays && (await readStudyMaterial({ ...dataSettingsOf(config), ...encoding, paths, memorize: true }));
+  if (!material) return without(whyNotMemorized(replays, encoding.tokenizer.applyChatTemplate !== undefined));
+  const { files, passages, conversations } = material;
+  const answers = Array.from(
+    { length: reviewedSentences },
+    (_, at) => material.turnsAt('show', at).findLast(({ role }) => role === 'assistant')?.content ?? '',
+  );
+  return { audience, files, study: { passages, conversations, sentences: [...new Set(answers)] } };
+}
+
+/** The store must have the run's tokenizer. */
+export function reviewInRun(
+  config: PeerConfigInput,
+  { data, partOf, pools, fineTuning }: RunConfig,
+  store: Pick<Store, 'blobPath'>,
+  secret: Uint8Array | undefined,
+): Promise<DataReview> {
+  const named = tokenizerFileOf(data);
+  return reviewData(config, {
+    audience: audienceOf({ part: partOf, pool: pools, closed: secret }),
+    replays: fineTuning !== undefined,
+    tokenizer: openRunTokenizer(data, named && store.blobPath(named.file)),
+    context: data.kind === 'text' ? data.context : 0,
+  });
+}
+
+/** Rejects when `signal` aborts, whatever the answer. */
+export async function askOwner(
+  onReview: OnReview,
+  review: DataReview,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<boolean> {
+  signal.throwIfAborted();
+  const answer = await Promise.race([once(signal, 'abort'), onReview(review, signal)]);
+  signal.throwIfAborted();
+  return answer === true && review.study !== undefined;
+}
+
+/** `memorize` is that of this start: privacy overrides a saved one. Throws `PeerError` `bad-settings`. */
+export function checkMemorize({ memorize, privacy }: Pick<PeerConfigInput, 'memorize' | 'privacy'>): void {
+  if (memorize && privacy)
+    throw new PeerError(
+      'Cannot use --memorize with --privacy: differential privacy keeps the model from learning single records. ' +
+        'Omit --memorize, or pass --privacy none.',
+      { code: 'bad-settings' },
+    );
+}

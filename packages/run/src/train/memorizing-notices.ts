@@ -1,0 +1,32 @@
+/** Notices for an owner whose choice about memorizing is missing, has changed, or has no effect. */
+import type { PeerConfigInput, PeerEvent } from '@murmuration/peer';
+import { whyNotMemorized } from '@murmuration/peer/internal';
+import { notify } from '../create/progress.ts';
+import type { PeerRequest } from '../create/request.ts';
+
+export const idleMemorize = (replays: boolean, hasChatTemplate: boolean): string =>
+  `Warning: --memorize has no effect: ${whyNotMemorized(replays, hasChatTemplate)}. Pass --no-memorize, or change that.`;
+
+const unchosen =
+  'Warning: the model learns to recite your data, because this peer has no saved choice. Pass --memorize to ' +
+  'confirm that, or --no-memorize to teach only language, style and skill.';
+
+const withdrawn =
+  'Note: --no-memorize applies from now on. What the model has already learned of your data stays in it, and in every copy.';
+
+/** The listener acts each time the data are read. */
+export function memorizingNotices(
+  request: PeerRequest,
+  saved: Partial<PeerConfigInput>,
+): (event: PeerEvent) => void {
+  if (request.memorize === false && saved.memorize !== false && saved.data?.length)
+    notify(request, withdrawn);
+  return (event) => {
+    if (event.kind !== 'documents' && event.kind !== 'samples') return;
+    const { fineTuning, training, unitCount } = event.kind === 'documents' ? event : {};
+    const memorize = fineTuning?.memorize ?? request.memorize;
+    if (training?.study && memorize === undefined) notify(request, unchosen);
+    if (!training?.study && memorize && !unitCount)
+      notify(request, idleMemorize(fineTuning !== undefined, fineTuning?.hasChatTemplate === true));
+  };
+}

@@ -1,0 +1,225 @@
+import assert from 'node:assert/strict';
+import { spawn, spawnSync } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { test } from 'node:test';
+import { savedConfig } from '@murmuration/peer';
+import { describeTexts, join, peerOf, planJoin, planTraining, train } from '@murmuration/run';
+import { readStore } from '@murmuration/store/internal';
+import { exitOf, murmur } from '../../packages/cli/test/murmur-process.ts';
+import { SentNotes } from '../../packages/peer/src/sent/note-sent.ts';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { until } from '../until.ts';
+import { virtualTest } from '../virtual-test.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
+
+const sentence = 'Grandmother hides spare keys beneath yellow flowerpots .';
+const request = { ...peerOptions, model: 'model', data: ['notes.txt'] };
+const friend = { ...peerOptions, directory: 'friend', data: ['notes.txt'] };
+const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
+const savedIn = (directory) => readStore(directory, savedConfig).memorize;
+const noticesInto = (notices) => ({ onProgress: ({ message }) => message && notices.push(message) });
+
+async function prepare(t) {
+  enterFolder(t);
+  writeFileSync('notes.txt', sentence);
+  const chats = Array.from({ length: 501 }, (_, at) =>
+    JSON.stringify({ prompt: `Who ${at} ?`, completion: 'keys' }),
+  );
+  writeFileSync('many.jsonl', chats.join('\n'));
+  await writeTinyChatModel('model', `${sentence} What Who is the a of in to and ?`, { width: 8, layers: 1 });
+}
+
+/** In a run that waits for more peers. */
+async function withRun(t, work, terms = { minPeers: 3 }) {
+  await prepare(t);
+  const { link, peer } = await train({ ...peerOptions, model: 'model', role: 'observer', ...terms });
+  await work(link).finally(() => peer.stop());
+}
+
+async function joinOnce(link, more) {
+  const [notices, events] = [[], []];
+  const { peer } = await join(link, {
+    ...friend,
+    ...noticesInto(notices),
+    onEvent: (event) => events.push(event),
+    ...more,
+  });
+  await Promise.race([
+    peer.finished,
+    until('the data are read', () => events.some(({ kind }) => kind === 'documents')),
+  ]);
+  const { memorizing } = peer.status();
+  await peer.stop();
+  return { ...memorizing, notices: notices.join('\n') };
+}
+
+test('the plan follows the answer to a review of files, sentences and audience', async (t) => {
+  await prepare(t);
+  for (const [audience, more, answer] of [
+    ['closed', {}, true],
+    ['strangers', { strangers: true }, false],
+    ['pool', { pool: 2 }, 'no'],
+    ['part', { part: {}, name: 'keys' }, false],
+  ]) {
+    const reviews = [];
+    const plan = await planTraining({
+      ...request,
+      ...more,
+      onReview: (review) => reviews.push(review) && answer,
+    });
+    const study = { passages: 1, conversations: 0, sentences: [sentence] };
+    assert.deepEqual(reviews, [{ audience, files: [resolve('notes.txt')], study }]);
+    assert.deepEqual([plan.memorize, 'study' in plan], [answer === true, answer === true]);
+  }
+});
+
+test('where nothing can be memorized, an answer is no consent, and the flag gets a warning or a refusal', async (t) => {
+  await prepare(t);
+  for (const more of [{ data: ['many.jsonl'] }, { role: 'observer' }, { replay: 0 }, { privacy }])
+    assert.equal((await planTraining({ ...request, ...more, onReview: () => true })).memorize, false);
+  for (const [more, reason] of [
+    [{ data: ['many.jsonl'] }, /no effect.*500 conversations/],
+    [{ replay: 0 }, /no effect.*--replay 0/],
+    [{ model: undefined, width: 8, layers: 1, heads: 1 }, /no effect.*does not fine-tune/],
+  ]) {
+    const notices = [];
+    await planTraining({ ...request, ...more, memorize: true, ...noticesInto(notices) });
+    assert.match(notices.join(), reason);
+  }
+  await assert.rejects(train({ ...request, privacy, memorize: true }), /--memorize with --privacy/);
+  assert.ok(!existsSync('peer'));
+});
+
+virtualTest('a new peer is asked once, and a flag changes the saved answer', (t) =>
+  withRun(t, async (link) => {
+    assert.deepEqual(await joinOnce(link, { onReview: () => true }), {
+      choice: true,
+      studies: true,
+      notices: '',
+    });
+    assert.match((await joinOnce(link, { data: ['many.jsonl'] })).notices, /--memorize has no effect/);
+    assert.match((await joinOnce(link, { memorize: false })).notices, /already learned .* stays/);
+    assert.deepEqual(await joinOnce(link, { onReview: assert.fail }), {
+      choice: false,
+      studies: false,
+      notices: '',
+    });
+    const shown = await describeTexts({ paths: friend.data, directory: 'friend' });
+    assert.deepEqual([shown.memorize, shown.study], [false, undefined]);
+    await assert.rejects(join(link, { ...friend, privacy, memorize: true }), /--memorize with --privacy/);
+  }),
+);
+
+virtualTest('a peer whose data were too large does not memorize when they shrink', (t) =>
+  withRun(t, async (link) => {
+    await joinOnce(link, { data: ['many.jsonl'], onReview: () => true });
+    assert.equal((await joinOnce(link, {})).studies, false);
+  }),
+);
+
+virtualTest('a script and an existing peer without a choice memorize, with a warning', (t) =>
+  withRun(t, async (link) => {
+    for (const more of [{}, { onReview: assert.fail }]) {
+      const { studies, notices } = await joinOnce(link, more);
+      assert.ok(studies);
+      assert.match(notices, /Warning: .*--memorize .*--no-memorize/);
+      assert.equal(savedIn('friend'), undefined);
+    }
+  }),
+);
+
+/** As the egress log names them. */
+function kindsOf(messages) {
+  const notes = new SentNotes({ identity: {}, wholeOf: () => undefined, sentThing: () => undefined });
+  return new Set(messages.flatMap((message) => notes.thingsIn(message)).map(({ kind }) => kind));
+}
+
+for (const [audience, terms] of [
+  ['closed', {}],
+  ['pool', { pool: 2, role: 'guest', data: ['notes.txt'] }],
+])
+  virtualTest(
+    `planJoin returns the review of join, and neither sends anything of the data before it: ${audience}`,
+    (t) =>
+      withRun(
+        t,
+        async (link) => {
+          const sent = [];
+          const options = { ...friend, onSend: (message) => sent.push(message) };
+          const { review } = await planJoin(link, options);
+          assert.equal(review.audience, audience);
+          assert.ok(!existsSync('friend'));
+          assert.deepEqual(kindsOf(sent), new Set(['meeting', 'question']));
+
+          const asked = Promise.withResolvers();
+          const { peer } = await join(link, {
+            ...options,
+            onReview: (shown) => new Promise(() => asked.resolve(shown)),
+          });
+          assert.deepEqual(await asked.promise, review);
+          await peer.stop();
+          assert.deepEqual(kindsOf(sent), new Set(['meeting', 'question', 'notice']));
+          assert.equal(savedIn('friend'), undefined);
+        },
+        terms,
+      ),
+  );
+
+virtualTest(
+  'planJoin passes an allowlist with the key of its directory, and otherwise gives up',
+  async (t) => {
+    await prepare(t);
+    writeFileSync('allowed', peerOf('friend'));
+    const { link, peer } = await train({ ...request, role: 'observer', allow: 'allowed' });
+    assert.ok((await planJoin(link, friend)).review.study);
+    await assert.rejects(planJoin(link, { ...friend, directory: 'other' }), { code: 'unreachable' });
+    await peer.stop();
+  },
+);
+
+const skip = spawnSync('script', ['--version']).status !== 0 && 'needs script of util-linux';
+
+/** Types `keys` at the question, and Ctrl-C once the peer has saved an answer. */
+async function inTerminal(command, store, keys) {
+  const flags = `--store ${store} --data notes.jsonl --listen ${peerOptions.listen} --no-mdns --no-page --threads 1`;
+  const line = `stty cols 80 rows 24; exec '${process.execPath}' '${murmur}' ${command} ${flags}`;
+  const child = spawn('script', ['-qefc', line, 'screen'], {
+    env: { ...process.env, CI: '', TERM: 'xterm' },
+  });
+  const exit = exitOf(child);
+  let screen = '';
+  child.stdout.on('data', (text) => {
+    screen += text;
+  });
+  try {
+    await until('the question', () => screen.includes('[y/N]'));
+    child.stdin.write(keys);
+    if (keys) await until('the peer continues', () => /Saving.*\d\d:\d\d/s.test(screen));
+  } finally {
+    child.stdin.write('\x03');
+    await exit;
+  }
+  return screen;
+}
+
+test('a terminal shows the sentences as text, and only a yes memorizes', { skip }, (t) =>
+  withRun(t, async (link) => {
+    writeFileSync(
+      'notes.jsonl',
+      JSON.stringify({ prompt: 'Who ?', completion: `\x1b]0;title\x07 ${sentence}` }),
+    );
+    const screen = await inTerminal('train model', 'own', '');
+    assert.ok(screen.includes('Grandmother hides') && !screen.includes('\x1b]'), screen);
+    assert.ok(!existsSync('own'));
+    for (const [command, store, keys, choice] of [
+      ['train model --min-peers 2', 'own', '\n', false],
+      [`join ${link}`, 'friend', '', undefined],
+      [`join ${link}`, 'friend', 'y\n', true],
+      [`join ${link}`, 'third', '\x04', false],
+    ]) {
+      await inTerminal(command, store, keys);
+      assert.equal(savedIn(store), choice);
+    }
+  }),
+);
