@@ -38,9 +38,10 @@ export const actions: Record<
   async start(owner, variant) {
     const { link, owners, setting } = owner.group;
     if ((owner.peer && !variant) || (!link && owner !== owners[0])) return false;
+    if (variant === 'memorize' && (owner.witness.mayBePrivate || owner.options.privacy)) return false;
     await owner.stop();
     await owner.start({
-      ...(variant && setting.privacy),
+      ...(variant?.endsWith('memorize') ? { memorize: variant === 'memorize' } : variant && setting.privacy),
       ...(variant === 'spent' && { privacySpent: 7.99 }),
     });
     return true;
@@ -83,7 +84,11 @@ export const actions: Record<
   fill: (owner, variant) => setFreeBytes(owner, variant === 'nearly' ? 100 * MiB : 0),
   free: (owner) => setFreeBytes(owner, diskBytes),
   backup: (owner) =>
-    owner.command(() => backUp({ directory: owner.directory, file: owner.backup, replaces: true })),
+    owner.command(async () => {
+      const { declines } = owner.witness;
+      await backUp({ directory: owner.directory, file: owner.backup, replaces: true });
+      owner.witness.declinesInBackup = declines;
+    }),
   /** The data directory is lost; the machine's privacy ledger is not. */
   async restore(owner) {
     const { directory, witness, machine, group } = owner;
@@ -92,6 +97,7 @@ export const actions: Record<
     rmSync(directory, { recursive: true, force: true });
     const isRestored = await owner.command(() => restore({ directory, file: owner.backup }));
     group.journal.check('key', isRestored, `${owner.name} cannot restore its backup`);
+    witness.declines = witness.declinesInBackup;
     witness.round = Math.min(witness.round, witness.storedRound());
     if (owner === group.owners[0]) {
       // Its newest signatures may have reached nobody.

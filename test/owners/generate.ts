@@ -45,6 +45,11 @@ export function generate(seed: number): Sequence {
   );
   if (features.includes('amend'))
     episodes.push([`amend founder ${pick(['rate', 'weights', 'back'])}`, 'accept friend']);
+  if (features.includes('study')) {
+    const who = pick(owners);
+    if (random.below(3) === 0) features.push('asked');
+    episodes.push([`start ${who} no-memorize`, `start ${who} memorize`].slice(0, random.below(3)));
+  }
   const joins = owners.slice(1).map((who) => `start ${who}`);
   const steps = ['start founder'];
   if (random.below(4) === 0) episodes.push(joins);

@@ -70,6 +70,7 @@ export class Owner {
     await process
       .run(async () => {
         this.peer = await withPorts(ports, () => this.#open(request));
+        if (more.memorize === false) witness.declines = true;
         const ended = this.peer.finished.finally(() => this.group.world.wait(0)).then(end, end);
         this.#stop = () => {
           process.deliver(0, () => stopping.abort());
@@ -95,6 +96,7 @@ export class Owner {
     delete this.group.link;
     for (const owner of this.group.owners) {
       owner.crash();
+      owner.witness.declines = false;
       for (const path of [owner.directory, owner.backup]) rmSync(path, { recursive: true, force: true });
     }
   }

@@ -51,6 +51,13 @@ test('a private friend in a run with early stopping survives a crash, an amendme
   for (const name of ['privacy+amend', 'restore', 'epsilon']) assert.ok(exercised.includes(name), name);
 });
 
+for (const text of [
+  'study+asked 1: start founder; start friend; wait 10; crash friend; start friend; backup friend; amend founder rate; wait 7; restore friend; edit friend more; wait 7',
+  'study+pools+trainer 1: start founder; start friend; wait 10; start friend no-memorize; crash friend; start friend; wait 7',
+])
+  test(`a peer that declines to memorize never studies: ${text.split(' ')[0]}`, async () =>
+    assert.ok((await holds(text)).exercised.includes('choice')));
+
 test('an exclusion just after an amendment counts in its successor', async () => {
   const { trace } = await holds(
     'pools 1: start founder; start friend; wait 4; amend founder rate; exclude friend; wait 7',

@@ -32,6 +32,12 @@ async function gather(world: World, sequence: Sequence): Promise<Group> {
     Object.assign(
       options,
       sites && { sites },
+      features.includes('asked') && {
+        onReview() {
+          witness.declines = true;
+          return false;
+        },
+      },
       name === 'friend' && features.includes('always-on') && { alwaysOn: true },
       features.includes('mixed') &&
         (name === 'friend' ? group.setting.privacy : { memorize: name === 'founder' }),

@@ -3,7 +3,7 @@ import { type Feature, type FeaturePair, featureNames, featurePairs } from '@mur
 
 /** Each action, with the ways to do it. All but `wait` name an owner first. */
 export const actionVariants = {
-  start: ['', 'private', 'spent'],
+  start: ['', 'private', 'spent', 'memorize', 'no-memorize'],
   wait: [''],
   stop: [''],
   crash: [''],
@@ -22,7 +22,16 @@ export const actionVariants = {
 } as const;
 export type Action = keyof typeof actionVariants;
 
-export const invariants = ['key', 'rounds', 'noise', 'epsilon', 'retries', 'survival', 'progress'] as const;
+export const invariants = [
+  'key',
+  'rounds',
+  'noise',
+  'choice',
+  'epsilon',
+  'retries',
+  'survival',
+  'progress',
+] as const;
 export type Invariant = (typeof invariants)[number];
 
 export const allowedPairs: readonly FeaturePair[] = featurePairs.filter(
@@ -30,8 +39,8 @@ export const allowedPairs: readonly FeaturePair[] = featurePairs.filter(
 );
 
 export interface Sequence {
-  /** `always-on` gives the vote to the friend, and `three` adds an owner. `mixed`: fine-tuning with early stopping, where only the friend is private. */
-  readonly features: readonly (Feature | 'always-on' | 'three' | 'mixed')[];
+  /** `always-on` gives the vote to the friend, and `three` adds an owner. `mixed`: fine-tuning with early stopping, where only the friend is private. `asked`: all decline to memorize. */
+  readonly features: readonly (Feature | 'always-on' | 'three' | 'mixed' | 'asked')[];
   /** Of keys, noise and jitter. */
   readonly seed: number;
   readonly steps: readonly string[];
@@ -68,7 +77,7 @@ export function parseSequence(text: string): Sequence {
     );
   };
   const bad =
-    features.find((name) => ![...featureNames, 'always-on', 'three', 'mixed'].includes(name)) ??
+    features.find((name) => ![...featureNames, 'always-on', 'three', 'mixed', 'asked'].includes(name)) ??
     steps.find((step) => !isStep(step));
   if (bad !== undefined)
     throw new Error(

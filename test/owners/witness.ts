@@ -28,6 +28,10 @@ export class Witness {
   forfeitedFrom = Number.POSITIVE_INFINITY;
   runId: string | undefined;
   hasFinished = false;
+  /** Whether the owner's last word was not to memorize. */
+  declines = false;
+  declinesInBackup = false;
+  mayBePrivate = false;
 
   #key: string | undefined;
   #spent = 0;
@@ -45,7 +49,9 @@ export class Witness {
     this.#owner.group.journal.check(invariant, holds, `${this.#owner.name} ${problem}`);
   }
 
-  starting({ privacy }: Partial<PeerRequest>): void {
+  starting({ privacy, memorize }: Partial<PeerRequest>): void {
+    this.mayBePrivate ||= Boolean(privacy);
+    if (memorize) this.declines = false;
     this.#life = {
       hasOpened: false,
       hadOtherData: false,
@@ -77,6 +83,8 @@ export class Witness {
     if (event.kind === 'opened') this.#life.hasOpened = true;
     if (['ended', 'converged', 'budgets-spent'].includes(event.kind)) this.hasFinished = true;
     if (event.kind === 'documents' && JSON.stringify(event).includes('"study"')) this.features.add('study');
+    if (event.kind === 'documents' && this.declines)
+      this.#check('choice', !event.training?.study, 'studies after --no-memorize');
     if (event.kind === 'connected' && this.#owner.machine.isBehindNat) this.features.add('rendezvous');
     if (event.kind === 'certified') {
       this.#key ??= this.#readKey();
@@ -119,6 +127,7 @@ export class Witness {
       async (...inputs: Inputs): Promise<Result> => {
         if (isProtected)
           this.#check('noise', Boolean(init.privacy), 'trains on protected data without noise');
+        if (this.declines) this.#check('choice', init.memorize === false, 'trains without its --no-memorize');
         const result = await call(...inputs);
         if (init.trainer) this.features.add('trainer');
         if (init.run.partOf || init.run.delta.localFrom) this.features.add('parts');
