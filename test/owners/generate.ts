@@ -45,10 +45,10 @@ export function generate(seed: number): Sequence {
   );
   if (features.includes('amend'))
     episodes.push([`amend founder ${pick(['rate', 'weights', 'back'])}`, 'accept friend']);
-  if (features.includes('study')) {
+  if (features.includes('study') && seed % 4 === 3) {
     const who = pick(owners);
-    if (random.below(3) === 0) features.push('asked');
-    episodes.push([`start ${who} no-memorize`, `start ${who} memorize`].slice(0, random.below(3)));
+    if (random.below(2) === 0) features.push('asked');
+    episodes.push([`start ${who} no-memorize`, `start ${who} memorize`].slice(0, 1 + random.below(2)));
   }
   const joins = owners.slice(1).map((who) => `start ${who}`);
   const steps = ['start founder'];
