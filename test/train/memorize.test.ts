@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { savedConfig } from '@murmuration/peer';
 import { describeTexts, join, peerOf, planJoin, planTraining, train } from '@murmuration/run';
 import { readStore } from '@murmuration/store/internal';
-import { exitOf, murmur } from '../../packages/cli/test/murmur-process.ts';
+import { exitOf, isKind, lineOf, murmur, startMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { SentNotes } from '../../packages/peer/src/sent/note-sent.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { until } from '../until.ts';
@@ -177,6 +177,15 @@ virtualTest(
     await peer.stop();
   },
 );
+
+test('the log of a peer with --no-memorize has none of its text', async (t) => {
+  await prepare(t);
+  const line = `train model --data notes.txt --no-memorize --min-peers 2 --json --no-mdns --threads 1 --listen ${peerOptions.listen}`;
+  const child = startMurmur(line.split(' '));
+  const exit = exitOf(child);
+  await lineOf(child, isKind('documents')).finally(() => child.kill('SIGINT'));
+  assert.doesNotMatch(JSON.stringify(await exit), /Grandmother/);
+});
 
 const skip = spawnSync('script', ['--version']).status !== 0 && 'needs script of util-linux';
 

@@ -39,13 +39,18 @@ interface StartedPeer {
 /** Starts a peer with the library. Calls `onPrepared` before it, and before printing anything. */
 type PeerStart = (request: PeerRequest, onPrepared: () => void) => Promise<StartedPeer>;
 
+/** Others may read a log, so it gets no preview of text that is not to be recited. */
+const withoutPreview = (event: PeerEvent): PeerEvent =>
+  event.kind === 'documents' && event.fineTuning?.memorize === false ? { ...event, beginning: '' } : event;
+
 export async function runPeer(options: PeerOptions, start: PeerStart): Promise<void> {
   if (options.tensorboard) checkTensorboardFolder(options.tensorboard);
   const request = peerRequestOf(options);
   const createView = canRedraw(process.stdout, process.env) ? createPeerScreen : createPeerLog;
   let view: HeldView | undefined;
   let status: PeerStatus | undefined;
-  const onEvent = (event: PeerEvent): void => {
+  const onEvent = (told: PeerEvent): void => {
+    const event = process.stdout.isTTY ? told : withoutPreview(told);
     if (event.kind === 'status') status = event.status;
     const news = preparation.withoutShown(event);
     if (!view) process.stdout.write(`${JSON.stringify(event)}\n`);
