@@ -1,5 +1,3 @@
-/** The review of a run that is not joined. A visitor fetches its settings and tokenizer, and is gone before the data are read. */
-import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cid, type RunConfig, second } from '@murmuration/base';
@@ -76,7 +74,7 @@ async function visit(
 
 export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
   const own = existingStore(init);
-  const directory = mkdtempSync(join(tmpdir(), 'murmur-plan-'));
+  const directory = join(tmpdir(), `murmur-plan-${crypto.randomUUID()}`);
   let store: Store | undefined;
   try {
     store = openStore({ directory });

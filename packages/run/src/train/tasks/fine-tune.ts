@@ -3,7 +3,7 @@ import { chooseModel } from '../../create/choose-model.ts';
 import type { Request } from '../../create/request.ts';
 import { resolveModelOptions, trainingUse } from '../../create/resolve-model.ts';
 import { knownOf } from '../../create/training-request.ts';
-import { chosenRecipe } from '../chosen-recipe.ts';
+import { chosenRecipe } from '../recipes/chosen-recipe.ts';
 import { rank } from '../recipes/defaults.ts';
 import { sizeOf } from '../recipes/fine-tuning.ts';
 import type { PreparedTask, Task } from './task.ts';

@@ -11,8 +11,8 @@ import { whyPrivate } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 import { localPartOf, modelOfTrunk } from '../../parts/operations.ts';
-import { chosenRecipe } from '../chosen-recipe.ts';
 import { chooseTrunk, partWeights } from '../recipes/choose-trunk.ts';
+import { chosenRecipe } from '../recipes/chosen-recipe.ts';
 import type { ModelSize } from '../recipes/fine-tuning-plan.ts';
 import type { PreparedTask, Task } from './task.ts';
 

@@ -1,11 +1,11 @@
 /** The recipe of fine-tuning follows the founder's choice about memorizing, so the founder is asked first. */
 import { askOwner, audienceOf, reviewData } from '@murmuration/peer/internal';
 import { readTokenizer } from '@murmuration/training';
-import { nameFlag } from '../create/choose-model.ts';
-import { settledDataPaths } from '../create/data-paths.ts';
-import { tokenizerOf } from '../prepare/tokenizer-at.ts';
-import { fineTuningRecipe } from './recipes/fine-tuning.ts';
-import { termsOf } from './recipes/terms.ts';
+import { nameFlag } from '../../create/choose-model.ts';
+import { settledDataPaths } from '../../create/data-paths.ts';
+import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
+import { fineTuningRecipe } from './fine-tuning.ts';
+import { termsOf } from './terms.ts';
 
 async function choiceOf(
   ...[request, model, tokenizer]: Parameters<typeof fineTuningRecipe>
