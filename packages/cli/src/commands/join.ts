@@ -16,14 +16,12 @@ async function showPlan(link: RunLink, options: PeerOptions): Promise<void> {
 }
 
 export function addJoin(program: Command): void {
-  withPeerOptions(
-    program
-      .command('join')
-      .option(
-        '--dry-run',
-        'show what the model could memorize and who can get it, and exit; sends nothing derived from the data',
-      ),
-  )
+  withPeerOptions(program.command('join'))
+    .optionsGroup('Data and evaluation:')
+    .option(
+      '--dry-run',
+      'show what the model could memorize and who can get it, and exit; sends nothing derived from the data',
+    )
     .argument('<link...>', 'run link, as printed by `murmur train`, `murmur start` or `murmur link`')
     .description(
       'Join a run and train on your own data. Your files stay on this machine. The model updates and ' +
