@@ -1,5 +1,6 @@
 /** Asks a new peer's owner about memorizing, before the model is downloaded and before an engine reads the data. */
-import type { Cid, RunConfig } from '@murmuration/base';
+import type { Cid } from '@murmuration/base';
+import { fineTunesText } from '@murmuration/base/internal';
 import { fetchTokenizer } from '../fetching/fetch-run.ts';
 import type { RunNetwork } from '../ports.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
@@ -12,9 +13,6 @@ export interface ChoiceInit {
   choose(memorize: boolean): void;
 }
 
-const isFineTuning = ({ fineTuning, data, model }: RunConfig): boolean =>
-  fineTuning !== undefined || (data.kind === 'text' && model.frozen !== undefined);
-
 export function attachChoice({ onReview, choose }: ChoiceInit, peer: PeerScope): ProcessAttachment {
   const { config, store, life } = peer;
   let studies: boolean | undefined;
@@ -22,7 +20,7 @@ export function attachChoice({ onReview, choose }: ChoiceInit, peer: PeerScope):
     async beforeRun() {
       if (!onReview || config.memorize !== undefined) return;
       const run = await peer.settingsOf(store.runId as Cid);
-      if (!isFineTuning(run)) return;
+      if (!fineTunesText(run)) return;
       const onWait = (): void => peer.onEvent({ kind: 'waiting', for: 'tokenizer' });
       await fetchTokenizer(run, { store, network: peer.network() as RunNetwork, onWait }, life.signal);
       choose(await askOwner(onReview, await reviewInRun(config, run, store, store.runSecret), life.signal));
