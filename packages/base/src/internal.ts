@@ -14,6 +14,7 @@ export {
   whyOff,
 } from './combinations.ts';
 export { maskedParametersMax, maskedTraffic } from './masked-size.ts';
+export { problemOfFields, replacingFields } from './named-fields.ts';
 export { genesisHeightOf, originOf, skippedRoundsOf } from './run-lineage.ts';
 export { cid as cidSchema, peerId as peerIdSchema } from './schemas.ts';
 export {

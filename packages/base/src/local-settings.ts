@@ -12,6 +12,9 @@ import * as z from 'zod';
 const textSettings = {
   /** The column or field with the text, in tables and JSON. By default it is detected by name and content. */
   field: z.string().min(1).nullable().default(null),
+  /** Both in place of `field`: each record is a conversation of this prompt and this answer. */
+  promptField: z.string().min(1).nullish(),
+  answerField: z.string().min(1).nullish(),
   /** Whose replies are learned from chat exports. By default the owner of each export, or else whoever wrote most. */
   speaker: z.string().min(1).nullish(),
 };

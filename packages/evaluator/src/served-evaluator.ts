@@ -1,4 +1,5 @@
 import { textSettingsOf } from '@murmuration/base';
+import { replacingFields } from '@murmuration/base/internal';
 import { type EvaluationRequest, shareFiles } from '@murmuration/datasets';
 import { copyVector, currentLocal, type Head, nameOfVector, valuesAt } from '@murmuration/parameters';
 import type { RunModel, TrainerParts, TrainingState } from '@murmuration/training';
@@ -114,7 +115,11 @@ export function serveEvaluator(
       // A folder to train on may have got new files.
       (shareFiles(data, init.trainedOn ?? init.data) && shareFiles(data, own.filesRead?.() ?? data));
     const { part = isTrainedOn ? 'held-out' : 'all' } = options;
-    const settings = { ...(isTrainedOn && textSettingsOf(init)), ...textSettingsOf(options) };
+    const settings = textSettingsOf({
+      ...(isTrainedOn && init),
+      ...textSettingsOf(options),
+      ...replacingFields(options),
+    });
     return { ...settings, data, part };
   }
 

@@ -35,6 +35,8 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   const { saved, runId: known } = earlierLife(directory, init.runId);
   // The store records the retention.
   const { retention, ...settled } = { ...saved, ...given(init.config) };
+  // Version 0.7.0 refuses saved keys that it does not know, even with null.
+  for (const key of ['promptField', 'answerField'] as const) settled[key] ??= undefined;
   const hasNewSites = Boolean(settled.sites) && !saved.sites;
   // Saved, or a later command without the proxy or `--privacy` would contact the DHT.
   if (declinesRendezvous({ ...parsePeerConfig(settled), hasNewSites })) settled.rendezvous = false;

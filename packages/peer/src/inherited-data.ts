@@ -14,7 +14,7 @@ const pathsOf = ({ data = [], evaluate = [] }: Chosen): readonly string[] => [..
 /** Among the chosen and the saved paths. A path may have moved, and keeps its last name. */
 export function inheritedPaths(store: Pick<Settings, 'getSetting'>, chosen: Chosen): readonly string[] {
   const saved = savedConfig(store);
-  if (saved.field && !chosen.field) return [];
+  if ((saved.field || saved.answerField) && !chosen.field) return [];
   const names = new Set(
     (getJson<string[]>(store, inheritedSetting) ?? pathsOf(saved)).map((path) => basename(path)),
   );

@@ -81,6 +81,7 @@ Examples:
   murmur data show ~/texts
   murmur data show ~/texts --store my-run
   murmur data show answers.csv --field answer
+  murmur data show tickets.csv --prompt-field text --answer-field category
   murmur data show result.json --speaker 'Ada Miller'
   murmur data show notes.csv --privacy epsilon=8,unit=patient
   murmur data show cohort.xlsx --label outcome > schema.toml

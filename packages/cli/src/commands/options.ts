@@ -129,6 +129,14 @@ const textOptions = (): Record<keyof TextSettings, Option> => ({
     '--field <name>',
     'column or JSON field that contains the text (default: detected by name and content)',
   ),
+  promptField: new Option(
+    '--prompt-field <name>',
+    'column or JSON field that contains the prompt; needs --answer-field',
+  ),
+  answerField: new Option(
+    '--answer-field <name>',
+    'column or JSON field that contains the answer to learn; needs --prompt-field',
+  ),
   speaker: new Option(
     '--speaker <name>',
     'whose replies to train on in Telegram, WhatsApp, Discord and Slack exports (default: the owner ' +

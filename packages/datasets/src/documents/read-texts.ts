@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { textSettingsOf } from '@murmuration/base';
+import { problemOfFields } from '@murmuration/base/internal';
 import { DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
 import { type FilePath, type FoundFiles, findFiles } from './find-files.ts';
 import type { ReadingOptions } from './formats/reading.ts';
@@ -101,6 +102,8 @@ export async function readTexts(
   taker: TextTaker,
   options: ReadingOptions = {},
 ): Promise<DocumentsReport> {
+  const problem = problemOfFields(options);
+  if (problem) throw new DocumentsError(problem, { code: 'no-documents', paths });
   const found = findFiles(paths);
   const reading = new Reading(found, taker, options);
   for (const path of found.files) {

@@ -1,4 +1,5 @@
 import { unreadFieldsMax } from '../defaults.ts';
+import { isClassField, pairRemedy } from './conversations/named-pair.ts';
 import { droppedInWords, skippedInWords } from './formats/row-check.ts';
 import type { Amount, DocumentsReport, LeftFile } from './report.ts';
 import type { ChatSpeakers, ReadFile } from './text-taker.ts';
@@ -16,10 +17,12 @@ const sum = (amount: Amount, { documents, bytes }: ReadFile, tokens: number): Am
 function fieldWarnings(files: readonly ReadFile[]): readonly string[] {
   const groups = Map.groupBy(files, ({ unread = [], keptField }) => {
     const fields = `text fields that are not trained on: ${unread.map((name) => JSON.stringify(name)).join(', ')}`;
+    const answer = JSON.stringify(unread.find(isClassField) ?? unread[0]);
     return keptField === undefined
-      ? `${fields}. To train on one, merge it into the text, or beside a prompt name it "context" or "reasoning".`
+      ? `${fields}. To learn ${answer} as the answer, pass \`--prompt-field NAME --answer-field ${answer}\`. ` +
+          'Or merge a field into the text, or beside a prompt name it "context" or "reasoning".'
       : `this peer keeps training on ${JSON.stringify(keptField)}, as before the upgrade${unread.length > 0 ? `; ${fields}` : ''}. ` +
-          'Choose with --field, or name a pair "prompt" and "completion".';
+          `Choose with --field, or a pair with ${pairRemedy}.`;
   });
   const all = Array.from(
     groups,

@@ -25,7 +25,7 @@ const sampleBytes: number = 8 * KiB;
  * stands for its offer.
  */
 export async function measureParts(access: PartsAccess, options: MeasureOptions): Promise<PartLosses> {
-  const { directory, data, threads, onPart, field, speaker } = options;
+  const { directory, data, threads, onPart, field, promptField, answerField, speaker } = options;
   await access.haveTrunk();
   const losses = new Map<string, readonly number[]>();
   return withOffline(
@@ -35,6 +35,8 @@ export async function measureParts(access: PartsAccess, options: MeasureOptions)
         onPart?.(name);
         const settings = {
           ...(field && { field }),
+          ...(promptField && { promptField }),
+          ...(answerField && { answerField }),
           ...(speaker && { speaker }),
           bytesMax: sampleBytes,
         };

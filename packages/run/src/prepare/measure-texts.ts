@@ -35,6 +35,8 @@ export interface TextMeasure {
   readonly isExact: boolean;
   /** Whether the conversations have reasoning to learn. Present if the template has a switch that was not given. */
   readonly thinking?: boolean;
+  /** Fields that are not learned, in words; absent where all are, or where only a sample was read. */
+  readonly warnings?: readonly string[];
 }
 
 const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
@@ -44,7 +46,7 @@ async function sampleInto(
   sampleOf: (piece: TextPiece) => SampledTexts,
   samples: readonly SampledTexts[],
   { paths, ...options }: MeasureTextsOptions,
-): Promise<number> {
+): Promise<Pick<TextMeasure, 'warnings'> & { readonly share: number }> {
   const { noText, readTexts } = await import('@murmuration/datasets');
   const enough = new AbortController();
   let share = 1;
@@ -68,10 +70,11 @@ async function sampleInto(
       },
     });
     if (report.documents === 0 && !enough.signal.aborted) throw noText(paths, report.left);
+    if (report.warnings) return { share, warnings: report.warnings };
   } catch (error) {
     if (!enough.signal.aborted) throw error;
   }
-  return share;
+  return { share };
 }
 
 /** Throws `TokenizerError`, and `DocumentsError` for a path where nothing is, or no text. */
@@ -82,7 +85,7 @@ export async function measureTexts(options: MeasureTextsOptions): Promise<TextMe
   const tried = options.thinking === undefined ? withThinking(source, true) : undefined;
   let tokenizer = typeof given === 'object' ? given : tokenizerOf(tried ?? source, options.thinking);
   const [chats, plain] = [new SampledTexts(sampledBytesMax), new SampledTexts(sampledBytesMax)];
-  const share = await sampleInto(
+  const { share, warnings } = await sampleInto(
     ({ turns }) => (turns && tokenizer.arrange ? chats : plain),
     [chats, plain],
     options,
@@ -110,5 +113,6 @@ export async function measureTexts(options: MeasureTextsOptions): Promise<TextMe
     textTokens: Math.round((sampledTokens * plain.bytes) / Math.max(1, sampledBytes) / share),
     isExact: share === 1 && [chats, plain].every(({ count, pieces }) => count === pieces.length),
     ...(thinking !== undefined && { thinking }),
+    ...(warnings && { warnings }),
   };
 }

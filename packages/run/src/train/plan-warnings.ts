@@ -6,12 +6,13 @@ import { flagOf, type Recipe } from '../create/settings.ts';
 import type { TaskName } from './tasks/tasks.ts';
 
 const ofGraphs = ['samples', 'loss', 'mode', 'tokens', 'targets', 'tying'] as const;
-const ofModelFiles = [...ofGraphs, 'train', 'tokenizer', 'context', 'speaker', 'field'] as const;
+const ofChats = ['speaker', 'promptField', 'answerField'] as const;
+const ofModelFiles = [...ofGraphs, 'train', 'tokenizer', 'context', ...ofChats, 'field'] as const;
 
 export const ignoredSettings: Readonly<Record<TaskName, readonly (keyof Request)[]>> = {
   part: [...ofGraphs, 'classes', 'label', 'schema', 'duration', 'horizon'],
   survival: ofModelFiles,
-  encoder: [...ofGraphs, 'thinking', 'tokenizer', 'speaker'],
+  encoder: [...ofGraphs, 'thinking', 'tokenizer', ...ofChats],
   table: ofModelFiles,
   onnx: ['schema'],
   'fine-tune': ['mode'],

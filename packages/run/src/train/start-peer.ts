@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { describeIssues, noTextSettings, textSettingsOf } from '@murmuration/base';
+import { problemOfFields, replacingFields } from '@murmuration/base/internal';
 import {
   createPeer,
   type Peer,
@@ -68,10 +69,13 @@ export function peerInitOf(request: PeerRequest): PeerInit {
   } = request;
   const { error } = unchecked.safeParse(request);
   if (error) throw badOption(`Invalid request: ${describeIssues(error, request)}`);
+  const problem = problemOfFields(given);
+  if (problem) throw badOption(problem);
   rendezvousOf(parsePeerConfig(given));
   const { data, evaluate, allow, tls, launch, trainer } = given;
   const config = {
     ...given,
+    ...replacingFields(given),
     // The saved text settings describe the saved data, and the saved launcher the saved trainer.
     ...(data && { data: settledDataPaths(data), ...noTextSettings, ...textSettingsOf(given) }),
     ...(trainer !== undefined && { launch: launch ?? null }),

@@ -16,7 +16,7 @@ export interface Conversation {
 
 /** A record with nothing to learn: its answers are bad, none is preferred, or it has none. */
 export interface Dropped {
-  readonly dropped: 'bad' | 'undecided' | 'unanswered';
+  readonly dropped: 'bad' | 'undecided' | 'unanswered' | 'incomplete';
 }
 
 function readable({ role, content, reasoning, toolCalls = [] }: Said): string {

@@ -13,9 +13,15 @@ export interface FormatOptions extends TextSettings {
   readonly rows: RowCheck;
 }
 
+type Naming = Pick<FormatOptions, keyof TextSettings | 'units'>;
+
+/** The text field, or the prompt's and the answer's, where people named them. */
+export const learnedFields = ({ field, promptField, answerField }: TextSettings): readonly string[] =>
+  [field, promptField, answerField].filter((name) => name !== undefined);
+
 /** Names of fields that people gave: a table has all of them. */
-export const namedFields = ({ field, units }: Pick<FormatOptions, 'field' | 'units'>): readonly string[] =>
-  [field, requiredFieldOf(units)].filter((name) => name !== undefined);
+export const namedFields = (options: Naming): readonly string[] =>
+  [...learnedFields(options), requiredFieldOf(options.units)].filter((name) => name !== undefined);
 
 /** How the text in one kind of file is read. */
 export interface Format {
@@ -24,7 +30,7 @@ export interface Format {
   /**
    * By the content. The name's extension, or the fields that people named, may decide where the content leaves it open.
    */
-  matches(file: SourceFile, options: Pick<FormatOptions, 'field' | 'units'>): boolean | Promise<boolean>;
+  matches(file: SourceFile, options: Naming): boolean | Promise<boolean>;
   /**
    * The text of a document; or piece by piece what may be more than memory holds. Throws `LeftOut` with the reason if
    * there is no text in it; any other error says that the file is damaged.

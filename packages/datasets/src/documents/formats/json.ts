@@ -4,7 +4,7 @@ import { parseJson } from '../../parse-json.ts';
 import { conversationIn, isTaskField } from '../conversations/conversation.ts';
 import { isFields, UnknownShape } from '../conversations/fields.ts';
 import type { TextContent } from '../source/source-file.ts';
-import { type Format, type FormatOptions, namedFields } from './format.ts';
+import { type Format, type FormatOptions, learnedFields, namedFields } from './format.ts';
 import { elementsIn } from './json-list.ts';
 import {
   asRecord,
@@ -36,8 +36,8 @@ function isConversation(record: FileRecord): boolean {
 
 /** An object is one text, one conversation, or has a list of them in one of its fields, or one in each. */
 function recordsOfObject(record: FileRecord, options: FormatOptions): readonly FileRecord[] {
-  const { field, rows } = options;
-  const hasField = field !== undefined && valueIn(record, field) !== undefined;
+  const { rows } = options;
+  const hasField = learnedFields(options).some((field) => valueIn(record, field) !== undefined);
   if (hasField || hasText(record) || isConversation(record)) return [record];
   const values = Object.values(record);
   const [longest = []] = values

@@ -4,10 +4,11 @@ import { documentBytesMax, sampledRecords } from '../../defaults.ts';
 import { LeftOut, WithoutUnit } from '../../errors.ts';
 import { isConversationField, isTaskField } from '../conversations/conversation.ts';
 import { isMarkField } from '../conversations/marks.ts';
+import { isClassField, pairCompanions } from '../conversations/named-pair.ts';
 import { isPreferenceField } from '../conversations/preferences.ts';
 import { isSideField } from '../conversations/side-fields.ts';
 import type { Parts, SourceFile } from '../source/source-file.ts';
-import type { Format } from './format.ts';
+import { type Format, learnedFields } from './format.ts';
 import type { ParquetFile } from './parquet-rows.ts';
 import { requiredFieldOf } from './reading.ts';
 import { nameLike } from './record-owners.ts';
@@ -142,12 +143,17 @@ export const parquet: Format = {
       }
       return textsOfRecords(counted(recordsOf(file, [...read]), rows, owner), options);
     }
-    if (field !== undefined) {
-      const column = columnOf(field);
-      if (!column) throw new LeftOut(missing(field));
+    const named = learnedFields(options).map((name) => {
+      const column = columnOf(name);
+      if (!column) throw new LeftOut(missing(name));
+      return column;
+    });
+    if (named.length > 0) {
       const isRelated = (name: string): boolean =>
-        isTaskField(name) || name === 'tools' || (isPreferenceField(field) && isPreferenceField(name));
-      yield* textsIn([column, ...children.filter(({ element }) => isRelated(element.name))]);
+        field === undefined
+          ? pairCompanions.includes(name)
+          : isTaskField(name) || name === 'tools' || (isPreferenceField(field) && isPreferenceField(name));
+      yield* textsIn([...named, ...children.filter(({ element }) => isRelated(element.name))]);
       return;
     }
     const candidates = children.filter(mayHaveText);
@@ -162,6 +168,8 @@ export const parquet: Format = {
         (units && isTextName(name) && candidates.some((each) => each.element.name === name)),
     );
     if (columns.length === 0) throw new LeftOut(withoutText);
+    if (found.some(isTextName))
+      rows.noteUnread(names.filter((name) => isClassField(name) && name !== owner?.element.name));
     yield* textsIn(columns, first);
   },
 };

@@ -19,14 +19,15 @@ import { givenIn, isFields, isGiven, snakeCase, UnknownShape, unquoted } from '.
 import { lowGradeAmong } from '../conversations/grades.ts';
 import { isMarkedBad } from '../conversations/marks.ts';
 import { isMessages } from '../conversations/messages.ts';
+import { isClassField, pairIn, pairRemedy } from '../conversations/named-pair.ts';
 import { isPreferenceField, isRejectedField, preferenceIn } from '../conversations/preferences.ts';
 import type { Conversation, Dropped } from '../conversations/turns.ts';
-import type { FormatOptions } from './format.ts';
+import { type FormatOptions, learnedFields } from './format.ts';
 import { requiredFieldOf } from './reading.ts';
 import { nameLike, RecordOwners } from './record-owners.ts';
 import { nothingLeftInWords } from './row-check.ts';
 import { TextBatch, type Texts } from './texts.ts';
-import { unreadFieldsIn, words } from './unread-fields.ts';
+import { classFieldsIn, unreadFieldsIn, words } from './unread-fields.ts';
 
 export type FileRecord = Readonly<Record<string, unknown>>;
 
@@ -89,7 +90,7 @@ export const flattened = (record: FileRecord, depth = 0): FileRecord =>
   );
 
 const textMaybeIn = (field: string): LeftOut =>
-  new LeftOut(`no recognized text field: try \`--field ${field}\``);
+  new LeftOut(`no recognized text field: try \`--field ${field}\`, or ${pairRemedy}`);
 
 /** Text within other fields counts where it is called so. Throws `LeftOut` if people have to say that it is one. */
 function nestedTextFieldOf(records: readonly FileRecord[]): string | undefined {
@@ -99,7 +100,7 @@ function nestedTextFieldOf(records: readonly FileRecord[]): string | undefined {
 }
 
 /** Why a table or a list is left out. */
-export const withoutText = 'numbers and short values: name the text field "text", "content" or "messages"';
+export const withoutText: string = `numbers and short values: name the text field "text", "content" or "messages", or pass ${pairRemedy}`;
 
 /** What a field says, also one within others: `data.text`. */
 export function valueIn(record: FileRecord, field: string): unknown {
@@ -171,16 +172,31 @@ function ownText(record: FileRecord): Found {
   );
 }
 
+const without = (record: FileRecord, fields: readonly string[]): FileRecord =>
+  Object.fromEntries(Object.entries(record).filter(([name]) => !fields.includes(name)));
+
+/** By the text field, or by those of prompt and answer. */
+function namedText(fields: readonly string[]): TextOf {
+  const [field, isPair] = [fields.at(-1) as string, fields.length > 1];
+  if (field.split('.').some((name) => isRejectedField(name) && /reject|preferred/i.test(name)))
+    throw new LeftOut(
+      `the field "${field}" contains rejected answers, which are never trained on: ` +
+        (isPair ? 'choose another `--answer-field`' : 'omit `--field`'),
+    );
+  if (!isPair) return (record) => namedFieldIn(record, field);
+  return (record) => {
+    const preference =
+      isPreferenceField(field) && !isClassField(field) && preferenceIn(givenIn(record), false);
+    if (preference && preference.field !== snakeCase(field)) return { dropped: 'bad' };
+    const values = fields.map((name) => valueIn(record, name));
+    const used = preference ? [...fields, ...Object.keys(record).filter(isPreferenceField)] : fields;
+    return pairIn(values, without(record, used), isClassField(field));
+  };
+}
+
 /** Finds out by the first records where the text is. Throws `LeftOut` where that is not clear. */
-function chooseText(first: readonly FileRecord[], { field, isInherited, rows }: FormatOptions): TextOf {
+function chooseText(first: readonly FileRecord[], { isInherited, rows }: FormatOptions): TextOf {
   const names = namesIn(first);
-  if (field !== undefined) {
-    if (field.split('.').some((name) => isRejectedField(name) && /reject|preferred/i.test(name)))
-      throw new LeftOut(
-        `the field "${field}" contains rejected answers, which are never trained on: omit \`--field\``,
-      );
-    return (record) => namedFieldIn(record, field);
-  }
   const isChat = names.some(isConversationField);
   const fields = textFieldsOf(first);
   const found = fields[0] ?? (names.some(isConversationColumn) ? undefined : nestedTextFieldOf(first));
@@ -203,12 +219,12 @@ function chooseText(first: readonly FileRecord[], { field, isInherited, rows }: 
   if (fields.length > 1)
     throw new LeftOut(
       `several text fields: ${fields.join(', ').slice(0, shownNamesMax)}. ` +
-        'Choose one with `--field`, or name a pair "prompt" and "completion"',
+        `Choose one with \`--field\`, or a pair with ${pairRemedy}`,
     );
   if (lacksAnswers)
     throw new LeftOut(
       `the field "${found}" contains questions, but no answer field was recognized. ` +
-        'Name the fields "question" and "answer", or choose one with `--field`',
+        `Choose a pair of ${names.join(', ').slice(0, shownNamesMax)} with ${pairRemedy}, or one with \`--field\``,
     );
   return text;
 }
@@ -235,6 +251,7 @@ const droppedInWords: Readonly<Record<Dropped['dropped'], string>> = {
   bad: 'records that are marked as bad',
   undecided: 'records without a preferred answer',
   unanswered: 'records without an answer',
+  incomplete: 'records without a prompt or an answer',
 };
 
 /**
@@ -245,7 +262,9 @@ export async function* textsOfRecords(
   records: AsyncIterable<Iterable<FileRecord>>,
   options: FormatOptions,
 ): AsyncGenerator<Texts> {
-  const { field, units, rows, isInherited } = options;
+  const { answerField = '', units, rows, isInherited } = options;
+  const named = learnedFields(options);
+  const isOther = (name: string): boolean => name !== units?.field;
   const owners = new RecordOwners(units, rows);
   const batch = new TextBatch();
   const first: FileRecord[] = [];
@@ -260,7 +279,7 @@ export async function* textsOfRecords(
     const text = found && 'text' in found ? found.text : undefined;
     const owner = owners.of(unitIn(record, units?.field), { number: count, text });
     if (owner && (!found || text !== undefined))
-      rows.noteUnread(unreadFieldsIn(record, text ?? '').filter((name) => name !== units?.field));
+      rows.noteUnread(unreadFieldsIn(record, text ?? '').filter(isOther));
     if (!owner || !found) return;
     if (found instanceof UnknownShape) {
       // The first records show what the file is, unless each one counts for itself.
@@ -268,26 +287,32 @@ export async function* textsOfRecords(
         throw new LeftOut(`unsupported record format: record ${count} has ${found.message}`);
       rows.drop('records in an unsupported format');
     } else if ('dropped' in found) rows.drop(droppedInWords[found.dropped]);
-    else if (found.turns && hasLowGrade(record)) rows.drop('answers with a low rating');
+    else if (found.turns && !isClassField(answerField) && hasLowGrade(without(record, named)))
+      rows.drop('answers with a low rating');
     else {
       if (found.hasBadAnswer) rows.drop('bad answers in otherwise usable conversations');
+      if (!found.turns && named.length === 0)
+        rows.noteUnread(classFieldsIn(record, found.text).filter(isOther));
       batch.add(found.text, { ...found, ...owner });
     }
   };
   /** Why the file is left out, if no record turns out to have a text. */
   let whyEmpty = new LeftOut(withoutText);
+  let missing: string | undefined;
   const choose = (): void => {
     const unitField = requiredFieldOf(units);
     if (unitField !== undefined && first.every((record) => unitIn(record, unitField) === undefined))
       throw new WithoutUnit(fieldMissing(unitField, namesIn(first)));
-    if (field !== undefined && first.every((record) => valueIn(record, field) === undefined)) {
-      whyEmpty = new LeftOut(fieldMissing(field, namesIn(first)));
+    missing = named.find((field) => first.every((record) => valueIn(record, field) === undefined));
+    if (missing !== undefined) {
+      whyEmpty = new LeftOut(fieldMissing(missing, namesIn(first)));
       if (!units) throw whyEmpty;
     }
-    const isOwn = units !== undefined && field === undefined;
+    const isOwn = units !== undefined && named.length === 0;
     const maybeText = isOwn ? textFieldOf(first) : undefined;
     if (maybeText !== undefined) whyEmpty = textMaybeIn(maybeText);
-    textOf = isOwn ? ownText : chooseText(first, options);
+    if (named.length > 0) textOf = namedText(named);
+    else textOf = isOwn ? ownText : chooseText(first, options);
     // With differential privacy no record may decide about another: each shows its own scale.
     hasLowGrade = units ? (record) => lowGradeAmong([record])(record) : lowGradeAmong(first);
     for (const record of first.splice(0)) add(record);
@@ -307,7 +332,8 @@ export async function* textsOfRecords(
   if (!textOf) choose();
   if (!batch.isEmpty) yield batch.take();
   else if (hasTexts) return;
-  else if (rows.dropped.length > 0) throw new LeftOut(nothingLeftInWords(rows.dropped));
+  else if (rows.dropped.length > 0 && missing === undefined)
+    throw new LeftOut(nothingLeftInWords(rows.dropped));
   else throw whyEmpty;
 }
 

@@ -2,6 +2,7 @@
 import { comparedCharacters, comparedTextsMax, nestedFieldsMax } from '../../defaults.ts';
 import { isAnswerField, isTaskField } from '../conversations/conversation.ts';
 import { type Fields, isFields, isGiven, unquoted } from '../conversations/fields.ts';
+import { isClassField } from '../conversations/named-pair.ts';
 
 /** Codes and addresses have letters, but no words. Some scripts have no spaces. */
 export const words: RegExp =
@@ -21,6 +22,12 @@ function isIn(learned: string, text: string): boolean {
     .replace(/^.*\n\nAssistant: /s, '');
   return learned.includes(end) || learned.includes(JSON.stringify(end).slice(1, -1));
 }
+
+/** Beside a plain text, a class may be meant as its answer, though it has no words. */
+export const classFieldsIn = (record: Fields, learned: string): readonly string[] =>
+  Object.keys(record).filter(
+    (name) => isClassField(name) && isGiven(record[name]) && record[name] !== learned,
+  );
 
 /** Nested ones are named like `meta.title`. A list or a tree of messages is learned if any text in it is. */
 export function* unreadFieldsIn(record: Fields, learned: string, depth = 0): Generator<string> {

@@ -132,7 +132,10 @@ test('where records count for themselves, none decides where others have their t
   assert.deepEqual(new Set(all.units), new Set([undefined]));
   const unnamed = lines(visits.map(({ text }) => ({ remark: text })));
   const { documents, reasons } = await readUnits(t, { 'a.jsonl': unnamed }, { units: {} });
-  assert.deepEqual([documents, reasons], [0, ['no recognized text field: try `--field remark`']]);
+  assert.deepEqual(
+    [documents, reasons],
+    [0, ['no recognized text field: try `--field remark`, or `--prompt-field NAME --answer-field NAME`']],
+  );
   const named = await readUnits(t, { 'a.jsonl': unnamed }, { units: {}, field: 'remark' });
   assert.equal(named.documents, 3);
 });

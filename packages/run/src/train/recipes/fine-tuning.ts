@@ -70,6 +70,7 @@ export async function fineTuningRecipe(
   const data =
     paths &&
     (await measureTexts({ ...dataSettingsOf(request), paths, tokenizer, thinking: fixed }).catch(nameFlag));
+  for (const warning of data?.warnings ?? []) notify(request, `Warning: ${warning}`);
   const thinks = fixed ?? data?.thinking;
   const thinking = thinks !== undefined && ({ thinking: thinks ? 'on' : 'off' } as const);
   // A trunk that was trained with its parts has no abilities of its own.

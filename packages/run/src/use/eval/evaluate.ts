@@ -83,9 +83,11 @@ export async function evaluate(
     async (offline) => {
       const { engine, run } = offline;
       const { checkReport, writeReport } = await import('./write-report.ts');
+      const { withSavedPair } = await import('./saved-pair.ts');
       if (report !== undefined) await checkReport(report, offline, options);
       const results = await measureEach(async (path) => {
-        const samples = { ...settings, data: [path], ...(part && { part }) };
+        const text = await withSavedPair(settings, offline.store, path);
+        const samples = { ...text, data: [path], ...(part && { part }) };
         const withKept = run.fineTuning !== undefined && path === options.data.at(-1);
         const result = await engine.evaluate({ ...samples, withKept, withImportance: true });
         return { ...result, ...(await againstBase(offline, { ...samples, examples }, result)) };

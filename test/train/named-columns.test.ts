@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { copyFileSync, writeFileSync } from 'node:fs';
+import type { TestContext } from 'node:test';
+import { createRandom } from '@murmuration/base';
+import { savedConfig } from '@murmuration/peer';
+import { evaluate, planTraining, train } from '@murmuration/run';
+import { readStore } from '@murmuration/store/internal';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { virtualTest } from '../virtual-test.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
+
+const words = 'swift wren heron crane robin finch raven stork eagle swan owl lark'.split(' ');
+const pair = { promptField: 'text', answerField: 'category' };
+const request = { ...peerOptions, model: 'model', data: ['train.csv'], rounds: 1, replay: 0 };
+
+function writeTable(file: string, header = 'text,category', seed = file): void {
+  const random = createRandom(seed);
+  const text = (length) => Array.from({ length }, () => words[random.below(words.length)]).join(' ');
+  writeFileSync(file, [header, ...Array.from({ length: 30 }, () => `${text(9)},${text(1)}`)].join('\n'));
+}
+
+async function prepare(t: TestContext): Promise<void> {
+  enterFolder(t);
+  writeTable('train.csv');
+  await writeTinyChatModel('model', words.join(' '), { width: 8, layers: 1 });
+}
+
+/** Runs the peer to the run's end, and returns how its first text begins. */
+async function beginningWith(options: object): Promise<string> {
+  const [done, events] = [new AbortController(), []];
+  const onEvent = (event) => events.push(event) && event.kind === 'ended' && done.abort();
+  await (await train({ ...peerOptions, ...options, signal: done.signal, onEvent })).peer.finished;
+  return events.find(({ kind }) => kind === 'documents').beginning;
+}
+
+virtualTest('the plan names a column that is not learned, and the options that learn it', async (t) => {
+  await prepare(t);
+  const notices = [];
+  const onProgress = ({ message }) => message && notices.push(message);
+  assert.equal((await planTraining({ ...request, ...pair, onProgress })).data.conversations, 30);
+  assert.doesNotMatch(notices.join(), /not trained on/);
+  await planTraining({ ...request, onProgress });
+  assert.equal(notices.filter((notice) => notice.includes('not trained on')).length, 1);
+  assert.match(notices.join(), /not trained on: "category".*--answer-field "category"/);
+  await assert.rejects(planTraining({ ...request, answerField: 'category' }), { code: 'bad-option' });
+});
+
+virtualTest('named columns are saved, apply to test data, and are replaced as a whole', async (t) => {
+  await prepare(t);
+  const first = await beginningWith({ ...request, ...pair });
+  assert.match(first, /^user: .*assistant: /s);
+  assert.equal(await beginningWith({}), first);
+
+  writeTable('test.csv');
+  writeTable('renamed.csv', 'prompt,completion', 'test.csv');
+  const measure = (data, more = {}) =>
+    evaluate({ directory: 'peer', examples: 0, part: 'all', data, ...more });
+  const [named, renamed, own] = await measure(['test.csv', 'renamed.csv', 'train.csv']);
+  assert.equal(named.loss, renamed.loss);
+  assert.notEqual((await measure(['train.csv'], { field: 'text' }))[0].loss, own.loss);
+
+  assert.match(
+    await beginningWith({ promptField: 'category', answerField: 'text' }),
+    /^user: \w+\s+assistant/,
+  );
+  assert.doesNotMatch(await beginningWith({ field: 'text' }), /assistant/);
+  assert.ok(!('answerField' in readStore('peer', savedConfig)));
+});
+
+virtualTest('private pairs are recognized whichever columns are read', async (t) => {
+  await prepare(t);
+  await beginningWith({ ...request, ...pair, privacy: { epsilon: 8, delta: 1e-6, unit: 'row' } });
+  copyFileSync('train.csv', 'copy.csv');
+  writeTable('renamed.csv', 'prompt,completion', 'train.csv');
+  for (const [at, more] of [{}, pair, { data: ['renamed.csv'] }].entries())
+    await assert.rejects(
+      beginningWith({ ...request, directory: `other-${at}`, data: ['copy.csv'], ...more }),
+      { code: 'data-protected' },
+    );
+});
