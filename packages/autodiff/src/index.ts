@@ -40,7 +40,6 @@ export {
   storedWidths,
 } from './frozen/frozen-weights.ts';
 export { type IntegerMatrix, quantizingGraph, withIntegerProducts } from './frozen/integer-products.ts';
-export { quantizedMatrices } from './frozen/matrix-quantizer.ts';
 export { readStored } from './frozen/read-stored.ts';
 export { readWeights, storedPieces, storeWeights } from './frozen/store-weights.ts';
 export { checkOperators, type OperatorSupport, operatorSupport } from './operator-support.ts';

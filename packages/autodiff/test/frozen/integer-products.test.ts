@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, int, type Model, writeModel } from '@murmuration/onnx';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
-import { quantizedMatrices, quantizingGraph, withIntegerProducts } from '../../src/index.ts';
+import { quantizingGraph, withIntegerProducts } from '../../src/index.ts';
+import { quantizedMatrices } from '../../src/internal.ts';
 
 const [from, to] = [64, 40];
 

@@ -1,0 +1,2 @@
+/** For our other packages only: any release may change these. */
+export { quantizedMatrices } from './frozen/matrix-quantizer.ts';
