@@ -26,6 +26,7 @@ export async function checkTexts(
   const padding = files.unit === undefined && model ? undefined : fillerTarget;
   const ignored = (model && classesOf(model)?.ignore) ?? padding;
   const reading = readingOf({
+    memorize: files.memorize,
     splitSeed: run?.runId ?? '',
     ignored,
     modelContext: model && contextIn(model),
@@ -34,10 +35,9 @@ export async function checkTexts(
   try {
     const context = run?.data.context ?? Number.MAX_SAFE_INTEGER;
     return planText(corpus, {
-      paths: files.paths,
+      ...files,
       context,
       ignored,
-      unit: files.unit,
       isInherited: files.inherits !== undefined,
     }).report;
   } finally {

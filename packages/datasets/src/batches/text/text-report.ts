@@ -1,6 +1,8 @@
 /** What a peer's text comes to as samples, and what its owner should know of that: for `start` and `data show` alike. */
 
 import { EngineError } from '@murmuration/base';
+import type { Tokenizer } from '@murmuration/tokenizer';
+import { type MaskedStream, maskedStream } from '../../masking/masked-stream.ts';
 import { type ConversationFit, planSamples, type SamplePlan } from '../../sampling/sample-plan.ts';
 import { createSampler } from '../../sampling/sampler.ts';
 import type { TokenStream } from '../../sampling/token-stream.ts';
@@ -52,11 +54,26 @@ export const reportAsStudied = (
   warnings: report.warnings.filter((warning) => warning !== noValidation),
 });
 
+const repeatsLearned =
+  'Most answers repeat the answer to another prompt, so they count as class labels: the model learns repeated ' +
+  'sentences word for word, despite --no-memorize. Remove those that are confidential, or use --privacy.';
+
+const reportAsMasked = (
+  report: TextSamplesReport,
+  { repeatedTokens, learnsRepeats }: MaskedStream,
+): TextSamplesReport => ({
+  ...report,
+  masked: { repeatedTokens },
+  warnings: [...report.warnings, ...(learnsRepeats ? [repeatsLearned] : [])],
+});
+
 const isEmpty = ({ starts, text }: SamplePlan): boolean => starts.length === 0 && text.length < 2;
 
 export interface PlannedText {
   /** The stream that `plan` is of. */
   readonly training: TokenStream;
+  /** The same with the masks of `memorize: false`. */
+  readonly learned: TokenStream;
   readonly plan: SamplePlan;
   readonly report: TextSamplesReport;
 }
@@ -70,6 +87,8 @@ export function planText(
     readonly ignored: number | undefined;
     readonly unit?: string | undefined;
     readonly isInherited?: boolean;
+    readonly memorize?: boolean | undefined;
+    readonly tokenizer: Tokenizer;
   },
 ): PlannedText {
   const { paths, context, ignored } = options;
@@ -100,5 +119,11 @@ export function planText(
   const [span] = training.spans?.() ?? [];
   if (span && ignored === undefined) warnings.push(noLossMask);
   const { windows: samples, tokens } = createSampler(training, { ...options, plan, batch: 1, seed: '' });
-  return { training, plan, report: { samples, tokens, conversations, hasValidation, warnings } };
+  const report = { samples, tokens, conversations, hasValidation, warnings };
+  // With privacy units a sample must depend on its own unit alone.
+  if (options.memorize !== false || ignored === undefined || options.unit !== undefined)
+    return { training, learned: training, plan, report };
+  const learned = maskedStream(training, options.tokenizer);
+  const learnedPlan = { ...plan, text: planSamples(learned, options).text };
+  return { training, learned, plan: learnedPlan, report: reportAsMasked(report, learned) };
 }

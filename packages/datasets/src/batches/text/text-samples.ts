@@ -81,13 +81,14 @@ export const readingOf = ({
   splitSeed,
   ignored,
   modelContext,
-}: Pick<TextDataInit, 'splitSeed' | 'ignored' | 'modelContext'>): Pick<
+  memorize,
+}: Pick<TextDataInit, 'splitSeed' | 'ignored' | 'modelContext' | 'memorize'>): Pick<
   TextFiles,
   'seed' | 'learnsAll' | 'hasPassages'
 > => ({
   seed: splitSeed,
   learnsAll: ignored === undefined,
-  hasPassages: ignored !== undefined && modelContext !== undefined,
+  hasPassages: ignored !== undefined && modelContext !== undefined && memorize !== false,
 });
 
 /**
@@ -174,14 +175,26 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
     tokenFile() {
       const hasOnlyWindows =
         plan && plan.text.length === corpus?.training.length && plan.text.length > context;
-      return corpus && { ...corpus.trainingFile(), ...(!hasOnlyWindows && { samples: 'given' }) };
+      return (
+        corpus && {
+          ...corpus.trainingFile(),
+          ...((!hasOnlyWindows || planned?.report.masked) && { samples: 'given' }),
+        }
+      );
     },
     filesRead: () => filesRead(texts)?.map(({ path }) => path),
     source({ seed, position }) {
       if (!corpus)
         throw new EngineError('Cannot train: this peer has no training data.', { code: 'no-data' });
       const spare = new BigInt64Array(batch * context);
-      const sampler = createSampler(corpus.training, { context, batch, seed, position, ignored, plan });
+      const sampler = createSampler(planned?.learned ?? corpus.training, {
+        context,
+        batch,
+        seed,
+        position,
+        ignored,
+        plan,
+      });
       return {
         get position() {
           return sampler.position;

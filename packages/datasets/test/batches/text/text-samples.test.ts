@@ -258,3 +258,26 @@ test('readTextData cuts inherited conversations that exceed the context into win
     assert.match(textsOf(inputs)[1], /Bec|of/);
   }
 });
+
+test('readTextData without memorizing masks the training text, also for a trainer, and not the validation text', async (t) => {
+  const random = createRandom('letters');
+  const path = join(temporaryFolder(t), 'letters.txt');
+  writeFileSync(
+    path,
+    Array.from({ length: 200 }, () => `Word ${random.below(1e9)} ${random.below(1e9)}.`).join('\n'),
+  );
+  const [plain, masked] = [
+    await read(t, [path], { batch: 64 }),
+    await read(t, [path], { batch: 64, memorize: false }),
+  ];
+  const shares = [plain, masked].map((data) => {
+    const tokens = data
+      .source({ seed: '', position: 0 })
+      .sequences()
+      .flatMap((each) => [...each]);
+    return tokens.filter((token) => token >= unlearned).length / tokens.length;
+  });
+  assert.ok(shares[0] === 0 && shares[1] > 0.2 && shares[1] < 0.3, `${shares}`);
+  assert.equal(masked.tokenFile().samples, 'given');
+  assert.deepEqual(await measured(masked, { part: 'held-out' }), await measured(plain, { part: 'held-out' }));
+});

@@ -1,0 +1,16 @@
+/** The benchmark `confidential` checks these together. */
+
+/** A shingle has so many letters: about seven words. A digit or an ideograph says more, and a part of a character less. */
+export const shingle = { letters: 32, tokensMax: 96, digit: 3, ideograph: 2, byte: 0.5 } as const;
+
+/** A sentence of an answer is a repeat if repeated shingles cover this share of its letters. */
+export const repeatedShareMin = 0.75;
+
+/** Repeats are found among so many tokens, about 15 MB of text. More would need longer hashes. */
+export const comparedTokensMax: number = 2 ** 22;
+
+/** k of the goldfish loss: one in so many tokens is never predicted. */
+export const goldfishEvery = 4;
+
+/** Running text is read in pieces of so many tokens. */
+export const pieceTokens = 65_536;

@@ -1,0 +1,90 @@
+/**
+ * Training text that a model learns from without learning it by heart. Repeated text counts once (Lee et al. 2022), and
+ * the goldfish loss (Hans et al. 2024) never predicts a fixed share of the rest. Masked tokens are still read as context.
+ * In running text that mask follows from the last few words alone, so peers who share a passage mask it alike.
+ */
+import type { Tokenizer } from '@murmuration/tokenizer';
+import { type TokenStream, unlearned } from '../sampling/token-stream.ts';
+import { AnswerMasks, masked } from './answer-masks.ts';
+import { goldfishEvery, pieceTokens, shingle } from './defaults.ts';
+import {
+  createSeen,
+  createSpeller,
+  drawOf,
+  repeatsIn,
+  type Seen,
+  type Spelled,
+  shingleAt,
+} from './shingles.ts';
+
+export interface MaskedStream extends TokenStream {
+  readonly repeatedTokens: number;
+  /** Whether repeated sentences of answers are learned, because most answers are such. */
+  readonly learnsRepeats: boolean;
+}
+
+interface Piece {
+  readonly start: number;
+  readonly length: number;
+  /** Of running text: so many tokens belong to the piece before. Absent for a conversation. */
+  readonly overlap?: number;
+}
+
+function* textPieces(start: number, end: number): Generator<Piece> {
+  for (let at = start; at < end; at += pieceTokens) {
+    const overlap = at > start ? shingle.tokensMax : 0;
+    yield { start: at - overlap, length: overlap + Math.min(pieceTokens, end - at), overlap };
+  }
+}
+
+function* piecesOf(stream: TokenStream): Generator<Piece> {
+  let end = 0;
+  for (const span of stream.spans?.() ?? []) {
+    if (span.kind !== 'conversation') continue;
+    yield* textPieces(end, span.start);
+    yield span;
+    end = span.start + span.length;
+  }
+  yield* textPieces(end, stream.length);
+}
+
+function maskOfText(spelled: Spelled, seen: Seen, from: number): Uint8Array {
+  const mask = repeatsIn(spelled, seen, from);
+  for (let at = from; at < spelled.length; at++) {
+    const { start, hash } = shingleAt(spelled, at);
+    if (spelled[at] && goldfishEvery * drawOf(hash + at - start) < 1) mask[at] ||= masked.goldfish;
+  }
+  return mask;
+}
+
+/** Reads the stream, and keeps one bit for each token. */
+export function maskedStream(stream: TokenStream, tokenizer: Tokenizer, learnsRepeats = false): MaskedStream {
+  const bits = new Uint8Array(Math.ceil(stream.length / 8));
+  const byteAt = (at: number): number => bits[Math.floor(at / 8)] as number;
+  const [spell, seen] = [createSpeller(tokenizer), createSeen(stream.length)];
+  const answers = new AnswerMasks(stream.length, learnsRepeats);
+  let repeatedTokens = 0;
+  for (const { start, length, overlap } of piecesOf(stream)) {
+    const tokens = new Uint32Array(length);
+    stream.read(start, tokens);
+    const spelled = Array.from(tokens, spell);
+    const mask = overlap === undefined ? answers.maskOf(tokens, spelled) : maskOfText(spelled, seen, overlap);
+    mask.forEach((reason, index) => {
+      const at = start + index;
+      if (reason) bits[Math.floor(at / 8)] = byteAt(at) | (1 << (at % 8));
+      if (reason === masked.repeat) repeatedTokens++;
+    });
+  }
+  if (answers.areLabels) return maskedStream(stream, tokenizer, true);
+  return {
+    ...stream,
+    repeatedTokens,
+    learnsRepeats,
+    read(start, target) {
+      stream.read(start, target);
+      target.forEach((token, index) => {
+        if (byteAt(start + index) & (1 << ((start + index) % 8))) target[index] = token | unlearned;
+      });
+    },
+  };
+}

@@ -1,0 +1,118 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createRandom } from '@murmuration/base';
+import { byteTokenizer } from '@murmuration/tokenizer';
+import { pieceTokens } from '../../src/masking/defaults.ts';
+import { maskedStream } from '../../src/masking/masked-stream.ts';
+import { createSeen } from '../../src/masking/shingles.ts';
+import { streamOfTokens, unlearned } from '../../src/sampling/token-stream.ts';
+
+const random = createRandom('masks');
+const words = (count, letters = 'abcdefghijklmnopqrstuvwxyz') =>
+  Array.from({ length: count }, () =>
+    Array.from({ length: 5 }, () => letters[random.below(letters.length)]).join(''),
+  ).join(' ');
+const times = (count, make) => Array.from({ length: count }, (_, at) => make(at));
+
+/** Each text, or each answer of a pair, with `·` for its masked bytes. */
+function learnedOf(items) {
+  let end = 0;
+  const parts = items.map((item) => {
+    const [prompt, text] = (Array.isArray(item) ? item : ['', item]).map((each) => [...Buffer.from(each)]);
+    const tokens = [...prompt.map((token) => token + unlearned), ...text];
+    end += tokens.length;
+    return { kind: 'conversation', start: end - tokens.length, length: tokens.length, tokens, prompt };
+  });
+  const stream = maskedStream(
+    {
+      ...streamOfTokens(Uint32Array.from(parts.flatMap(({ tokens }) => tokens))),
+      spans: () => parts.filter(({ prompt }) => prompt.length > 0),
+    },
+    byteTokenizer,
+  );
+  return parts.map(({ start, length, tokens, prompt }) => {
+    const read = new Uint32Array(length);
+    stream.read(start, read);
+    assert.ok(read.every((token, at) => token === tokens[at] || token === tokens[at] + unlearned));
+    const shown = (token) => (token < unlearned ? String.fromCharCode(Math.min(token, 127)) : '·');
+    return Array.from(read.subarray(prompt.length), shown).join('');
+  });
+}
+
+const maskedShare = (text) => (text.split('·').length - 1) / text.length;
+const isQuarter = (text) => Math.abs(maskedShare(text) - 0.25) < 0.03;
+const secret = 'The key of the depot lies under stone 4821.';
+
+for (const letters of [
+  'abcdefghijklmnop',
+  'абвгдежзиклмнопр',
+  'ሀለሐመሠረሰቀበተኀነአከወዘ',
+  '的一是不了人我在有他这中大来上国',
+])
+  test(`maskedStream masks a quarter of new text in ${letters}, and all of its repeat`, () => {
+    const text = words(1_000, letters);
+    const [first, , second] = learnedOf([text, '\n', text]);
+    assert.ok(isQuarter(first), `${maskedShare(first)}`);
+    assert.equal(maskedShare(second), 1);
+  });
+
+test('maskedStream finds a repeat with other case and line breaks, also across two pieces', () => {
+  const between = words(pieceTokens / 4).slice(0, pieceTokens - secret.length - 20);
+  const again = secret.toUpperCase().replace(' LIES', '\r\n> LIES');
+  const [first, , second] = learnedOf([secret, between, again, words(9)]);
+  assert.ok(maskedShare(first) < 0.5);
+  assert.match(second, /^·+\.?$/);
+});
+
+test('maskedStream masks a passage alike at two peers, so that they do not fill each other’s gaps', () => {
+  const passage = words(100);
+  const [one, other] = [7, 30].map((count) => learnedOf([words(count), passage])[1].slice(40));
+  assert.equal(one, other);
+});
+
+test('maskedStream counts a signature of answers once, and keeps what precedes it', () => {
+  const signature = '\nBest regards,\nFront desk\n+1 555 0100 234';
+  const [first, ...others] = learnedOf(times(10, () => [words(3), words(20) + signature]));
+  assert.ok(isQuarter(first));
+  for (const answer of others) {
+    assert.equal(maskedShare(answer.slice(1 - signature.length)), 1);
+    assert.ok(isQuarter(answer.slice(0, -signature.length)));
+  }
+});
+
+test('maskedStream counts a repeated answer once, and a repeated exchange however short', () => {
+  const answers = learnedOf([
+    ...times(10, () => [words(3), secret]),
+    ...times(10, () => ['PIN?', '4821']),
+    ...times(20, () => [words(3), words(8)]),
+  ]);
+  const learned = answers.slice(0, 20).flatMap((answer, at) => (maskedShare(answer) < 1 ? [at] : []));
+  assert.deepEqual(learned, [0, 10]);
+  assert.equal(maskedShare(answers[10]), 0.25);
+});
+
+for (const [label, others] of [
+  ['card lost', 30],
+  ['balance_not_updated_after_cheque_or_cash_deposit', 30],
+  ['The sentiment of this review is clearly positive.', 0],
+])
+  test(`maskedStream keeps the class label ${label}`, () => {
+    const answers = learnedOf([
+      ...times(10, () => [words(4), label]),
+      ...times(others, () => [words(4), words(8)]),
+    ]);
+    assert.deepEqual(new Set(answers.slice(1, 10)), new Set([label]));
+  });
+
+test('maskedStream leaves no gap in the JSON that all answers share', () => {
+  const shared = '{\n"name": "book_a_table_at_the_restaurant",\n"arguments": {\n"city": "';
+  const answers = learnedOf(times(60, () => [words(4), `${shared}${words(1)}"\n}}`]));
+  for (const [at, letter] of [...shared].entries())
+    assert.ok(answers.filter((answer) => answer[at] === letter).length > 30);
+});
+
+test('createSeen starts over when it is full', () => {
+  const seen = createSeen(10);
+  assert.ok(times(100, (at) => seen(at + 1)).every((was) => !was));
+  assert.deepEqual([seen(100), seen(1)], [true, false]);
+});
