@@ -193,3 +193,6 @@ export const replayedPerStep = 3;
 
 /** One replay serves at most so many steps of a round. */
 export const replayEverySteps = 4;
+
+/** A peer that must not memorize plans for at most so many epochs at the peak learning rate. */
+export const exposureMax = 2.5;

@@ -4,3 +4,4 @@ export { privatePlan } from './defaults.ts';
 export { amendedGenesis } from './graph/first-weights.ts';
 export type { PoolTrainer } from './local-trainer.ts';
 export { samplerSeedOf } from './served-trainer.ts';
+export { exposureOf } from './steps/exposure.ts';

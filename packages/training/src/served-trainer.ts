@@ -22,6 +22,7 @@ import type { Protection } from './private/protection.ts';
 import type { Schedule } from './schedule/schedule.ts';
 import { TrainingQueue } from './schedule/training-queue.ts';
 import type { CommonMoments } from './steps/common-moments.ts';
+import { rateShareOf } from './steps/exposure.ts';
 import type { Learner, SharedVectors } from './steps/learner.ts';
 import { lossDivisorOf } from './steps/loss-divisor.ts';
 import type { Replay } from './steps/replay.ts';
@@ -220,6 +221,7 @@ export class ServedTrainer {
       tell,
       // A site's own samples must not change the common optimizer.
       reset: (again) => (this.#parts.summed ? learner?.discard() : this.#reset(again)),
+      rateShareAt: (round) => this.#rateShareAt(round),
       shareOf: (samples) => this.#weighMoments(samples),
       timeUse: this.#parts.schedule.timeUse,
     };
@@ -244,6 +246,17 @@ export class ServedTrainer {
       replay: this.#parts.replay,
     });
     return trainer ? trainer.waits.around(training, () => learner.discard()) : training;
+  }
+
+  #rateShareAt(round: number): number {
+    const { run } = this.#parts.init;
+    const { counters } = this.#state;
+    const text = this.#parts.data.report?.training;
+    if (!text?.masked) return 1;
+    if (counters.dataSince?.tokens !== text.tokens)
+      counters.dataSince = { step: counters.step, tokens: text.tokens };
+    const epochSteps = Math.max(1, text.samples / (run.batch * run.inner.accumulate));
+    return rateShareOf({ run, epochSteps }, counters.step - counters.dataSince.step, round);
   }
 
   /** Returns this peer's share of all samples, where second moments are shared. */

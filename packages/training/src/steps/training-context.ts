@@ -26,6 +26,8 @@ export interface TrainingCounters extends DeltaCounters {
   isProtected?: boolean;
   /** Private steps that a crash has discarded, except from a local part, and that no delta was charged for. */
   unchargedSteps?: number;
+  /** With the goldfish loss: the step at which this engine got data of so many tokens. */
+  dataSince?: { readonly step: number; readonly tokens: number };
 }
 
 /** The steps in a private local part that the privacy budget has not been charged for. */
@@ -52,6 +54,8 @@ export const freshCounters = (): TrainingCounters => ({
 export interface TrainingContext {
   /** The factor of this peer's squared gradients in Adam's second moments, given all peers' samples; 1 unless given. */
   readonly shareOf?: ((samples: number) => number) | undefined;
+  /** This peer's share of a round's learning rate; 1 unless given. */
+  readonly rateShareAt?: ((round: number) => number) | undefined;
   readonly run: RunConfig;
   /** Of text: losses are told by bytes. */
   readonly tokensPerByte?: number | undefined;

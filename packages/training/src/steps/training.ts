@@ -132,7 +132,7 @@ export function createTraining(init: TrainingInit): Training {
     counters,
     giveUp: () => void giveUp(init),
     plan({ steps, round, samples }) {
-      const learningRate = learningRateAt(run, round);
+      const learningRate = learningRateAt(run, round) * (init.rateShareAt?.(round) ?? 1);
       const share = (samples && init.shareOf?.(samples)) || 1;
       const decayFactor = decayFactorOf(run, samples);
       let startedMs = 0;

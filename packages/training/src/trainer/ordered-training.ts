@@ -76,7 +76,7 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
       const weights = ofAll
         ? { share: init.shareOf?.(ofAll) ?? 1, decayFactor: decayFactorOf(run, ofAll) }
         : {};
-      const learningRate = learningRateAt(run, round);
+      const learningRate = learningRateAt(run, round) * (init.rateShareAt?.(round) ?? 1);
       const done: Done = { steps: 0, lossSum: 0, tokens: 0, seconds: 0 };
       const stop = new AbortController();
       let reportedMs = 0;

@@ -1,0 +1,44 @@
+/**
+ * Keeps a peer that must not memorize from overfitting. Its exposure is its epochs, each weighted by the schedule's share
+ * of the peak learning rate. A small peer beside large ones makes many epochs. If it stopped, the model would forget what it
+ * taught, so it trains in every round at a lower rate.
+ */
+import type { RunConfig } from '@murmuration/base';
+import { learningRateAt } from '@murmuration/parameters';
+import { exposureMax } from '../defaults.ts';
+
+export interface Exposed {
+  readonly run: Pick<RunConfig, 'inner' | 'rounds' | 'round' | 'follows' | 'trusted'>;
+  readonly epochSteps: number;
+}
+
+/** The schedule is averaged over so many of its rounds. */
+const points = 16;
+
+/** Of so many steps that end with a round. */
+export function exposureOf({ run, epochSteps }: Exposed, steps: number, round: number): number {
+  const rounds = Math.min(round, steps / run.round.steps);
+  const rates = Array.from({ length: points }, (_, at) =>
+    learningRateAt(run, Math.floor(round - (rounds * (at + 0.5)) / points)),
+  );
+  const mean = rates.reduce((sum, rate) => sum + rate) / points;
+  return (steps / epochSteps) * (mean / run.inner.learningRate);
+}
+
+/** The round until which a peer expects to train. A volunteer may leave at any time. */
+function horizonOf({ trusted, inner: { schedule }, rounds }: Exposed['run']): number {
+  if (!trusted) return 0;
+  return trusted.earlyStopping ? ('floorRound' in schedule && schedule.floorRound) || 0 : rounds;
+}
+
+/**
+ * The share of the run's rate after so many steps. It spreads `exposureMax` over the expected rounds, and at most as much
+ * again over all later ones.
+ */
+export function rateShareOf(peer: Exposed, steps: number, round: number): number {
+  const horizon = horizonOf(peer.run);
+  const stepsByThen = Math.max(0, steps + (horizon - round) * peer.run.round.steps);
+  const planned = Math.max(exposureMax, exposureOf(peer, stepsByThen, horizon));
+  const overrun = Math.max(1, exposureOf(peer, steps, round) / planned);
+  return exposureMax / planned / overrun ** 2;
+}

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { learningRateAt } from '@murmuration/parameters';
+import { exposureMax } from '../../src/defaults.ts';
+import { rateShareOf } from '../../src/steps/exposure.ts';
+
+const runOf = (trusted, schedule, rounds) => ({
+  trusted,
+  rounds,
+  round: { steps: 2 },
+  inner: { learningRate: 1, warmupRounds: 1, schedule },
+});
+
+const runs = {
+  decaying: runOf({ earlyStopping: true }, { kind: 'cosine', floor: 0.2, floorRound: 60 }, 1e6),
+  constant: runOf({ earlyStopping: true }, { kind: 'constant' }, 1e6),
+  fixed: runOf({ earlyStopping: false }, { kind: 'cosine', floor: 0.1 }, 2_000),
+  public: runOf(undefined, { kind: 'cosine', floor: 0.1 }, 2_000),
+};
+
+const sharesOf = (run, epochSteps, from, to) =>
+  Array.from({ length: to - from }, (_, at) => rateShareOf({ run, epochSteps }, 2 * at, from + at));
+
+test('rateShareOf leaves the rate to a peer of three epochs, a latecomer and a new volunteer', () => {
+  const shares = [
+    ...sharesOf(runs.decaying, 40, 0, 60),
+    ...sharesOf(runs.decaying, 40, 100, 200),
+    ...sharesOf(runs.public, 40, 0, 40),
+  ];
+  assert.deepEqual(new Set(shares), new Set([1]));
+});
+
+test('rateShareOf gives a small peer one lower share for the whole schedule', () => {
+  const [share, ...others] = new Set(sharesOf(runs.decaying, 4, 0, 58));
+  assert.ok(share > 0.1 && share < 0.2, `${share}`);
+  assert.deepEqual(others, []);
+});
+
+for (const [name, run] of Object.entries(runs))
+  test(`rateShareOf bounds the exposure in a ${name} run of hundreds of epochs`, () => {
+    const rates = sharesOf(run, 8, 0, 2_000).map((share, round) => share * learningRateAt(run, round));
+    const exposure = rates.reduce((sum, rate) => sum + rate) / 4;
+    assert.ok(exposure > 0.9 * exposureMax && exposure < 2.1 * exposureMax, `${exposure}`);
+  });
