@@ -4,42 +4,28 @@
  */
 import { unlearned } from '../sampling/token-stream.ts';
 import { goldfishEvery, repeatedShareMin } from './defaults.ts';
-import { createSeen, drawOf, extendHash, repeatsIn, type Seen, type Spelled } from './shingles.ts';
+import { createSeen, repeatsIn, type Seen } from './repeats.ts';
+import { drawOf, extendHash, lettersIn, rangesOf, type Spelled, sentencesIn } from './shingles.ts';
 
 /** Why a token is masked; 0 if it is not. */
 export const masked = { repeat: 1, goldfish: 2 } as const;
 
-type Range = readonly [start: number, end: number];
-
 const code = /[{}]|```/;
-const identifier = /^\s*[a-z][\w-]*\s*$/i;
+/** A short line without a full stop or a long number, and a line such as `category: card_arrival`. */
+const label = /^\s*(?!.*\d{3})[^\p{Sentence_Terminal}\n]{1,64}\??\s*$/u;
+const field = /^\s*(?!.*\d{3})([a-z ]+: *)?[a-z][\w-]*\s*$/i;
 
 const textOf = (spelled: Spelled): string => spelled.map((each) => each?.text ?? '').join('');
-const lettersIn = (spelled: Spelled): number => spelled.reduce((sum, each) => sum + (each?.letters ?? 0), 0);
 const hashOf = (tokens: Uint32Array): number => tokens.reduce(extendHash, 1);
-
-function* rangesOf(length: number, endsAt: (at: number) => boolean): Generator<Range> {
-  for (let start = 0, at = 0; at < length; at++) {
-    if (at + 1 < length && !endsAt(at)) continue;
-    yield [start, at + 1];
-    start = at + 1;
-  }
-}
-
-function endsSentence(spelled: Spelled, at: number): boolean {
-  const [text, next] = [spelled[at]?.text, spelled[at + 1]?.text];
-  if (text === undefined || next === undefined) return true;
-  return /[\n。！？]/.test(text) || (/\p{Sentence_Terminal}/u.test(text) && /^\s/.test(next));
-}
 
 /** Returns whether nothing is left of the answer. */
 function maskRepeatedSentences(answer: Spelled, seen: Seen, mask: Uint8Array): boolean {
-  if (code.test(textOf(answer))) return false;
+  if ([code, label].some((form) => form.test(textOf(answer)))) return false;
   const repeats = repeatsIn(answer, seen);
-  for (const range of rangesOf(answer.length, (at) => endsSentence(answer, at))) {
+  for (const range of sentencesIn(answer)) {
     const sentence = answer.slice(...range);
     const repeated = lettersIn(sentence.filter((_, at) => repeats[range[0] + at]));
-    if (repeated > repeatedShareMin * lettersIn(sentence) && !identifier.test(textOf(sentence)))
+    if (repeated > repeatedShareMin * lettersIn(sentence) && !field.test(textOf(sentence)))
       mask.fill(masked.repeat, ...range);
   }
   return mask.includes(masked.repeat) && answer.every((each, at) => mask[at] || !each?.letters);
@@ -52,7 +38,7 @@ export class AnswerMasks {
   #emptied = 0;
 
   constructor(tokens: number, learnsRepeats: boolean) {
-    this.#seen = createSeen(2 * tokens);
+    this.#seen = createSeen(tokens);
     this.#learnsRepeats = learnsRepeats;
   }
 

@@ -6,8 +6,11 @@ export const shingle = { letters: 32, tokensMax: 96, digit: 3, ideograph: 2, byt
 /** A sentence of an answer is a repeat if repeated shingles cover this share of its letters. */
 export const repeatedShareMin = 0.75;
 
-/** Repeats are found among so many tokens, about 15 MB of text. More would need longer hashes. */
-export const comparedTokensMax: number = 2 ** 22;
+/** A whole sentence or line is a repeat from so many letters on. "The answer is B." is none. */
+export const sentenceLettersMin = 14;
+
+/** Repeats are found within about 2 million tokens. More hashes would have to be longer. */
+export const comparedHashesMax: number = 2 ** 22;
 
 /** k of the goldfish loss: one in so many tokens is never predicted. */
 export const goldfishEvery = 4;

@@ -7,15 +7,8 @@ import type { Tokenizer } from '@murmuration/tokenizer';
 import { type TokenStream, unlearned } from '../sampling/token-stream.ts';
 import { AnswerMasks, masked } from './answer-masks.ts';
 import { goldfishEvery, pieceTokens, shingle } from './defaults.ts';
-import {
-  createSeen,
-  createSpeller,
-  drawOf,
-  repeatsIn,
-  type Seen,
-  type Spelled,
-  shingleAt,
-} from './shingles.ts';
+import { createSeen, repeatsIn, type Seen } from './repeats.ts';
+import { createSpeller, drawOf, hashOfLetters, type Spelled, shingleAt } from './shingles.ts';
 
 export interface MaskedStream extends TokenStream {
   readonly repeatedTokens: number;
@@ -51,8 +44,9 @@ function* piecesOf(stream: TokenStream): Generator<Piece> {
 function maskOfText(spelled: Spelled, seen: Seen, from: number): Uint8Array {
   const mask = repeatsIn(spelled, seen, from);
   for (let at = from; at < spelled.length; at++) {
-    const { start, hash } = shingleAt(spelled, at);
-    if (spelled[at] && goldfishEvery * drawOf(hash + at - start) < 1) mask[at] ||= masked.goldfish;
+    const last = spelled.slice(...shingleAt(spelled, at, -1));
+    if (spelled[at] && goldfishEvery * drawOf(hashOfLetters(last) + last.length) < 1)
+      mask[at] ||= masked.goldfish;
   }
   return mask;
 }

@@ -1,7 +1,7 @@
-/** Finds repeated text by hashes of its letters, whatever its case, punctuation, line breaks and tokens. */
+/** Tokens as shingles and sentences, with hashes that ignore case, punctuation, line breaks and tokenization. */
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { unlearned } from '../sampling/token-stream.ts';
-import { comparedTokensMax, shingle } from './defaults.ts';
+import { shingle } from './defaults.ts';
 
 /** Of one token. `hash` is a polynomial of its letters, and `power` shifts an earlier hash past them. */
 export interface Spelling {
@@ -13,6 +13,8 @@ export interface Spelling {
 
 /** `undefined` stands for a token that is no text, or is not predicted. No shingle crosses it. */
 export type Spelled = readonly (Spelling | undefined)[];
+
+export type Range = readonly [start: number, end: number];
 
 const radix = 0x9e3779b1;
 
@@ -49,47 +51,35 @@ export function createSpeller(tokenizer: Tokenizer): (token: number) => Spelling
   };
 }
 
-/** The shingle that ends with a token. It is not whole where too few letters precede that. */
-export function shingleAt(
-  spelled: Spelled,
-  last: number,
-): { readonly start: number; readonly hash: number; readonly isWhole: boolean } {
-  let [start, hash, power, letters] = [last + 1, 0, 1, 0];
-  while (letters < shingle.letters && start > Math.max(0, last - shingle.tokensMax)) {
-    const before = spelled[start - 1];
-    if (!before) break;
-    hash = (hash + Math.imul(power, before.hash)) | 0;
-    power = Math.imul(power, before.power);
-    letters += before.letters;
-    start--;
+export const lettersIn = (spelled: Spelled): number =>
+  spelled.reduce((sum, each) => sum + (each?.letters ?? 0), 0);
+
+export const hashOfLetters = (spelled: Spelled): number =>
+  spelled.reduce((hash, each) => (each ? (Math.imul(hash, each.power) + each.hash) | 0 : hash), 0);
+
+/** The fewest tokens from one on, forwards or backwards, that have a shingle's letters; or as many as there are. */
+export function shingleAt(spelled: Spelled, from: number, step: 1 | -1): Range {
+  let [to, letters] = [from, spelled[from]?.letters ?? 0];
+  while (letters < shingle.letters && Math.abs(to - from) < shingle.tokensMax && spelled[to + step]) {
+    to += step;
+    letters += (spelled[to] as Spelling).letters;
   }
-  return { start, hash, isWhole: letters >= shingle.letters };
+  return step > 0 ? [from, to + 1] : [to, from + 1];
 }
 
-/** Adds a hash, and returns whether it was there. */
-export type Seen = (hash: number) => boolean;
-
-/** For so many hashes, by open addressing. Beyond `comparedTokensMax` it starts over. */
-export function createSeen(expected: number): Seen {
-  const capacity = Math.min(expected + 1, comparedTokensMax);
-  const slots = new Int32Array(2 * capacity);
-  let count = 0;
-  return (hash) => {
-    let at = Math.floor(drawOf(hash) * slots.length);
-    for (; slots[at] !== 0; at = (at + 1) % slots.length) if (slots[at] === hash) return true;
-    slots[at] = hash;
-    if (++count % capacity === 0) slots.fill(0);
-    return false;
-  };
-}
-
-/** 1 for each token of a shingle that was seen before. Those that end before `from` were looked at already. */
-export function repeatsIn(spelled: Spelled, seen: Seen, from = 0): Uint8Array {
-  const repeats = new Uint8Array(spelled.length);
-  for (let last = from; last < spelled.length; last++) {
-    if (!spelled[last]?.letters) continue;
-    const { start, hash, isWhole } = shingleAt(spelled, last);
-    if (isWhole && seen(hash)) repeats.fill(1, start, last + 1);
+export function* rangesOf(length: number, endsAt: (at: number) => boolean): Generator<Range> {
+  for (let start = 0, at = 0; at < length; at++) {
+    if (at + 1 < length && !endsAt(at)) continue;
+    yield [start, at + 1];
+    start = at + 1;
   }
-  return repeats;
 }
+
+function endsSentence(spelled: Spelled, at: number): boolean {
+  const [text, next] = [spelled[at]?.text, spelled[at + 1]?.text];
+  if (text === undefined || next === undefined) return true;
+  return /[\n。！？]/.test(text) || (/\p{Sentence_Terminal}/u.test(text) && /^\s/.test(next));
+}
+
+export const sentencesIn = (spelled: Spelled): Iterable<Range> =>
+  rangesOf(spelled.length, (at) => endsSentence(spelled, at));

@@ -4,7 +4,7 @@ import { createRandom } from '@murmuration/base';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { pieceTokens } from '../../src/masking/defaults.ts';
 import { maskedStream } from '../../src/masking/masked-stream.ts';
-import { createSeen } from '../../src/masking/shingles.ts';
+import { createSeen } from '../../src/masking/repeats.ts';
 import { streamOfTokens, unlearned } from '../../src/sampling/token-stream.ts';
 
 const random = createRandom('masks');
@@ -64,6 +64,14 @@ test('maskedStream finds a repeat with other case and line breaks, also across t
   assert.match(second, /^·+\.?$/);
 });
 
+test('maskedStream counts a short sentence once, in other paragraphs and as the answer to other prompts', () => {
+  const short = ' Our code word is tavi.';
+  const inText = learnedOf(times(10, () => `${words(9)}.${short}\n`)).map((text) => text.slice(54, -1));
+  const answers = learnedOf(times(30, (at) => [words(3), at < 10 ? short : words(9)])).slice(0, 10);
+  for (const copies of [inText, answers])
+    assert.equal(copies.filter((copy) => maskedShare(copy) < 1).length, 1);
+});
+
 test('maskedStream masks a passage alike at two peers, so that they do not fill each other’s gaps', () => {
   const passage = words(100);
   const [one, other] = [7, 30].map((count) => learnedOf([words(count), passage])[1].slice(40));
@@ -92,7 +100,8 @@ test('maskedStream counts a repeated answer once, and a repeated exchange howeve
 });
 
 for (const [label, others] of [
-  ['card lost', 30],
+  ['card payment with a wrong exchange rate', 30],
+  ['Category: billing\nThe answer is B.', 30],
   ['balance_not_updated_after_cheque_or_cash_deposit', 30],
   ['The sentiment of this review is clearly positive.', 0],
 ])
