@@ -296,6 +296,12 @@ export const studyPatience = {
   forgotten: 0.15,
 } as const;
 
+/**
+ * A peer that must not memorize is done after so many epochs and steps. A latecomer gets the low rate of the schedule's end,
+ * and continues until it has the worth of `exposureMin` epochs at the peak.
+ */
+export const generalizingLength = { epochs: 3, stepsMin: 24, exposureMin: 1.25 } as const;
+
 /** Measuring what a fine-tuned model has kept takes as long as two steps. */
 export const keptEveryMs: number = 10 * minute;
 

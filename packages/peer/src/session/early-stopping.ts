@@ -4,13 +4,15 @@
  * loss of an epoch is below that share, the data have nothing left to teach, and nobody waits for another epoch.
  *
  * With study material the training loss decides nothing: a peer is done once the shared model answers its quiz, once
- * the loss on the quiz has stopped falling, or after a bounded effort.
+ * the loss on the quiz has stopped falling, or after a bounded effort. A peer that must not memorize is done after a few epochs.
  */
 import { hasGivenWeights, type RunConfig } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
 import type { EngineState } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
+import { exposureOf } from '@murmuration/training/internal';
 import {
+  generalizingLength,
   improvementShareMin,
   patienceStepsMin,
   recentLossesMax,
@@ -56,6 +58,8 @@ export interface EarlyStoppingInit {
   readonly isFromScratch?: boolean;
   /** Whether the data are study material. */
   readonly studies?: boolean;
+  /** Of a peer that must not memorize: what so many steps up to a round are worth, in epochs at the peak learning rate. */
+  readonly exposureOf?: ((steps: number, round: number) => number) | undefined;
   /** Rounds of the learning rate's schedule that must pass, whatever the loss does. */
   readonly roundsMin?: number | undefined;
 }
@@ -84,7 +88,8 @@ function patienceOf(init: EarlyStoppingInit): Patience {
     return { share, steps: Math.min(stepsMax, Math.max(stepsMin, epochs * epoch)), validationStepsMax };
   }
   if (init.isFromScratch) return { ...scratchPatience, steps: Math.max(scratchPatience.stepsMin, epoch) };
-  return { share: improvementShareMin, steps: Math.max(patienceStepsMin, epoch), validationStepsMax };
+  const stepsMin = init.exposureOf ? generalizingLength.stepsMin : patienceStepsMin;
+  return { share: improvementShareMin, steps: Math.max(stepsMin, epoch), validationStepsMax };
 }
 
 /** How many more deltas it takes until the last `kept` losses sum to less than `sumMax`, if all of those have no loss. */
@@ -140,12 +145,15 @@ export class EarlyStopping {
       this.#patience.validationStepsMax,
       Math.round(this.#init.epochSteps / validationsPerEpoch),
     );
-    return losses ? steps - losses.newestSteps >= Math.max(validationSteps.min, every) : steps > 0;
+    // A small peer would otherwise spend a long run on validation.
+    const least = this.#init.exposureOf ? generalizingLength.stepsMin / 2 : validationSteps.min;
+    return losses ? steps - losses.newestSteps >= Math.max(least, every) : steps > 0;
   }
 
   noteLoss(loss: number, recall?: number): void {
     const { steps, losses = { first: loss, best: loss, bestSteps: steps } } = this.#progress;
-    const isBetter = loss < losses.best - this.#patience.share * (this.studies ? losses.best : losses.first);
+    const scale = this.studies || this.#init.exposureOf ? losses.best : losses.first;
+    const isBetter = loss < losses.best - this.#patience.share * scale;
     this.#save({
       losses: { ...losses, ...(isBetter && { best: loss, bestSteps: steps }), newestSteps: steps, recall },
     });
@@ -176,16 +184,30 @@ export class EarlyStopping {
     const isFitted =
       this.studies && validates
         ? this.#hasStudied
-        : losses && steps >= epoch && mean < improvementShareMin * losses.first;
+        : (this.#hasGeneralized(round) ??
+          (losses && steps >= epoch && mean < improvementShareMin * losses.first));
     const scheduled = delta.steps * ((this.#init.roundsMin ?? 0) - round);
     const announced =
       scheduled > 0 || !losses || (!isFitted && losses.newestSteps - losses.bestSteps < patience);
     const untilImpatient = (losses?.bestSteps ?? steps) + patience - steps;
     const sumMax = improvementShareMin * (losses?.first ?? Number.POSITIVE_INFINITY) * kept;
-    const untilFitted = Math.max(epoch - steps, delta.steps * deltasUntilBelow(recent, kept, sumMax));
+    const untilFitted = this.#init.exposureOf
+      ? generalizingLength.epochs * epoch - steps
+      : Math.max(epoch - steps, delta.steps * deltasUntilBelow(recent, kept, sumMax));
     const left = announced ? Math.max(delta.steps, scheduled, Math.min(untilImpatient, untilFitted)) : 0;
     this.#save({ announced, stepsLeftMin: left });
     return announced;
+  }
+
+  #hasGeneralized(round: number): boolean | undefined {
+    const { exposureOf, epochSteps } = this.#init;
+    const { epochs, stepsMin, exposureMin } = generalizingLength;
+    const { steps } = this.#progress;
+    return (
+      exposureOf &&
+      steps >= Math.max(stepsMin, epochs * epochSteps) &&
+      exposureOf(steps, round) >= exposureMin
+    );
   }
 
   get #hasStudied(): boolean {
@@ -219,10 +241,13 @@ export function earlyStoppingOf(
   const content = (studies ? undefined : documents?.tokens) ?? dataRevision;
   const data = JSON.stringify([config.data, count, documents?.bytes, content]);
   const stepSamples = run.batch * run.inner.accumulate;
+  const epochSteps = count / stepSamples;
   return new EarlyStopping(
     {
       data,
-      epochSteps: count / stepSamples,
+      epochSteps,
+      exposureOf:
+        documents?.training?.masked && ((steps, round) => exposureOf({ run, epochSteps }, steps, round)),
       stepRows: { text: undefined, rows: samples && stepSamples }[taskTraitsOf(run.data).patience],
       studies,
       roundsMin: 'restarts' in run.inner.schedule ? run.inner.schedule.floorRound : undefined,

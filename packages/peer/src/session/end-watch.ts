@@ -129,7 +129,11 @@ export class EndWatch {
   announce(delta: Pick<EncodedDelta, 'blob' | 'steps' | 'loss'>): boolean | undefined {
     const { stopping, view } = this.#components;
     this.#components.ownText?.noteSteps(delta.steps);
-    return stopping?.announce(delta, this.#init.measures && this.#heldOut.validates, view().schedule?.round);
+    return stopping?.announce(
+      delta,
+      this.#init.measures && this.#heldOut.validates,
+      view().schedule?.round ?? view().head.height,
+    );
   }
 
   /** Has the model measured that the run began with, beside training. `roundMs`: how long this peer trains for a round. */

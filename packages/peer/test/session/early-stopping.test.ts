@@ -148,3 +148,20 @@ test('EarlyStopping begins anew once, if the model forgot the study material bet
   assert.ok(start().isUnfinished, 'a crash does not end it');
   assert.equal(study(returned).noteFinalRecall(0), false);
 });
+
+test('EarlyStopping without memorizing ends after three epochs, later at a low rate, and sooner if it overfits', () => {
+  const stepsAt = (rate, lossAt) =>
+    stepsUntilStop(
+      new EarlyStopping(
+        { data: 'a', epochSteps: 40, exposureOf: (steps) => (rate * steps) / 40 },
+        memoryStore(),
+      ),
+      lossAt,
+    );
+  const falling = (step) => 100 / step;
+  assert.deepEqual([stepsAt(0.6, falling), stepsAt(0.25, falling)], [120, 200]);
+  assert.equal(
+    stepsAt(0.6, (step) => 1 + Math.abs(step - 21)),
+    62,
+  );
+});

@@ -70,6 +70,12 @@ export const usualLength = { epochs: 3, roundsMin: 24 } as const;
 export const studiedConversations = { epochs: 6, roundsMin: 24 } as const;
 
 /**
+ * Without memorizing, steps are larger instead of rounds longer, since peers with different classes drift apart in local
+ * steps. Small data keep so many steps in an epoch. A tenth of the data is held out.
+ */
+export const generalizing = { samplesMax: 16, epochStepsMin: 8, trainedShare: 0.9 } as const;
+
+/**
  * What a job takes beside its steps, measured with SmolLM2-135M. Work that grows with the model is counted in trained
  * tokens: preparing the weights once, each replay, and measuring `kept` at the end.
  */

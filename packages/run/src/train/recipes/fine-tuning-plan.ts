@@ -27,6 +27,8 @@ export interface PlanInit {
   /** Of the founder's peer; `training` unless given. */
   readonly role?: Role | undefined;
   readonly roundsPerEpochMin?: number;
+  /** Whether the founder has chosen not to memorize. */
+  readonly generalizes?: boolean;
   /** Whether rounds must leave time for private peers with a plan of their own. */
   readonly awaitsPrivate?: boolean | undefined;
   /** What the founder said. */
@@ -100,8 +102,12 @@ export function planRun(init: PlanInit): Plan {
     asked.kind === 'lora' ? { ...asked, alpha: asked.alpha ?? defaults.loraScale * asked.rank } : asked;
   const { context = Math.min(model.contextMax, contextFor(data)), accumulate = 1 } = given;
   const { samples, sampleTokens } = samplesOf(data, context);
-  const { batch = between(1, Math.round(step.tokens / sampleTokens), step.samplesMax) } = given;
-  const epochSteps = samples / (batch * accumulate);
+  const { samplesMax, epochStepsMin, trainedShare } = defaults.generalizing;
+  const batchMax = init.generalizes
+    ? Math.min(samplesMax, Math.ceil(samples / epochStepsMin))
+    : step.samplesMax;
+  const { batch = between(1, Math.round(step.tokens / sampleTokens), batchMax) } = given;
+  const epochSteps = (samples * (init.generalizes ? trainedShare : 1)) / (batch * accumulate);
   const {
     steps = between(
       1,

@@ -91,14 +91,17 @@ export async function fineTuningRecipe(
   const hasPassages = study !== undefined && study.passages > study.conversations;
   const { trusted, rounds: roundsMax } = withDefaults(termsOf(request));
   const isLora = !model.part && (request.train?.kind ?? 'lora') === 'lora';
+  const generalizes = request.memorize === false && !isPrivateRun(request);
+  const decays = hasPassages || generalizes;
   const hasLongRounds =
-    trusted && isLora && followsData && !hasPassages && !isPrivateRun(request) && !request.sites;
+    trusted && isLora && followsData && !decays && !isPrivateRun(request) && !request.sites;
   const plan = planRun({
     model,
     role: roleIn(request),
     data: { ...(data && followsData ? sizeAsStudied(data, study) : unknownData), expectsChats },
     threads: request.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
     ...(hasLongRounds && { roundsPerEpochMin: round.perEpochMin }),
+    generalizes,
     awaitsPrivate: trusted?.earlyStopping && !request.sites,
     given: {
       ...(hasPassages && { batch: passages.batch }),
@@ -122,7 +125,6 @@ export async function fineTuningRecipe(
       request,
       "Note: without --data, the settings suit long plain text. For documents or conversations, add --data with a public example of one peer's size; an observer does not train on it.",
     );
-  const decays = hasPassages || request.schedule !== undefined;
   const { train, frozenBits, steps } = plan.settings;
   const period = hasLongRounds ? Math.min(steps, round.stepsMax) : 1;
   const { replay = replayWeight[study && !hasPassages && period === 1 ? 'conversations' : 'usual'] } =
@@ -135,7 +137,9 @@ export async function fineTuningRecipe(
       delta: { ...errorFeedback, outerStep: 1 + round.outerGain * (period - 1) },
       warmupRounds,
       rounds,
-      ...(decays && { openEnded: { kind: 'cosine', floor: passages.floor, floorRound: usualRounds } }),
+      ...((decays || request.schedule) && {
+        openEnded: { kind: 'cosine', floor: passages.floor, floorRound: usualRounds },
+      }),
       ...(replays && { fineTuning: { replay } }),
     },
     facts: {
