@@ -333,8 +333,8 @@ export const quietRunMs: number = 10 * second;
 /** Of each list in a notice of spent budgets: about 14 kB. */
 export const idlePeersMax = 256;
 
-/** Recitation is checked once per epoch, within these bounds of training samples. A check costs as much as about six of them. */
+/** Recitation is checked once per epoch, within these bounds of training samples. A check costs as much as about five of them. */
 export const recitationSamples = { min: 32, max: 512 } as const;
 
 /** The final model's generated answers. Its engine still holds the memory of training, so a larger model is left to `eval`. */
-export const finalAnswers = { examples: 32, tokensMax: 1_600, weightBytesMax: 400_000_000 } as const;
+export const finalAnswers = { examples: 32, tokensMax: 1_200, weightBytesMax: 400_000_000 } as const;

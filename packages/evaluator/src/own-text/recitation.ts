@@ -60,7 +60,7 @@ export function isReciting(training: Completed, heldOut: Completed): boolean {
   return isSuspect(training, heldOut) && chanceOf(training, { ...heldOut, passages }) <= reciting.chanceMax;
 }
 
-/** Tests `least` passages of each side, and more while in doubt. `isBrief`: held-out ones only if they could matter. */
+/** Tests `least` passages of each side, and more while in doubt. `isBrief`: none that are unlikely to change the verdict. */
 export async function measureRecitation(
   all: ReturnType<typeof passagesOf>,
   models: { readonly tuned: Guess; readonly base: Guess },
@@ -78,6 +78,8 @@ export async function measureRecitation(
     sides[side].passages += passages.length;
     sides[side].completed += found.filter((one, at) => hasSpan(one.passage, one.right, known[at])).length;
   }
+  await extend('training', isBrief ? least / 2 : least);
+  if (isBrief && training.completed === 0) return { ...sides, isReciting: false };
   for (let count = least; ; count *= 2) {
     await extend('training', count);
     if (!isBrief || isSuspect(training, heldOut)) await extend('heldOut', count);
