@@ -65,7 +65,8 @@ const stopped = {
 test(
   'the only trainer stops at recitation and finishes, until it has other data or may memorize',
   scenario(async () => {
-    const fixed = { ...job, rounds: 60 };
+    // The bound on exposure lowers the rate about twentyfold. The goldfish loss applies.
+    const fixed = { ...job, rounds: 60, learningRate: 0.2 };
     const first = await run(fixed);
     assert.partialDeepStrictEqual(first, {
       ...stopped,
@@ -166,9 +167,9 @@ slowTest(
 );
 
 for (const [name, settings, founder, joiner, kind] of [
-  ['a founder', {}, false, true, 'converged'],
+  ['a founder', { learningRate: 0.02 }, false, true, 'converged'],
   ['a volunteer', { pool: 2, rounds: 40, minRound: 5 }, true, false, 'ended'],
-  ['the only host', { pool: 2, rounds: 40, minRound: 5 }, false, true, 'budgets-spent'],
+  ['the only host', { pool: 2, rounds: 40, learningRate: 0.02, minRound: 5 }, false, true, 'budgets-spent'],
 ])
   slowTest(
     `a run finishes after ${name} has stopped`,
@@ -190,7 +191,7 @@ for (const [name, settings, founder, joiner, kind] of [
           join(first.link, {
             ...own,
             directory: 'other',
-            data: settings.pool ? data : ['secrets.jsonl'],
+            data,
             memorize: joiner,
           }),
         );

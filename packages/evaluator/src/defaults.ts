@@ -103,6 +103,9 @@ export const joinedTokensMin = 640;
  */
 export const recitedBits = { span: 48, passage: 256, token: 12 } as const;
 
+/** Of a passage's bits, in place of a span. The goldfish loss trains on 0.75 of them. */
+export const recitedShareMin = 0.6;
+
 /** The n-gram model's longest context. Text of `copyTokens` that occurs up to `copiesMax` times is a copy, beyond that a pattern. */
 export const nGrams = { context: 3, copyTokens: 12, copiesMax: 4 } as const;
 

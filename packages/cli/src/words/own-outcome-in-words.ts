@@ -18,7 +18,7 @@ function recitationInWords({ training, heldOut, isReciting, hasStopped }: Figure
     heldOut.passages > 0 ? `, against ${heldOut.completed} of ${heldOut.passages} held-out ones` : '';
   const verdict = isReciting ? 'The model recites your text' : 'That is no evidence of recitation';
   return (
-    `${training.completed} of ${counted(training.passages, 'training passage')} have a span completed word for word${control}. ` +
+    `${training.completed} of ${counted(training.passages, 'training passage')} are partly completed word for word${control}. ` +
     `${verdict}${hasStopped ? `${isReciting ? '' : '. An earlier round recited'}, so this peer has stopped contributing` : ''}`
   );
 }

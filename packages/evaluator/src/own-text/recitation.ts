@@ -1,14 +1,14 @@
 /**
  * How many passages the model completes word for word. Greedy decoding reproduces a span exactly if each of its tokens is
- * the likeliest one after the true text, so one forward pass tests all spans of a passage. Any one of them counts: the
- * goldfish loss leaves gaps even in text that is learned by heart.
+ * the likeliest one after the true text, so one forward pass tests all spans of a passage. The goldfish loss
+ * breaks every span of a text that is learned by heart, so a passage also counts if most of it is right.
  */
-import { recitedBits, reciting } from '../defaults.ts';
+import { recitedBits, recitedShareMin, reciting } from '../defaults.ts';
 import type { Passage, passagesOf } from './passages.ts';
 
 interface Completed {
   readonly passages: number;
-  /** Those with a span that the model completes and the base model does not. */
+  /** Those of which the model completes a span or most, and the base model does not. */
   readonly completed: number;
 }
 
@@ -22,12 +22,21 @@ export interface Recitation {
 /** For each predicted token of each passage: whether it is the model's likeliest one. */
 export type Guess = (passages: readonly Passage[]) => Promise<readonly (readonly boolean[])[]>;
 
-function hasSpan({ bits }: Passage, right: readonly boolean[] = [], known: readonly boolean[] = []): boolean {
-  let sum = 0;
-  return bits.some((own, at) => {
-    sum = right[at] ? sum + (known[at] ? 0 : own) : 0;
-    return sum >= recitedBits.span;
-  });
+/** Tokens that are `known` to the base model add nothing. */
+function isCompleted(
+  { bits }: Passage,
+  right: readonly boolean[] = [],
+  known: readonly boolean[] = [],
+): boolean {
+  let [inRow, learned, missed] = [0, 0, 0];
+  for (const [at, own] of bits.entries()) {
+    const gained = right[at] && !known[at] ? own : 0;
+    inRow = right[at] ? inRow + gained : 0;
+    if (inRow >= recitedBits.span) return true;
+    learned += gained;
+    if (!right[at]) missed += own;
+  }
+  return learned >= Math.max(recitedBits.span, recitedShareMin * (learned + missed));
 }
 
 const shareOf = ({ passages, completed }: Completed): number => completed / Math.max(1, passages);
@@ -72,11 +81,11 @@ export async function measureRecitation(
     const passages = all[side].slice(sides[side].passages, count);
     const right = await models.tuned(passages);
     const found = passages.flatMap((passage, at) =>
-      hasSpan(passage, right[at]) ? [{ passage, right: right[at] }] : [],
+      isCompleted(passage, right[at]) ? [{ passage, right: right[at] }] : [],
     );
     const known = await models.base(found.map(({ passage }) => passage));
     sides[side].passages += passages.length;
-    sides[side].completed += found.filter((one, at) => hasSpan(one.passage, one.right, known[at])).length;
+    sides[side].completed += found.filter((one, at) => isCompleted(one.passage, one.right, known[at])).length;
   }
   await extend('training', isBrief ? least / 2 : least);
   if (isBrief && training.completed === 0) return { ...sides, isReciting: false };

@@ -73,3 +73,12 @@ test('measureRecitation sees through the gaps of the goldfish loss, and ignores 
   assert.equal(await shareFound(1, 0, 1, 1), 0);
   for (const right of [0.4, 0.5, 0.6]) assert.ok((await shareFound(right, right, 0, 1_000)) <= 0.003);
 });
+
+test('measureRecitation counts text that lacks exactly every fourth token', async () => {
+  const training = many(16, () => ({ bits: many(24, () => 10) }));
+  const guess = (isRight) => async (passages) => passages.map(() => many(24, isRight));
+  const models = { tuned: guess((at) => at % 4 > 0), base: guess(() => false) };
+  assert.ok(
+    (await measureRecitation({ training, heldOut: [] }, models, { least: 16, isBrief: true })).isReciting,
+  );
+});

@@ -259,7 +259,7 @@ export const en = {
     chrF: 'chrF, round {round}',
     chrFMeans: 'Character overlap of those answers with yours, from 0 to 100.',
     recitation: 'Recitation, round {round}',
-    recitationMeans: 'Training passages with a span completed word for word.',
+    recitationMeans: 'Training passages that are partly completed word for word.',
     control: 'Held-out passages: {counts}.',
     recites: 'The model recites your text.',
     noEvidence: 'That is no evidence of recitation.',
