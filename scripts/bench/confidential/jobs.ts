@@ -111,13 +111,13 @@ export const jobs = {
   skill: (source: Source): Job => ({
     ...banking(source, sizeOf(source).trained),
     choice: ['--no-memorize'],
-    peft: { epochs: 3, batch: 16, rate: 2e-3 },
+    peft: { epochs: 3, batch: 16, rate: 4e-3 },
   }),
   language: (source: Source): Job => language(source),
   private: (source: Source): Job => ({
     ...banking(source, sizeOf(source).all),
     choice: ['--privacy', 'epsilon=8'],
-    peft: { epochs: 1, batch: 16, rate: 2e-3 },
+    peft: { epochs: 1, batch: 16, rate: 4e-3 },
   }),
 };
 
