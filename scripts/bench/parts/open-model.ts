@@ -45,7 +45,7 @@ export async function compareWithLora(
   await jsonOf(withPart, 'part', 'found', model, '--name', 'tr', ...common);
   await jsonOf(withLora, 'train', model, '--train', lora, ...common);
   const lossOf = async (peer: Friend, ...words: string[]): Promise<number> =>
-    (await jsonOf<{ bitsPerByte: number }>(peer, 'eval', '--data', test, ...words))[0]?.bitsPerByte ??
+    (await jsonOf<{ bitsPerByte: number }>(peer, 'eval', '--examples', '0', '--data', test, ...words))[0]?.bitsPerByte ??
     Number.NaN;
   const losses = {
     base: await lossOf(withPart, '--part', 'trunk'),
