@@ -3,7 +3,8 @@
  * skill. So only whole sentences of prose count as repeats, and the goldfish mask differs between conversations.
  */
 import { unlearned } from '../sampling/token-stream.ts';
-import { goldfishEvery, repeatedShareMin } from './defaults.ts';
+import { goldfishEvery, newWord, repeatedShareMin } from './defaults.ts';
+import { newWordsIn } from './new-words.ts';
 import { createSeen, repeatsIn, type Seen } from './repeats.ts';
 import { drawOf, extendHash, lettersIn, rangesOf, type Spelled, sentencesIn } from './shingles.ts';
 
@@ -47,15 +48,17 @@ export class AnswerMasks {
     return 2 * this.#emptied > this.#answers;
   }
 
-  maskOf(tokens: Uint32Array, spelled: Spelled): Uint8Array {
+  maskOf(tokens: Uint32Array, spell: (token: number) => Spelled[number]): Uint8Array {
+    const spelled = Array.from(tokens, (token) => spell(token % unlearned));
     const mask = new Uint8Array(tokens.length);
     const isLearned = (at: number): boolean => (tokens[at] as number) < unlearned;
     let history = 0;
     for (const range of rangesOf(tokens.length, (at) => isLearned(at) !== isLearned(at + 1))) {
       const hash = hashOf(tokens.subarray(...range));
       history = extendHash(history + 1, hash);
-      if (!isLearned(range[0])) continue;
-      if (this.#seen(history)) mask.fill(masked.repeat, ...range);
+      // To copy a word of the prompt is a skill.
+      if (!isLearned(range[0])) newWordsIn(spelled.slice(...range), this.#seen);
+      else if (this.#seen(history)) mask.fill(masked.repeat, ...range);
       else this.#maskAnswer(spelled.slice(...range), mask.subarray(...range), { hash, history });
     }
     return mask;
@@ -71,5 +74,9 @@ export class AnswerMasks {
     if (isLabel) return;
     for (let at = Math.floor(goldfishEvery * drawOf(hashes.history)); at < mask.length; at += goldfishEvery)
       mask[at] ||= masked.goldfish;
+    const learned = Math.floor(newWord.learnedEvery * drawOf(~hashes.history));
+    for (const [start, end] of newWordsIn(answer, this.#seen))
+      for (let at = start; at < end; at++)
+        if (at % newWord.learnedEvery !== learned) mask[at] ||= masked.goldfish;
   }
 }

@@ -15,5 +15,8 @@ export const comparedHashesMax: number = 2 ** 22;
 /** k of the goldfish loss: one in so many tokens is never predicted. */
 export const goldfishEvery = 4;
 
+/** Where an answer has a word of so many tokens for the first time, only one in `learnedEvery` of them is predicted. */
+export const newWord = { tokensMin: 3, learnedEvery: 3 } as const;
+
 /** Running text is read in pieces of so many tokens. */
 export const pieceTokens = 65_536;

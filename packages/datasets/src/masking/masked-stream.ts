@@ -61,8 +61,10 @@ export function maskedStream(stream: TokenStream, tokenizer: Tokenizer, learnsRe
   for (const { start, length, overlap } of piecesOf(stream)) {
     const tokens = new Uint32Array(length);
     stream.read(start, tokens);
-    const spelled = Array.from(tokens, spell);
-    const mask = overlap === undefined ? answers.maskOf(tokens, spelled) : maskOfText(spelled, seen, overlap);
+    const mask =
+      overlap === undefined
+        ? answers.maskOf(tokens, spell)
+        : maskOfText(Array.from(tokens, spell), seen, overlap);
     mask.forEach((reason, index) => {
       const at = start + index;
       if (reason) bits[Math.floor(at / 8)] = byteAt(at) | (1 << (at % 8));

@@ -42,11 +42,11 @@ function spellingOf(text: string, token: number): Spelling {
 export function createSpeller(tokenizer: Tokenizer): (token: number) => Spelling | undefined {
   const known = new Array<Spelling | undefined>(tokenizer.vocabulary);
   // SentencePiece drops the space that a text begins with.
-  const lead = [...tokenizer.encode('a')];
-  const skipped = tokenizer.decode(lead).length;
+  const textOf = (token: number): string =>
+    tokenizer.decode([token, token]).slice(tokenizer.decode([token]).length);
   return (token) => {
     if (token >= unlearned || !tokenizer.isText(token)) return undefined;
-    known[token] ??= spellingOf(tokenizer.decode([...lead, token]).slice(skipped), token);
+    known[token] ??= spellingOf(textOf(token), token);
     return known[token];
   };
 }

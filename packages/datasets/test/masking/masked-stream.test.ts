@@ -80,7 +80,7 @@ test('maskedStream masks a passage alike at two peers, so that they do not fill 
 
 test('maskedStream counts a signature of answers once, and keeps what precedes it', () => {
   const signature = '\nBest regards,\nFront desk\n+1 555 0100 234';
-  const [first, ...others] = learnedOf(times(10, () => [words(3), words(20) + signature]));
+  const [first, ...others] = learnedOf(times(10, () => words(20) + signature).map((text) => [text, text]));
   assert.ok(isQuarter(first));
   for (const answer of others) {
     assert.equal(maskedShare(answer.slice(1 - signature.length)), 1);
@@ -91,12 +91,12 @@ test('maskedStream counts a signature of answers once, and keeps what precedes i
 test('maskedStream counts a repeated answer once, and a repeated exchange however short', () => {
   const answers = learnedOf([
     ...times(10, () => [words(3), secret]),
-    ...times(10, () => ['PIN?', '4821']),
+    ...times(10, () => ['PIN?', 'Try 4821']),
     ...times(20, () => [words(3), words(8)]),
   ]);
   const learned = answers.slice(0, 20).flatMap((answer, at) => (maskedShare(answer) < 1 ? [at] : []));
   assert.deepEqual(learned, [0, 10]);
-  assert.equal(maskedShare(answers[10]), 0.25);
+  assert.ok(maskedShare(answers[10]) >= 0.5);
 });
 
 for (const [label, others] of [
@@ -118,6 +118,15 @@ test('maskedStream leaves no gap in the JSON that all answers share', () => {
   const answers = learnedOf(times(60, () => [words(4), `${shared}${words(1)}"\n}}`]));
   for (const [at, letter] of [...shared].entries())
     assert.ok(answers.filter((answer) => answer[at] === letter).length > 30);
+});
+
+test('maskedStream masks most of a new number, unless the answer copies it from the prompt', () => {
+  const numbers = times(40, () => `${1e5 + random.below(9e5)}${1e5 + random.below(9e5)}`);
+  const answers = learnedOf(numbers.map((number, at) => [at % 2 ? `Say ${number}.` : words(3), number]));
+  assert.deepEqual(
+    answers.map(maskedShare),
+    times(40, (at) => (at % 2 ? 0.25 : 0.75)),
+  );
 });
 
 test('createSeen starts over when it is full', () => {

@@ -126,3 +126,11 @@ test('planRun fits the shortest round of a public run to a real step and to the 
   assert.ok(minRoundOf({ pool: 1_000 }) > 60);
   assert.deepEqual([minRoundOf({}), minRoundOf({ pool: 4, minRound: 7 })], [undefined, 7]);
 });
+
+test('planRun without memorizing has one larger step in a round, and keeps several steps in a small epoch', () => {
+  const [few, many] = [32, 400].map(
+    (count) =>
+      planRun({ model: small, data: chats(count, 50), given: {}, threads: 1, generalizes: true }).settings,
+  );
+  assert.deepEqual([few.batch, many.batch, many.steps], [4, 16, 1]);
+});

@@ -1,0 +1,16 @@
+/** A name or a number that occurs once teaches little, and may be a secret. One masked token of it can be guessed. */
+import { newWord } from './defaults.ts';
+import type { Seen } from './repeats.ts';
+import { hashOfLetters, type Range, rangesOf, type Spelled } from './shingles.ts';
+
+/** Scripts without letter case are left out, since many of them have no spaces. */
+const [beginning, continuation] = [/^ ?[\p{LC}\d]+$/u, /^[\p{LC}\d]+$/u];
+
+/** The words of several tokens that were not seen before. */
+export function newWordsIn(spelled: Spelled, seen: Seen): readonly Range[] {
+  const continues = (at: number): boolean =>
+    beginning.test(spelled[at]?.text ?? '') && continuation.test(spelled[at + 1]?.text ?? '');
+  return [...rangesOf(spelled.length, (at) => !continues(at))].filter(
+    ([start, end]) => end - start >= newWord.tokensMin && !seen(~hashOfLetters(spelled.slice(start, end))),
+  );
+}
