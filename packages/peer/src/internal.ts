@@ -33,7 +33,7 @@ export {
   reviewData,
   whyNotMemorized,
 } from './memorizing/review.ts';
-export { type Outcome, type OwnOutcome, outcomeOf } from './outcome.ts';
+export { type Outcome, outcomeOf } from './outcome.ts';
 export { saveConfig } from './peer-config.ts';
 export { allWays } from './policy/policy-keys.ts';
 export { checkHostData } from './pool/check-pool.ts';

@@ -4,16 +4,12 @@ import type { Store } from '@murmuration/store';
 import { getJson } from './json-settings.ts';
 import { measuredCurve, measuredRounds } from './measured-rounds.ts';
 
-/** The newest measurements, as shares from 0 to 1. */
+/** The newest measurements. Exports read `outcomeOf`, which has only `recall` and `kept`: the others stay on the machine. */
 export interface Outcome {
   /** `Evaluation.recall` on this peer's study material; `before` is that of the base model. */
   readonly recall?: { readonly round: number; readonly share: number; readonly before?: number };
   /** `Evaluation.kept`. */
   readonly kept?: { readonly round: number; readonly share: number };
-}
-
-/** With the figures that stay on the machine: `outcomeOf`, which exports read, has none of them. */
-export interface OwnOutcome extends Outcome {
   /** On so many bytes of held-out text; `before` is that of the base model. */
   readonly gain?: {
     readonly round: number;
@@ -30,7 +26,7 @@ export interface OwnOutcome extends Outcome {
 /** Of the validation split, as it was measured last. */
 export const validatedBytesSetting = 'validated-bytes';
 
-export function gainOf(store: Pick<Store, 'metrics' | 'getSetting'>): OwnOutcome['gain'] {
+export function gainOf(store: Pick<Store, 'metrics' | 'getSetting'>): Outcome['gain'] {
   const { rounds } = measuredCurve(store);
   const [first, last, bytes] = [rounds[0], rounds.at(-1), getJson<number>(store, validatedBytesSetting)];
   if (first?.round !== 0 || !last?.round || !bytes) return undefined;
@@ -39,7 +35,7 @@ export function gainOf(store: Pick<Store, 'metrics' | 'getSetting'>): OwnOutcome
 
 export function putOutcome(
   store: Pick<Store, 'putMetric'>,
-  name: keyof Outcome,
+  name: 'recall' | 'kept',
   round: number,
   share: number | undefined,
 ): void {

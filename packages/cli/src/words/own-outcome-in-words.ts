@@ -1,12 +1,12 @@
 /** Gain and recitation, beside recall and kept. Only the peer's owner sees them. */
-import type { OwnOutcome } from '@murmuration/peer/internal';
+import type { Outcome } from '@murmuration/peer/internal';
 import { outcomeRows } from '@murmuration/run/internal';
 import { counted, formatBytes, formatShare } from './format.ts';
 
-type Figure<Name extends keyof OwnOutcome> = Omit<NonNullable<OwnOutcome[Name]>, 'round'> & {
+type Figure<Name extends keyof Outcome> = Omit<NonNullable<Outcome[Name]>, 'round'> & {
   readonly round?: number;
 };
-export type Figures = { readonly [Name in keyof OwnOutcome]?: Figure<Name> };
+export type Figures = { readonly [Name in keyof Outcome]?: Figure<Name> };
 
 const change = (before: number | undefined, now: number, format: (value: number) => string): string =>
   `${before === undefined ? '' : `${format(before)} → `}${format(now)}`;

@@ -6,7 +6,7 @@ import type { DeviceChoice, StepParts, TimeUse } from '@murmuration/training';
 import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest } from '../limits/peer-limits.ts';
 import type { HeldOutStatus } from '../measured-rounds.ts';
-import type { OwnOutcome } from '../outcome.ts';
+import type { Outcome } from '../outcome.ts';
 import type { ReportedPool } from '../pool/pool-survey.ts';
 import type { PrivacyStatus } from '../privacy/privacy-watch.ts';
 import type { SetStatus } from '../session/evaluation-sets.ts';
@@ -89,7 +89,7 @@ export interface PeerStatus {
   /** The same on each evaluation set that was measured; older releases had none. */
   readonly sets?: readonly SetStatus[];
   /** Of a fine-tuned language model: what it has gained, recalls and recites of this peer's data, and what it has kept of the base model. */
-  readonly outcome?: OwnOutcome;
+  readonly outcome?: Outcome;
   /** What the engine trains on per second, counted in `unit`. */
   readonly tokensPerSecond: number;
   /** How much of a long step is done, from 0 to 1. */

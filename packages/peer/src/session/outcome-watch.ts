@@ -4,7 +4,7 @@ import type { Engine } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import type { Clock } from '../clock.ts';
 import { keptEveryMs } from '../defaults.ts';
-import { gainOf, type OwnOutcome, outcomeOf, putOutcome } from '../outcome.ts';
+import { gainOf, type Outcome, outcomeOf, putOutcome } from '../outcome.ts';
 import type { OwnTextWatch } from './own-text-watch.ts';
 
 interface OutcomeWatchComponents {
@@ -18,7 +18,7 @@ interface OutcomeWatchComponents {
 
 export class OutcomeWatch {
   readonly #components: OutcomeWatchComponents;
-  #status: OwnOutcome | undefined;
+  #status: Outcome | undefined;
   #keptMs: number;
   #finalRound = 0;
 
@@ -28,7 +28,7 @@ export class OutcomeWatch {
     this.#read();
   }
 
-  get status(): OwnOutcome | undefined {
+  get status(): Outcome | undefined {
     const status = { ...this.#status, ...this.#components.ownText?.figures };
     return Object.keys(status).length > 0 ? status : undefined;
   }

@@ -9,12 +9,12 @@ import type { OwnText } from '@murmuration/engine/internal';
 import type { Store } from '@murmuration/store';
 import { finalAnswers, recitationSamples } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
-import type { OwnOutcome } from '../outcome.ts';
+import type { Outcome } from '../outcome.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 
 const setting = 'own-text';
 
-type Figures = Pick<OwnOutcome, 'answers' | 'recitation'>;
+type Figures = Pick<Outcome, 'answers' | 'recitation'>;
 
 interface Saved {
   /** The size of the text, which stays when files are moved or restored. */

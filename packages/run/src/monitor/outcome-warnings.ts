@@ -1,5 +1,3 @@
-/** When a fine-tuned model is not ready for use. */
-import type { Outcome } from '@murmuration/peer/internal';
 import type { Warning } from './warnings.ts';
 
 /** A model that has kept less is damaged. SmolLM2-135M kept 0.97 to 0.99 with replay, and 0.84 after 11 rounds without. */
@@ -11,7 +9,7 @@ export type OutcomeWarning = Extract<Warning, { readonly kind: 'damaged' | 'low-
 
 /** Recall begins low, so it counts only once training `isOver`. */
 export function outcomeWarnings(
-  outcome: { readonly [Name in keyof Outcome]?: { readonly share: number } } | undefined,
+  outcome: { readonly [Name in 'recall' | 'kept']?: { readonly share: number } } | undefined,
   isOver: boolean,
 ): readonly OutcomeWarning[] {
   const { kept, recall } = outcome ?? {};
