@@ -11,12 +11,21 @@ export type Figures = { readonly [Name in keyof Outcome]?: Figure<Name> };
 const change = (before: number | undefined, now: number, format: (value: number) => string): string =>
   `${before === undefined ? '' : `${format(before)} → `}${format(now)}`;
 
-function recitationInWords({ training, heldOut, isReciting, hasStopped }: Figure<'recitation'>): string {
+function recitationInWords({
+  training,
+  heldOut,
+  isReciting,
+  isInconclusive,
+  hasStopped,
+}: Figure<'recitation'>): string {
   if (training.passages === 0)
     return 'nothing to test: the text is too short, or consists of labels, patterns and values from the prompt';
   const control =
     heldOut.passages > 0 ? `, against ${heldOut.completed} of ${heldOut.passages} held-out ones` : '';
-  const verdict = isReciting ? 'The model recites your text' : 'That is no evidence of recitation';
+  const otherwise = isInconclusive
+    ? 'The model may recite your text: there are too few passages to tell'
+    : 'That is no evidence of recitation';
+  const verdict = isReciting ? 'The model recites your text' : otherwise;
   return (
     `${training.completed} of ${counted(training.passages, 'training passage')} are partly completed word for word${control}. ` +
     `${verdict}${hasStopped ? `${isReciting ? '' : '. An earlier round recited'}, so this peer has stopped contributing` : ''}`

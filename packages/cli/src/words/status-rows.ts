@@ -148,7 +148,7 @@ function newestMetrics({ heldOut, sets = [], outcome }: PeerStatus): readonly st
     return [
       ...(recall ? [`recall ${formatShare(recall.share)}`] : []),
       ...(kept ? [`kept ${formatShare(kept.share)}`] : []),
-      ...(passages ? [`verbatim ${completed} of ${passages}`] : []),
+      ...(passages ? [`${completed} of ${passages} passages completed word for word`] : []),
     ];
   const [set] = heldOut ? [] : sets;
   const parts = metricParts(heldOut ?? set ?? {});

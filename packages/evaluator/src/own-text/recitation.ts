@@ -17,6 +17,8 @@ export interface Recitation {
   readonly heldOut: Completed;
   /** Whether neither chance nor a skill explains the difference. */
   readonly isReciting: boolean;
+  /** Whether the passages are too few to show recitation, and too few to speak against it. */
+  readonly isInconclusive: boolean;
 }
 
 /** For each predicted token of each passage: whether it is the model's likeliest one. */
@@ -69,6 +71,22 @@ export function isReciting(training: Completed, heldOut: Completed): boolean {
   return isSuspect(training, heldOut) && chanceOf(training, { ...heldOut, passages }) <= reciting.chanceMax;
 }
 
+function isInconspicuous(training: Completed, heldOut: Completed): boolean {
+  const { passagesMin, shareMin } = reciting;
+  if (training.passages < (training.completed === 0 ? passagesMin / 2 : passagesMin)) return false;
+  return heldOut.passages < passagesMin ? shareOf(training) < shareMin : !isSuspect(training, heldOut);
+}
+
+export function verdictOf(training: Completed, heldOut: Completed): Recitation {
+  const recites = isReciting(training, heldOut);
+  return {
+    training,
+    heldOut,
+    isReciting: recites,
+    isInconclusive: !recites && !isInconspicuous(training, heldOut),
+  };
+}
+
 /** Tests `least` passages of each side, and more while in doubt. `isBrief`: none that are unlikely to change the verdict. */
 export async function measureRecitation(
   all: ReturnType<typeof passagesOf>,
@@ -88,11 +106,11 @@ export async function measureRecitation(
     sides[side].completed += found.filter((one, at) => isCompleted(one.passage, one.right, known[at])).length;
   }
   await extend('training', isBrief ? least / 2 : least);
-  if (isBrief && training.completed === 0) return { ...sides, isReciting: false };
+  if (isBrief && training.completed === 0) return verdictOf(training, heldOut);
   for (let count = least; ; count *= 2) {
     await extend('training', count);
     if (!isBrief || isSuspect(training, heldOut)) await extend('heldOut', count);
-    const result = { ...sides, isReciting: isReciting(training, heldOut) };
+    const result = verdictOf(training, heldOut);
     if (result.isReciting || !isSuspect(training, heldOut) || count >= reciting.passagesMax) return result;
   }
 }

@@ -4,7 +4,7 @@ import { createRandom } from '@murmuration/base';
 import { unlearned } from '@murmuration/datasets';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { passagesOf } from '../../src/own-text/passages.ts';
-import { isReciting, measureRecitation } from '../../src/own-text/recitation.ts';
+import { isReciting, measureRecitation, verdictOf } from '../../src/own-text/recitation.ts';
 
 const random = createRandom('recitation');
 const many = (length, make) => Array.from({ length }, (_, at) => make(at));
@@ -81,4 +81,23 @@ test('measureRecitation counts text that lacks exactly every fourth token', asyn
   assert.ok(
     (await measureRecitation({ training, heldOut: [] }, models, { least: 16, isBrief: true })).isReciting,
   );
+});
+
+test('verdictOf is inconclusive where passages are too few to reassure', () => {
+  for (const [completed, passages, others, of, expected] of [
+    [2, 2, 0, 0, true],
+    [3, 14, 0, 1, true],
+    [0, 3, 0, 0, true],
+    [16, 16, 1, 1, true],
+    [30, 64, 0, 0, true],
+    [10, 64, 0, 64, true],
+    [0, 8, 0, 0, false],
+    [1, 16, 0, 0, false],
+    [5, 16, 4, 16, false],
+    [3, 3, 0, 0, false],
+  ])
+    assert.equal(
+      verdictOf({ completed, passages }, { completed: others, passages: of }).isInconclusive,
+      expected,
+    );
 });

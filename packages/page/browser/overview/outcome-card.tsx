@@ -36,12 +36,13 @@ export function OutcomeCard({ heard, words }: ViewProps): preact.JSX.Element | n
     const counts = ({ completed, passages }: typeof training): string =>
       `${number(completed)}/${number(passages)}`;
     if (training.passages === 0) return stat(texts.recitation, found, '–', texts.noPassages);
+    const otherwise = found.isInconclusive ? texts.inconclusive : texts.noEvidence;
     const control = heldOut.passages > 0 ? say(texts.control, { counts: counts(heldOut) }) : '';
     return stat(
       texts.recitation,
       found,
       counts(training),
-      `${texts.recitationMeans} ${control} ${isReciting ? texts.recites : texts.noEvidence}`,
+      `${texts.recitationMeans} ${control} ${isReciting ? texts.recites : otherwise}`,
     );
   }
   const answered = say(texts.answersMeans, { count: number(answers?.examples ?? 0) });

@@ -262,6 +262,7 @@ export const en = {
     recitationMeans: 'Training passages that are partly completed word for word.',
     control: 'Held-out passages: {counts}.',
     recites: 'The model recites your text.',
+    inconclusive: 'The model may recite your text: there are too few passages to tell.',
     noEvidence: 'That is no evidence of recitation.',
     noPassages:
       'Nothing to test: the text is too short, or consists of labels, patterns and values from the prompt.',

@@ -264,6 +264,7 @@ export const fr: Texts = {
     recitationMeans: "Passages d'entraînement dont un segment est complété mot pour mot.",
     control: 'Passages de validation : {counts}.',
     recites: 'Le modèle récite votre texte.',
+    inconclusive: 'Le modèle récite peut-être votre texte : il y a trop peu de passages pour conclure.',
     noEvidence: "Cela n'indique pas de récitation.",
     noPassages:
       "Rien à tester : le texte est trop court, ou composé d'étiquettes, de motifs et de valeurs de la question.",
