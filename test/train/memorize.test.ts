@@ -4,7 +4,16 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
 import { savedConfig } from '@murmuration/peer';
-import { describeTexts, join, peerOf, planJoin, planTraining, train } from '@murmuration/run';
+import {
+  backUp,
+  describeTexts,
+  join,
+  peerOf,
+  planJoin,
+  planTraining,
+  restore,
+  train,
+} from '@murmuration/run';
 import { readStore } from '@murmuration/store/internal';
 import { exitOf, isKind, lineOf, murmur, startMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { SentNotes } from '../../packages/peer/src/sent/note-sent.ts';
@@ -108,6 +117,21 @@ virtualTest('a new peer is asked once, and a flag changes the saved answer', (t)
     const shown = await describeTexts({ paths: friend.data, directory: 'friend' });
     assert.deepEqual([shown.memorize, shown.study], [false, undefined]);
     await assert.rejects(join(link, { ...friend, privacy, memorize: true }), /--memorize with --privacy/);
+  }),
+);
+
+virtualTest('--no-memorize survives a key-only backup', (t) =>
+  withRun(t, async (link) => {
+    await joinOnce(link, { memorize: false });
+    await backUp({ directory: 'friend', file: 'key.murmur', keyOnly: true });
+    await restore({ directory: 'copy', file: 'key.murmur' });
+    assert.ok(readStore('copy', (store) => store.isRestored));
+    assert.equal(peerOf('copy'), peerOf('friend'));
+    assert.deepEqual(await joinOnce(link, { directory: 'copy' }), {
+      choice: false,
+      studies: false,
+      notices: '',
+    });
   }),
 );
 

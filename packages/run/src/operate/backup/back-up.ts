@@ -114,7 +114,7 @@ class BackupFile {
 }
 
 async function factsOf(store: Store, keyOnly: boolean): Promise<BackupFacts> {
-  const { lastStatus } = await import('@murmuration/peer');
+  const { lastStatus, savedConfig } = await import('@murmuration/peer');
   const { runId = null, identity } = store;
   return {
     kind: keyOnly ? 'key' : 'whole',
@@ -123,6 +123,7 @@ async function factsOf(store: Store, keyOnly: boolean): Promise<BackupFacts> {
     run: lastStatus(store)?.status.run ?? null,
     round: runId && (store.lastHeight() ?? 0),
     link: runId && keyOnly ? formatRunWord(await linkOf(store)) : null,
+    ...(savedConfig(store).memorize === false && { memorize: false }),
     madeMs: Date.now(),
   };
 }

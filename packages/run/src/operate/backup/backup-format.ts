@@ -15,6 +15,8 @@ export interface BackupFacts {
   readonly round: number | null;
   /** In a `key`: how the peer finds its run again. With the secret of a closed run. */
   readonly link: string | null;
+  /** Present if the owner has declined memorizing. Consent does not travel with a key, which gets other data. */
+  readonly memorize?: false;
   /** By the clock of the machine. */
   readonly madeMs: number;
 }
