@@ -298,9 +298,10 @@ export const studyPatience = {
 
 /**
  * A peer that must not memorize is done after so many epochs and steps. A latecomer gets the low rate of the schedule's end,
- * and continues until it has the worth of `exposureMin` epochs at the peak.
+ * and continues until it has the worth of `exposureMin` epochs at the peak. Tiny data exceed the epochs only while their
+ * validation loss falls, which is measured every `watchedSteps`.
  */
-export const generalizingLength = { epochs: 3, stepsMin: 24, exposureMin: 1.25 } as const;
+export const generalizingLength = { epochs: 3, stepsMin: 24, exposureMin: 1.25, watchedSteps: 2 } as const;
 
 /** Measuring what a fine-tuned model has kept takes as long as two steps. */
 export const keptEveryMs: number = 10 * minute;

@@ -58,6 +58,15 @@ export async function tellStopped(status: PeerStatus, view: PeerView, store: str
     view.give(`  ${command}`);
 }
 
+/** A smaller rise of the validation loss is not worth an earlier round, which has less of the other peers' data. */
+const notableRise = 1.02;
+
+export function betterRoundInWords({ outcome, heldOut, privacy }: PeerStatus): string | undefined {
+  if (!outcome?.gain || privacy || !heldOut || heldOut.loss <= notableRise * heldOut.best.loss)
+    return undefined;
+  return `round ${heldOut.best.round} had a ${formatShare(1 - heldOut.best.loss / heldOut.loss)} lower loss on your validation split: to use that model, pass --best`;
+}
+
 /** `serves`: whether the peer goes on after training. */
 export function tellNextSteps(
   peer: Peer,
@@ -87,6 +96,8 @@ export function tellNextSteps(
     if (outcome && privacy)
       view.tell('with --privacy, only `murmur eval --data PATH` measures answers and recitation');
     for (const warning of warnings) view.tell(warning, 'warning');
+    const better = betterRoundInWords(peer.status());
+    if (better) view.tell(better);
     const next =
       warnings.length > 0 || outcome?.recitation?.hasStopped
         ? 'to use the model as it is'

@@ -37,6 +37,8 @@ interface Progress {
     readonly best: number;
     readonly bestSteps: number;
     readonly newestSteps: number;
+    readonly newest?: number;
+    readonly isRising?: boolean;
     readonly recall?: number | undefined;
   };
   /** Training losses of the last epoch's deltas, or of so many of them as are kept. */
@@ -145,8 +147,11 @@ export class EarlyStopping {
       this.#patience.validationStepsMax,
       Math.round(this.#init.epochSteps / validationsPerEpoch),
     );
+    const { epochs, stepsMin, watchedSteps } = generalizingLength;
+    const isExtended = Math.max(steps, epochs * this.#init.epochSteps) < stepsMin;
+    if (losses && this.#init.exposureOf && isExtended) return steps - losses.newestSteps >= watchedSteps;
     // A small peer would otherwise spend a long run on validation.
-    const least = this.#init.exposureOf ? generalizingLength.stepsMin / 2 : validationSteps.min;
+    const least = this.#init.exposureOf ? stepsMin / 2 : validationSteps.min;
     return losses ? steps - losses.newestSteps >= Math.max(least, every) : steps > 0;
   }
 
@@ -154,8 +159,16 @@ export class EarlyStopping {
     const { steps, losses = { first: loss, best: loss, bestSteps: steps } } = this.#progress;
     const scale = this.studies || this.#init.exposureOf ? losses.best : losses.first;
     const isBetter = loss < losses.best - this.#patience.share * scale;
+    const isRising = loss > (this.#progress.losses?.newest ?? loss);
     this.#save({
-      losses: { ...losses, ...(isBetter && { best: loss, bestSteps: steps }), newestSteps: steps, recall },
+      losses: {
+        ...losses,
+        ...(isBetter && { best: loss, bestSteps: steps }),
+        newestSteps: steps,
+        newest: loss,
+        isRising,
+        recall,
+      },
     });
   }
 
@@ -184,7 +197,7 @@ export class EarlyStopping {
     const isFitted =
       this.studies && validates
         ? this.#hasStudied
-        : (this.#hasGeneralized(round) ??
+        : (this.#hasGeneralized(round, validates) ??
           (losses && steps >= epoch && mean < improvementShareMin * losses.first));
     const scheduled = delta.steps * ((this.#init.roundsMin ?? 0) - round);
     const announced =
@@ -199,13 +212,13 @@ export class EarlyStopping {
     return announced;
   }
 
-  #hasGeneralized(round: number): boolean | undefined {
+  #hasGeneralized(round: number, validates: boolean): boolean | undefined {
     const { exposureOf, epochSteps } = this.#init;
     const { epochs, stepsMin, exposureMin } = generalizingLength;
-    const { steps } = this.#progress;
+    const { steps, losses } = this.#progress;
     return (
       exposureOf &&
-      steps >= Math.max(stepsMin, epochs * epochSteps) &&
+      steps >= Math.max(validates && losses?.isRising ? 0 : stepsMin, epochs * epochSteps) &&
       exposureOf(steps, round) >= exposureMin
     );
   }

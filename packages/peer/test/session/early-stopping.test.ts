@@ -165,3 +165,12 @@ test('EarlyStopping without memorizing ends after three epochs, later at a low r
     62,
   );
 });
+
+test('EarlyStopping without memorizing exceeds three epochs of tiny data only while the validation loss falls', () => {
+  const stepsWithBest = (best) =>
+    stepsUntilStop(
+      new EarlyStopping({ data: 'a', epochSteps: 3.5, exposureOf: (steps) => steps / 7 }, memoryStore()),
+      (step) => 1 + 0.01 * Math.abs(step - best),
+    );
+  assert.deepEqual([3, 13, 50].map(stepsWithBest), [11, 16, 24]);
+});
