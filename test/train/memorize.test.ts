@@ -87,8 +87,14 @@ test('where nothing can be memorized, an answer is no consent, and the flag gets
   await prepare(t);
   for (const more of [{ data: ['many.jsonl'] }, { role: 'observer' }, { replay: 0 }, { privacy }])
     assert.equal((await planTraining({ ...request, ...more, onReview: () => true })).memorize, false);
+  writeFileSync('long.txt', Array.from({ length: 6_000 }, (_, at) => `${at} ${sentence}`).join('\n'));
+  const turns = ['user', 'assistant'].map((role) => ({ role, content: sentence }));
+  writeFileSync('talk.jsonl', JSON.stringify({ messages: [...turns, ...turns] }));
   for (const [more, reason] of [
-    [{ data: ['many.jsonl'] }, /no effect.*500 conversations/],
+    [{ data: ['many.jsonl'] }, /no effect: the data exceed 500 conversations\./],
+    [{ data: ['long.txt'] }, /no effect: the data exceed 256 KiB\./],
+    [{ data: ['talk.jsonl'] }, /no effect: the data are mostly multi-turn dialogues\./],
+    [{ context: 8 }, /no effect: most .* context of 8 tokens\./],
     [{ replay: 0 }, /no effect.*--replay 0/],
     [{ model: undefined, width: 8, layers: 1, heads: 1 }, /no effect.*does not fine-tune/],
   ]) {
@@ -107,7 +113,10 @@ virtualTest('a new peer is asked once, and a flag changes the saved answer', (t)
       studies: true,
       notices: '',
     });
-    assert.match((await joinOnce(link, { data: ['many.jsonl'] })).notices, /--memorize has no effect/);
+    assert.match(
+      (await joinOnce(link, { data: ['many.jsonl'] })).notices,
+      /--memorize has no effect: the data exceed 500 conversations\./,
+    );
     assert.match((await joinOnce(link, { memorize: false })).notices, /already learned .* stays/);
     assert.deepEqual(await joinOnce(link, { onReview: assert.fail }), {
       choice: false,

@@ -4,7 +4,7 @@ export { examplesOf, type TextExamples } from './batches/text/text-examples.ts';
 export { reportAsStudied } from './batches/text/text-report.ts';
 export { notableClippedShare } from './defaults.ts';
 export { splitByLabels } from './sampling/rows.ts';
-export { studied } from './study/defaults.ts';
+export { readStudy } from './study/study-material.ts';
 export { type ColumnReport, ColumnSummary } from './tables/column-summary.ts';
 export { columnKeyOf } from './tables/sheet.ts';
 export type { UnlabeledBatch } from './unlabeled/batch.ts';

@@ -30,8 +30,8 @@ export {
   audienceOf,
   checkMemorize,
   type DataReview,
+  noReplay,
   reviewData,
-  whyNotMemorized,
 } from './memorizing/review.ts';
 export { type Outcome, outcomeOf } from './outcome.ts';
 export { saveConfig } from './peer-config.ts';

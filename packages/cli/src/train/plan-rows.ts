@@ -93,7 +93,10 @@ const dataRows = ({ data, leftOut, patients, classWeights }: TrainingPlan): Rows
   weights: classWeights?.map(([name, weight]) => `${name}=${weight}`),
 });
 
-function fineTuningRows({ task, run, data, study, memorize }: TrainingPlan, isPrivate: boolean): Rows {
+function fineTuningRows(
+  { task, run, data, study, studyObstacle: obstacle, memorize }: TrainingPlan,
+  isPrivate: boolean,
+): Rows {
   if (!run.fineTuning)
     return {
       replay: task === 'fine-tune' && [
@@ -102,11 +105,9 @@ function fineTuningRows({ task, run, data, study, memorize }: TrainingPlan, isPr
         'the model may lose its general abilities',
       ],
     };
-  const hasChatTemplate = tokenizerFileOf(run.data)?.chat !== undefined;
   return {
     study:
-      data &&
-      studyParts(study, { isPrivate: isPrivate || Boolean(run.privacy?.asked), hasChatTemplate, memorize }),
+      data && studyParts(study, { isPrivate: isPrivate || Boolean(run.privacy?.asked), obstacle, memorize }),
     replay: replayParts(run.fineTuning.replay),
   };
 }

@@ -42,7 +42,11 @@ type Report = Omit<Extract<PeerEvent, { kind: 'documents' }>, 'kind'>;
 
 function fineTuningInWords({ fineTuning, training, unitCount }: Report): readonly string[] {
   if (!fineTuning) return [];
-  const study = studyParts(training?.study, { ...fineTuning, isPrivate: unitCount !== undefined });
+  const study = studyParts(training?.study, {
+    ...fineTuning,
+    obstacle: training?.studyObstacle,
+    isPrivate: unitCount !== undefined,
+  });
   return [`study material: ${study.join('; ')}`, `replay: ${replayParts(fineTuning.replay).join(', ')}`];
 }
 

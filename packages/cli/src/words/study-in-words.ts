@@ -1,7 +1,5 @@
-/** How a peer fine-tunes: for the plan, the start and `data show`. */
-import { studied } from '@murmuration/datasets/internal';
 import type { TrainingPlan } from '@murmuration/run';
-import { counted, formatBytes } from './format.ts';
+import { counted } from './format.ts';
 
 export const replayParts = (weight: number): readonly string[] => [
   `weight ${weight}`,
@@ -20,11 +18,11 @@ export function studyParts(
   study: TrainingPlan['study'],
   {
     isPrivate = false,
-    hasChatTemplate = true,
+    obstacle,
     memorize,
   }: {
     readonly isPrivate?: boolean;
-    readonly hasChatTemplate?: boolean;
+    readonly obstacle?: string | undefined;
     readonly memorize?: boolean | undefined;
   } = {},
 ): readonly string[] {
@@ -38,10 +36,5 @@ export function studyParts(
   const none = 'none, the data train as plain text or conversations';
   if (isPrivate) return [none, '--privacy turns study material off'];
   if (memorize === false) return ['none (--no-memorize)', 'the model learns language, style and skill'];
-  if (!hasChatTemplate) return [none, 'the model has no chat template'];
-  return [
-    none,
-    `they exceed ${formatBytes(studied.bytesMax)} or ${studied.conversationsMax} conversations`,
-    'or most are multi-turn dialogues or exceed the context',
-  ];
+  return obstacle ? [none, obstacle] : [none];
 }

@@ -5,6 +5,8 @@ import { studyParts } from '../../src/words/study-in-words.ts';
 test('studyParts counts the study material, or gives the reason for none', () => {
   assert.deepEqual(studyParts({ passages: 2, conversations: 0 }), ['2 passages with generated questions']);
   assert.match(studyParts(undefined, { isPrivate: true }).join(), /plain text.*--privacy/);
-  assert.match(studyParts(undefined, { hasChatTemplate: false }).join(), /no chat template/);
-  assert.match(studyParts(undefined).join(), /exceed \d.*dialogues/);
+  assert.match(
+    studyParts(undefined, { obstacle: 'no chat template' }).join(),
+    /plain text.*no chat template$/,
+  );
 });

@@ -19,6 +19,8 @@ export interface TextSamplesReport {
   readonly conversations: ConversationFit;
   /** Present if the data are trained on as study material: sentences of documents, and conversations. */
   readonly study?: { readonly passages: number; readonly conversations: number };
+  /** Why the data do not suit study material, in a peer that would use it. */
+  readonly studyObstacle?: string;
   /** Present with the goldfish loss, which `memorize: false` selects. So many tokens repeat others, and count once. */
   readonly masked?: { readonly repeatedTokens: number };
   /** Without a validation split there is no validation loss. */

@@ -4,7 +4,7 @@
  * nothing is stored. All facts are trained on: validation holds out prompts instead.
  */
 import { parse } from 'node:path';
-import { createRandom, type DataSettings, dataSettingsOf, type Random } from '@murmuration/base';
+import { createRandom, type DataSettings, dataSettingsOf, KiB, type Random } from '@murmuration/base';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { readBeginning } from '../documents/read-beginning.ts';
 import type { TextPiece, TextTaker } from '../documents/text-taker.ts';
@@ -81,26 +81,50 @@ function ask(item: Item, random: Random, isNew: boolean): readonly Turn[] {
 const isDialogue = (item: Item): boolean =>
   'turns' in item && item.turns.filter(({ role }) => role === 'assistant').length > 1;
 
+/** As the files have it. An answer may be a mere label, so the beginning of its prompt precedes it. */
+function quoteOf(item: Item): string {
+  if ('text' in item) return item.text;
+  const last = (wanted: string): string => item.turns.findLast(({ role }) => role === wanted)?.content ?? '';
+  return `${last('user').replace(/^(.{70}).+/su, '$1…')} → ${last('assistant')}`;
+}
+
+/** Study material, or why the data do not suit it. Neither with `memorize: false`. */
+interface Study {
+  readonly material?: StudyMaterial;
+  /** Up to `count` of its sentences and exchanges. */
+  quotes?(count: number): readonly string[];
+  readonly obstacle?: string;
+}
+
 /**
  * `undefined` with `memorize: false`, without a chat template, for too much data, and for dialogues, which teach a manner
  * rather than facts.
  */
 export async function readStudyMaterial(init: StudyInit): Promise<StudyMaterial | undefined> {
-  if (init.memorize === false) return undefined;
+  return (await readStudy(init)).material;
+}
+
+export async function readStudy(init: StudyInit): Promise<Study> {
+  if (init.memorize === false) return {};
   const { tokenizer, trainingTokenizer, context } = init;
+  if (!tokenizer.applyChatTemplate) return { obstacle: 'the model has no chat template' };
   const files: string[] = [];
-  const all = (tokenizer.applyChatTemplate && (await readItems(init, files))) ?? [];
+  const all = await readItems(init, files);
+  if (!all) return { obstacle: `the data exceed ${studied.bytesMax / KiB} KiB` };
+  if (all.length === 0) return { obstacle: 'no sentence or conversation was found in the data' };
   const chats = all.filter((item) => 'turns' in item);
-  if (chats.length > studied.conversationsMax || 2 * chats.filter(isDialogue).length >= all.length)
-    return undefined;
+  if (chats.length > studied.conversationsMax)
+    return { obstacle: `the data exceed ${studied.conversationsMax} conversations` };
+  if (2 * chats.filter(isDialogue).length >= all.length)
+    return { obstacle: 'the data are mostly multi-turn dialogues' };
   const whole = { tokenizer, context: Number.POSITIVE_INFINITY };
   const lengthOf = (item: Item): number =>
     encodeTurns('turns' in item ? item.turns : turnsOf([item.text, item.text]), whole).length;
   const lengths = all.map(lengthOf);
   const items = all.filter((_, at) => lengths[at]);
-  // The usual reader reports what does not fit.
-  if (items.length === 0 || 2 * lengths.filter((length) => length > context).length > all.length)
-    return undefined;
+  if (items.length === 0) return { obstacle: 'the chat template leaves no answer to learn' };
+  if (2 * lengths.filter((length) => length > context).length > all.length)
+    return { obstacle: `most questions and answers exceed the run's context of ${context} tokens` };
 
   function draw(
     seed: string,
@@ -116,7 +140,7 @@ export async function readStudyMaterial(init: StudyInit): Promise<StudyMaterial 
     };
   }
   const passages = items.filter((item) => 'text' in item && !item.question).length;
-  return {
+  const material: StudyMaterial = {
     passages,
     conversations: items.length - passages,
     files,
@@ -133,5 +157,10 @@ export async function readStudyMaterial(init: StudyInit): Promise<StudyMaterial 
         { length: Math.min(quiz.promptsMax, Math.max(quiz.promptsMin, items.length >> 1)) },
         (_, at) => encodeTurns(draw('quiz', at, true).turns, init, quiz.answerTokens),
       ),
+  };
+  const order = createPermutation(items.length, 'show');
+  return {
+    material,
+    quotes: (count) => items.slice(0, count).map((_, at) => quoteOf(items[order(at)] as Item)),
   };
 }

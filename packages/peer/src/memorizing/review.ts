@@ -1,8 +1,8 @@
 /** What an owner sees before choosing whether the model memorizes its data. It is never stored, logged or sent. */
 import { once } from 'node:events';
-import { dataSettingsOf, KiB, type RunConfig, tokenizerFileOf } from '@murmuration/base';
-import { openRunTokenizer, readStudyMaterial } from '@murmuration/datasets';
-import { studied } from '@murmuration/datasets/internal';
+import { dataSettingsOf, type RunConfig, tokenizerFileOf } from '@murmuration/base';
+import { openRunTokenizer } from '@murmuration/datasets';
+import { readStudy } from '@murmuration/datasets/internal';
 import type { Store } from '@murmuration/store';
 import { reviewedSentences } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
@@ -14,7 +14,7 @@ export interface DataReview {
   readonly audience: 'closed' | 'strangers' | 'pool' | 'part';
   /** The files that would be memorized, or else the paths of the data. */
   readonly files: readonly string[];
-  /** The size of the study material, and a few of its sentences or answers. They may contain control characters. */
+  /** The size of the study material, and a few of its sentences, or of `prompt → answer`. They may contain control characters. */
   readonly study?: {
     readonly passages: number;
     readonly conversations: number;
@@ -28,7 +28,7 @@ export interface DataReview {
 export type OnReview = (review: DataReview, signal: AbortSignal) => boolean | Promise<boolean>;
 
 /** What matters of a run, which need not exist yet. */
-interface ReviewedRun extends Pick<Parameters<typeof readStudyMaterial>[0], 'tokenizer' | 'context'> {
+interface ReviewedRun extends Pick<Parameters<typeof readStudy>[0], 'tokenizer' | 'context'> {
   readonly audience: DataReview['audience'];
   readonly replays: boolean;
 }
@@ -43,15 +43,7 @@ export function audienceOf({
   return closed ? 'closed' : 'strangers';
 }
 
-/** Why a peer that trains without noise has no study material. */
-export function whyNotMemorized(replays: boolean, hasChatTemplate: boolean): string {
-  if (!replays) return 'the run does not fine-tune a language model, or was created with --replay 0';
-  if (!hasChatTemplate) return 'the model has no chat template';
-  return (
-    `the data exceed ${studied.bytesMax / KiB} KiB or ${studied.conversationsMax} conversations, ` +
-    'have no sentences, or are mostly multi-turn dialogues or longer than the context'
-  );
-}
+export const noReplay = 'the run does not fine-tune a language model with replay (--replay 0 turns that off)';
 
 export async function reviewData(
   config: PeerConfigInput,
@@ -61,29 +53,40 @@ export async function reviewData(
   const without = (obstacle: string): DataReview => ({ audience, files: paths, obstacle });
   if (paths.length === 0 || role === 'observer') return without('this peer does not train');
   if (privacy) return without('--privacy turns study material off');
-  const material =
-    replays && (await readStudyMaterial({ ...dataSettingsOf(config), ...encoding, paths, memorize: true }));
-  if (!material) return without(whyNotMemorized(replays, encoding.tokenizer.applyChatTemplate !== undefined));
+  if (!replays) return without(noReplay);
+  const {
+    material,
+    quotes,
+    obstacle = '',
+  } = await readStudy({ ...dataSettingsOf(config), ...encoding, paths, memorize: true });
+  if (!material) return without(obstacle);
   const { files, passages, conversations } = material;
-  const answers = Array.from(
-    { length: reviewedSentences },
-    (_, at) => material.turnsAt('show', at).findLast(({ role }) => role === 'assistant')?.content ?? '',
-  );
-  return { audience, files, study: { passages, conversations, sentences: [...new Set(answers)] } };
+  return {
+    audience,
+    files,
+    study: { passages, conversations, sentences: [...new Set(quotes?.(reviewedSentences))] },
+  };
 }
 
 /** The store must have the run's tokenizer. */
+export function tokenizerIn(
+  store: Pick<Store, 'blobPath'>,
+  data: RunConfig['data'],
+): ReviewedRun['tokenizer'] {
+  const named = tokenizerFileOf(data);
+  return openRunTokenizer(data, named && store.blobPath(named.file));
+}
+
 export function reviewInRun(
   config: PeerConfigInput,
   { data, partOf, pools, fineTuning }: RunConfig,
   store: Pick<Store, 'blobPath'>,
   secret: Uint8Array | undefined,
 ): Promise<DataReview> {
-  const named = tokenizerFileOf(data);
   return reviewData(config, {
     audience: audienceOf({ part: partOf, pool: pools, closed: secret }),
     replays: fineTuning !== undefined,
-    tokenizer: openRunTokenizer(data, named && store.blobPath(named.file)),
+    tokenizer: tokenizerIn(store, data),
     context: data.kind === 'text' ? data.context : 0,
   });
 }

@@ -1,11 +1,11 @@
 /** Notices for an owner whose choice about memorizing is missing, has changed, or has no effect. */
 import type { PeerConfigInput, PeerEvent } from '@murmuration/peer';
-import { whyNotMemorized } from '@murmuration/peer/internal';
+import { noReplay } from '@murmuration/peer/internal';
 import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 
-export const idleMemorize = (replays: boolean, hasChatTemplate: boolean): string =>
-  `Warning: --memorize has no effect: ${whyNotMemorized(replays, hasChatTemplate)}. Pass --no-memorize, or change that.`;
+export const idleMemorize = (replays: boolean, obstacle: string): string =>
+  `Warning: --memorize has no effect: ${replays ? obstacle : noReplay}. Pass --no-memorize, or change that.`;
 
 const unchosen =
   'Warning: the model learns to recite your data, because this peer has no saved choice. Pass --memorize to ' +
@@ -27,6 +27,12 @@ export function memorizingNotices(
     const memorize = fineTuning?.memorize ?? request.memorize;
     if (training?.study && memorize === undefined) notify(request, unchosen);
     if (!training?.study && memorize && !unitCount)
-      notify(request, idleMemorize(fineTuning !== undefined, fineTuning?.hasChatTemplate === true));
+      notify(
+        request,
+        idleMemorize(
+          fineTuning !== undefined,
+          training?.studyObstacle ?? "the model's loss has no ignore index",
+        ),
+      );
   };
 }

@@ -3,7 +3,7 @@
  * and length, the task's recipe, the request, and what the model fixes.
  */
 
-import { peerIdOf, type RunConfig, second, tokenizerFileOf } from '@murmuration/base';
+import { peerIdOf, type RunConfig, second } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
 import { keepingTokenizer } from '@murmuration/tokenizer/internal';
 import { combine } from '../create/combine.ts';
@@ -109,7 +109,10 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
       if (request.memorize && request.data && !facts.study)
         notify(
           request,
-          idleMemorize(run.fineTuning !== undefined, tokenizerFileOf(run.data)?.chat !== undefined),
+          idleMemorize(
+            run.fineTuning !== undefined,
+            facts.studyObstacle ?? 'differential privacy turns study material off',
+          ),
         );
       return planOf(run);
     },

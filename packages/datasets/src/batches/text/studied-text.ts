@@ -4,7 +4,7 @@ import { textSettingsOf } from '@murmuration/base';
 import { examplesMax } from '../../defaults.ts';
 import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
 import { unlearned } from '../../sampling/token-stream.ts';
-import { readStudyMaterial, type StudyMaterial } from '../../study/study-material.ts';
+import { readStudy, readStudyMaterial, type StudyMaterial } from '../../study/study-material.ts';
 import { createInput, type Inputs } from '../inputs.ts';
 import type { SampleFiles } from '../reader.ts';
 import type { EvaluationBatch, EvaluationRequest, RunData, SampleSource } from '../samples.ts';
@@ -73,7 +73,7 @@ function* quizBatches(
 export async function withStudyMaterial(data: RunData, init: Init): Promise<RunData> {
   const { paths, trainedOn = paths, tokenizer, context } = init;
   const trainingTokenizer = init.learnsPrompts ? withLearnedPrompts(tokenizer) : undefined;
-  const own = paths.length > 0 ? await readStudyMaterial({ ...init, trainingTokenizer }) : undefined;
+  const { material: own, obstacle } = paths.length > 0 ? await readStudy({ ...init, trainingTokenizer }) : {};
   async function materialFor(request: EvaluationRequest): Promise<StudyMaterial | undefined> {
     const { data: files, part } = request;
     if (part !== 'held-out' || (files && !shareFiles(files, trainedOn))) return undefined;
@@ -98,6 +98,13 @@ export async function withStudyMaterial(data: RunData, init: Init): Promise<RunD
     return { ...none, trained: Array.from({ length }, (_, at) => material.sampleAt(order.seed, at)) };
   };
   const training = data.report?.training;
+  if (obstacle && data.report && training)
+    return {
+      ...data,
+      batches,
+      examples,
+      report: { ...data.report, training: { ...training, studyObstacle: obstacle } },
+    };
   if (!own || !data.report || !training) return { ...data, batches, examples };
   return {
     ...data,

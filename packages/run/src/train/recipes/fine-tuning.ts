@@ -2,7 +2,7 @@
 
 import { dataSettingsOf } from '@murmuration/base';
 import { contextOf, isCheckpoint, readModelHeader, weightShapes } from '@murmuration/checkpoints';
-import { readStudyMaterial } from '@murmuration/datasets';
+import { readStudy } from '@murmuration/datasets/internal';
 import { machineCores } from '@murmuration/machine';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { withThinking } from '@murmuration/tokenizer/internal';
@@ -78,15 +78,15 @@ export async function fineTuningRecipe(
   const opened = typeof tokenizer === 'string' ? tokenizerOf(readTokenizer(tokenizer), thinks) : tokenizer;
   // With differential privacy a step's padding grows with the context.
   const expectsChats = replays && opened.applyChatTemplate !== undefined && !isPrivateRun(request);
-  const material =
+  const { material, obstacle } =
     followsData && replays
-      ? await readStudyMaterial({
+      ? await readStudy({
           ...dataSettingsOf(request),
           paths,
           tokenizer: opened,
           context: request.context ?? model.contextMax,
         })
-      : undefined;
+      : {};
   const study = material && { passages: material.passages, conversations: material.conversations };
   const hasPassages = study !== undefined && study.passages > study.conversations;
   const { trusted, rounds: roundsMax } = withDefaults(termsOf(request));
@@ -146,6 +146,7 @@ export async function fineTuningRecipe(
       train,
       ...thinking,
       ...(study && { study }),
+      ...(obstacle && { studyObstacle: obstacle }),
       ...(frozenBits && { frozenBits }),
       ...(data && {
         data: { conversations: data.conversations, tokens: data.conversationTokens + data.textTokens },

@@ -18,6 +18,8 @@ export interface PlanFacts {
   readonly study?: { readonly passages: number; readonly conversations: number };
   /** Of fine-tuning: the choice in the request, or the answer of `onReview`. */
   readonly memorize?: boolean;
+  /** Why the data do not suit study material. */
+  readonly studyObstacle?: string;
   /** Columns that the model does not read. */
   readonly leftOut?: readonly { readonly name: string; readonly reason: string }[];
   /** Present if this peer's rows are split by patient. */
