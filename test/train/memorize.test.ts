@@ -15,7 +15,14 @@ import {
   train,
 } from '@murmuration/run';
 import { readStore } from '@murmuration/store/internal';
-import { exitOf, isKind, lineOf, murmur, startMurmur } from '../../packages/cli/test/murmur-process.ts';
+import {
+  exitOf,
+  isKind,
+  lineOf,
+  murmur,
+  runMurmur,
+  startMurmur,
+} from '../../packages/cli/test/murmur-process.ts';
 import { SentNotes } from '../../packages/peer/src/sent/note-sent.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { until } from '../until.ts';
@@ -210,6 +217,27 @@ virtualTest(
     await peer.stop();
   },
 );
+
+test('join --dry-run refuses what join refuses, quotes prompts, and follows the choice', (t) =>
+  withRun(t, async (link) => {
+    writeFileSync('tickets.csv', 'Ticket,Wrote,Dept\n100,Charged twice,billing\n101,Parcel late,shipping\n');
+    const table = { ...friend, data: ['tickets.csv'] };
+    for (const more of [{}, { memorize: false }, { privacy }])
+      await assert.rejects(planJoin(link, { ...table, ...more }), /tickets\.csv.*--prompt-field/s);
+    const { review } = await planJoin(link, { ...table, promptField: 'Wrote', answerField: 'Dept' });
+    assert.deepEqual(review.study.sentences.toSorted(), [
+      'Charged twice → billing',
+      'Parcel late → shipping',
+    ]);
+
+    const dry = (...flags) =>
+      runMurmur('join', link, '--data', 'notes.txt', '--no-mdns', '--dry-run', ...flags);
+    assert.match((await dry('--no-memorize')).stdout, /^Run: .*\nYour data:/);
+    assert.match((await dry('--privacy', 'epsilon=8')).stdout, /ε 8, δ/);
+    const both = await dry('--no-memorize', '--memorize');
+    assert.equal(both.code, 2);
+    assert.match(both.stderr, /cannot be used with/);
+  }));
 
 test('the log of a peer with --no-memorize has none of its text', async (t) => {
   await prepare(t);

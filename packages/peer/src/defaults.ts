@@ -221,6 +221,8 @@ export const trialLookMs: number = 100;
 export const trialAddressesMax = 8;
 /** A dry run of `join` gives up after so long without an answer: time for a search in the DHT and a hole punch. */
 export const previewSilenceMs: number = 60 * second;
+/** It checks so much text, which takes room on the disk and a few seconds. */
+export const previewBytesMax: number = 16 * MiB;
 /** With them, a review fits a terminal of 24 rows. */
 export const reviewedSentences = 3;
 

@@ -10,7 +10,14 @@ async function showPlan(link: RunLink, options: PeerOptions): Promise<void> {
   await untilInterrupted(async (signal) => {
     const plan = await planJoin(link, { ...peerRequestOf(options), signal });
     if (options.json)
-      console.log(JSON.stringify({ name: plan.run.name, memorize: plan.memorize, ...plan.review }));
+      console.log(
+        JSON.stringify({
+          name: plan.run.name,
+          memorize: plan.memorize,
+          privacy: plan.privacy,
+          ...plan.review,
+        }),
+      );
     else printJoinPlan(plan);
   });
 }

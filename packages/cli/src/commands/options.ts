@@ -180,9 +180,22 @@ const dataOptions = (): Record<keyof DataSettings, Option> => ({
 const withAll = (command: Command, options: Record<string, Option>): Command =>
   Object.values(options).reduce((all, option) => all.addOption(option), command);
 
+/** Commander would take the later of the two. */
+function withOneChoice(command: Command): Command {
+  const given = new Set<string>();
+  for (const flag of ['memorize', 'no-memorize'])
+    command.on(`option:${flag}`, () => {
+      if (given.add(flag).size > 1)
+        command.error("error: option '--memorize' cannot be used with option '--no-memorize'", {
+          code: 'commander.conflictingOption',
+        });
+    });
+  return command;
+}
+
 export const withTextOptions = (command: Command): Command => withAll(command, textOptions());
 export const withDataOptions = (command: Command): Command =>
-  withAll(command, dataOptions())
+  withAll(withOneChoice(command), dataOptions())
     .option(
       '--no-memorize',
       'fine-tuning: learn language, style and skill, without training the model to recite the data',

@@ -71,7 +71,8 @@ export async function runPeer(options: PeerOptions, start: PeerStart): Promise<v
   }
   const onReview: PeerRequest['onReview'] = (review, signal) => {
     preparation.clear();
-    return view ? view.hold(() => askToMemorize(review, signal)) : askToMemorize(review, signal);
+    const ask = (): Promise<boolean> => askToMemorize(review, signal, Boolean(options.privacy));
+    return view ? view.hold(ask) : ask();
   };
   const onProgress: PeerRequest['onProgress'] = (progress) => {
     // Standard error would tear the lines that are redrawn.

@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline';
 import type { DataReview, JoinPlan } from '@murmuration/run';
 import type { PeerOptions } from '../commands/options.ts';
 import { counted } from '../words/format.ts';
+import { guaranteeInBrief } from '../words/privacy-in-words.ts';
 import { sayWrapped } from './say-wrapped.ts';
 import { fitWidth, printable } from './text-width.ts';
 
@@ -46,11 +47,16 @@ export function printReview({ files, study, obstacle, audience }: DataReview): v
 
 const flagOf = (memorize: boolean): string => (memorize ? '--memorize' : '--no-memorize');
 
-export function printJoinPlan({ run, review, memorize }: JoinPlan): void {
+export function printJoinPlan({ run, review, memorize, privacy }: JoinPlan): void {
   say(`Run: ${printable(run.name)}`);
-  printReview(review);
-  if (memorize !== undefined) say(`Your choice: ${flagOf(memorize)}.`);
+  const { files, audience } = review;
+  printReview(memorize === false ? { files, audience, obstacle: '--no-memorize turns it off' } : review);
+  if (privacy) say(`Your choice: --privacy, with ${guaranteeInBrief(privacy)}.`);
+  else if (memorize === false)
+    say('The model is not trained to recite your data, but only --privacy gives a guarantee.');
+  else if (memorize !== undefined) say(`Your choice: ${flagOf(memorize)}.`);
   else if (review.study) say('Without either flag, a new peer in a terminal asks, and any other memorizes.');
+  if (run.data.kind !== 'text') say('Your data were not checked: a dry run reads only text.');
   say('Nothing derived from your data was sent, and nothing was saved.');
 }
 
@@ -65,10 +71,14 @@ async function readYes(question: string, signal: AbortSignal): Promise<boolean> 
   return !done && /^y(es)?$/i.test(value.trim());
 }
 
-export async function askToMemorize(review: DataReview, signal: AbortSignal): Promise<boolean> {
+export async function askToMemorize(
+  review: DataReview,
+  signal: AbortSignal,
+  isPrivate: boolean,
+): Promise<boolean> {
   if (!review.study) {
     say(
-      `Saving --no-memorize, because ${review.obstacle}. It also applies to later data. To teach facts, pass --memorize.\n`,
+      `Saving --no-memorize, because ${review.obstacle}. It also applies to later data.${isPrivate ? '' : ' To teach facts, pass --memorize.'}\n`,
     );
     return false;
   }

@@ -2,6 +2,8 @@ import { classNamesOf, second } from '@murmuration/base';
 import type { TrainingPlan } from '@murmuration/run';
 import type { PeerOptions } from '../commands/options.ts';
 import { layRows } from '../terminal/lay-rows.ts';
+import { printable } from '../terminal/text-width.ts';
+import { guaranteeInBrief } from '../words/privacy-in-words.ts';
 import { planRows } from './plan-rows.ts';
 
 /** A fine-tuned language model has these keys, too. */
@@ -51,9 +53,10 @@ export function printPlan(
   plan: TrainingPlan,
   { json, privacy }: Pick<PeerOptions, 'json' | 'privacy'>,
 ): void {
+  const own = privacy ? [{ name: 'DP-SGD', parts: [printable(guaranteeInBrief(privacy))] }] : [];
   if (json) printPlanEvent(plan);
   else
     console.log(
-      `${layRows(planRows(plan, Boolean(privacy)), (process.stdout.columns ?? 80) - 1).join('\n')}\n`,
+      `${layRows([...planRows(plan, Boolean(privacy)), ...own], (process.stdout.columns ?? 80) - 1).join('\n')}\n`,
     );
 }

@@ -1,6 +1,8 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cid, type RunConfig, second } from '@murmuration/base';
+import { type Cid, dataSettingsOf, type RunConfig, second } from '@murmuration/base';
+import { fineTunesText } from '@murmuration/base/internal';
+import { checkTexts } from '@murmuration/datasets';
 import { removeTree } from '@murmuration/files';
 import { createNetwork, type OnSend } from '@murmuration/network';
 import { openStore, processUsing, type Store, StoreError } from '@murmuration/store';
@@ -8,12 +10,14 @@ import { Admission } from '../connecting/admission.ts';
 import { rendezvousOf } from '../connecting/rendezvous.ts';
 import { visitorComponents } from '../connecting/try-network.ts';
 import { given } from '../create-peer.ts';
-import { previewSilenceMs } from '../defaults.ts';
+import { previewBytesMax, previewSilenceMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { fetchSettings, fetchTokenizer } from '../fetching/fetch-run.ts';
 import type { PeerInit } from '../peer.ts';
-import { type PeerConfig, parsePeerConfig, savedConfig } from '../peer-config.ts';
-import { checkMemorize, type DataReview, reviewInRun } from './review.ts';
+import { type PeerConfig, parsePeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
+import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
+import { checkCombination } from '../running/check-entry.ts';
+import { checkMemorize, type DataReview, reviewInRun, tokenizerIn } from './review.ts';
 
 /** What `join` would do with the data. */
 export interface JoinPlan {
@@ -21,6 +25,8 @@ export interface JoinPlan {
   readonly review: DataReview;
   /** The choice of the request, or else the saved one. */
   readonly memorize?: boolean | undefined;
+  /** Likewise the guarantee. */
+  readonly privacy?: PeerConfig['privacy'];
 }
 
 interface PreviewInit extends PeerInit {
@@ -72,6 +78,17 @@ async function visit(
   }
 }
 
+/** Throws as an engine would. Without the graph, only fine-tuning is known to need conversations that fit the context. */
+async function checkData(config: PeerConfig, run: RunConfig, runId: Cid, store: Store): Promise<void> {
+  const { data } = run;
+  if (data.kind !== 'text' || !trainsWith(config)) return;
+  const files = { ...dataSettingsOf(config), paths: config.data, unit: config.privacy?.unit };
+  await checkTexts(
+    { ...files, tokenizer: tokenizerIn(store, data), bytesMax: previewBytesMax },
+    fineTunesText(run) ? { runId, data, graph: undefined } : undefined,
+  );
+}
+
 export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
   const own = existingStore(init);
   const directory = join(tmpdir(), `murmur-plan-${crypto.randomUUID()}`);
@@ -84,7 +101,11 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
     const { seed } = (own && processUsing(own.directory) === undefined ? own : store).identity;
     const secret = init.secret ?? own?.runSecret;
     const run = await visit({ ...init, secret }, config, seed, store);
-    return { run, review: await reviewInRun(config, run, store, secret), memorize: config.memorize };
+    checkCombination(config, run);
+    checkAskedPrivacy(run, config);
+    if (init.config.data) await checkData(config, run, init.runId, store);
+    const { memorize, privacy } = config;
+    return { run, review: await reviewInRun(config, run, store, secret), memorize, privacy };
   } finally {
     own?.close();
     store?.close();
