@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createRandom, hour } from '@murmuration/base';
 import { evaluate, join, openChat, saveModel, train } from '@murmuration/run';
+import { ownOutcomeRows } from '../../packages/cli/src/words/own-outcome-in-words.ts';
 import { slowTest } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { inWorld } from '../world/world.ts';
@@ -146,6 +147,26 @@ test(
       kind: 'ended',
       outcome: { recitation: { isReciting: true, heldOut: { passages: 0 } } },
     });
+  }),
+);
+
+test(
+  'eval of training text shows recitation and no gain, also without a validation split',
+  scenario(async () => {
+    writeChats('two.jsonl', 2, secret);
+    const data = ['two.jsonl'];
+    const kinds = [];
+    await run({ ...job, data, memorize: true, rounds: 2, onEvent: ({ kind }) => kinds.push(kind) });
+    assert.deepEqual(
+      kinds.filter((kind) => ['measuring', 'ended'].includes(kind)),
+      ['measuring', 'ended'],
+    );
+    for (const more of [{}, { part: 'all' }]) {
+      const [{ part, recitation, bitsPerByteBefore }] = await evaluate({ directory: 'peer', data, ...more });
+      assert.deepEqual([part, recitation.training.passages, bitsPerByteBefore], ['all', 2, undefined]);
+      assert.match(ownOutcomeRows({ recitation }).join(), /too few passages to tell/);
+    }
+    await assert.rejects(evaluate({ directory: 'peer', data, part: 'held-out' }), /validation split/);
   }),
 );
 

@@ -19,6 +19,7 @@ import { metricsParagraphs } from '../terminal/metrics-view.ts';
 import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
 import { createTimedLine, type TimedLine } from '../terminal/timed-line.ts';
+import { wrapLine } from '../terminal/wrap-line.ts';
 import { counted } from '../words/format.ts';
 import { type Figures, ownOutcomeRows } from '../words/own-outcome-in-words.ts';
 import { partInWords } from '../words/part-in-words.ts';
@@ -65,6 +66,9 @@ function inWords({ data, loss, bitsPerByte, part, measured, unit, skipped, recal
   return `${value} on ${what} (${measured.toLocaleString('en')} ${unit})${left}`;
 }
 
+const trainedOn =
+  'The model was trained on this text, so these figures include memorization. For the gain, pass a test file.';
+
 function outcomeParagraphs(result: EvaluatedData): readonly string[] {
   const {
     recall,
@@ -85,10 +89,14 @@ function outcomeParagraphs(result: EvaluatedData): readonly string[] {
     ...(kept !== undefined && { kept: { share: kept } }),
   };
   return [
+    ...(recitation && result.part === 'all' ? [trainedOn] : []),
     ...ownOutcomeRows(outcome, result.part === 'held-out').map((row) => row.join(': ')),
     ...warningsInWords(outcomeWarnings(outcome, false), unit),
   ];
 }
+
+const wrapped = (text: string): string =>
+  process.stdout.isTTY ? wrapLine(text, process.stdout.columns || 80, 2).join('\n') : text;
 
 const itemNames = { text: 'text', choices: 'question', prompts: 'prompt' } as const;
 
@@ -186,10 +194,10 @@ async function runEval(options: EvalOptions): Promise<void> {
         line.giveWay(() =>
           console.log(
             [
-              inWords(result) + by,
+              wrapped(inWords(result) + by),
               ...metricsParagraphs(result),
-              ...outcomeParagraphs(result),
-              ...remarksInWords(result).map((remark) => printable(remark)),
+              ...outcomeParagraphs(result).map(wrapped),
+              ...remarksInWords(result).map((remark) => wrapped(printable(remark))),
             ].join('\n\n'),
           ),
         );

@@ -50,6 +50,9 @@ function fineTuningInWords({ fineTuning, training, unitCount }: Report): readonl
   return [`study material: ${study.join('; ')}`, `replay: ${replayParts(fineTuning.replay).join(', ')}`];
 }
 
+const padding =
+  'private steps are padded in time to hide their amount of text: one can take minutes, even with little data and an idle CPU';
+
 /** What a peer that starts tells of its texts: what was read, what not and why, and what they look like. */
 export function documentsInWords(report: Report): string {
   const { files, documents, formats, left, guesses, beginning } = report;
@@ -57,7 +60,7 @@ export function documentsInWords(report: Report): string {
   const together = kinds.length > 1 ? `, total ${sizeOf(report)}` : '';
   return [
     `read ${counted(files, 'file')} with ${counted(documents, 'document')}: ${kinds.join(', ')}${together}`,
-    ...(report.unitCount ? [unitsInWords(report.unitCount)] : []),
+    ...(report.unitCount ? [unitsInWords(report.unitCount), padding] : []),
     ...(beginning === '' ? [] : [`preview: ${shortened(beginning)}`]),
     ...chatsInWords(report),
     ...fineTuningInWords(report),

@@ -209,6 +209,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
         : `the founders have moved the end of the run to round ${event.rounds}, which cancels your request for round ${event.wanted}: run \`murmur extend\` again if you still want it`;
     case 'end-moved':
       return `the founders have moved the end of the run to round ${event.rounds}`;
+    case 'measuring':
+      return `computing the final figures for round ${event.round}; this can take a few minutes`;
     case 'ended':
       return `the run is over: round ${event.round}, state root ${event.stateRoot}`;
     case 'converged':

@@ -201,6 +201,8 @@ export type PeerEvent =
    * Early stopping: no peer's validation loss is improving (`converged`), or one is improving again (`resumed`).
    */
   | { readonly kind: 'converged' | 'resumed'; readonly round: number }
+  /** Fine-tuning is over, and the peer evaluates the model of this round for the `outcome` of its status. */
+  | { readonly kind: 'measuring'; readonly round: number }
   /** No round can follow this one, because these peers have spent their privacy budgets, or stopped at recitation. The peer finishes as after `ended`. */
   | { readonly kind: 'budgets-spent'; readonly round: number; readonly peers: readonly PeerId[] }
   /**

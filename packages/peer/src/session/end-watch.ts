@@ -84,7 +84,7 @@ export class EndWatch {
     });
     const replays = init.run.fineTuning !== undefined;
     if (ownText || (replays && trainsWith(init.config)))
-      this.#outcome = new OutcomeWatch({ engine: resting.engine, store, clock, ownText, replays });
+      this.#outcome = new OutcomeWatch({ engine: resting.engine, store, clock, ownText, replays, onEvent });
   }
 
   /** What was measured last, on held-out data and on evaluation sets. */

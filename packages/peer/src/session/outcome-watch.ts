@@ -4,6 +4,7 @@ import type { Engine } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import type { Clock } from '../clock.ts';
 import { keptEveryMs } from '../defaults.ts';
+import type { PeerEvent } from '../events/peer-event.ts';
 import { gainOf, type Outcome, outcomeOf, putOutcome } from '../outcome.ts';
 import type { OwnTextWatch } from './own-text-watch.ts';
 
@@ -14,6 +15,7 @@ interface OutcomeWatchComponents {
   readonly ownText?: OwnTextWatch | undefined;
   /** Only a run with replay measures `kept`. */
   readonly replays: boolean;
+  onEvent?(event: PeerEvent): void;
 }
 
 export class OutcomeWatch {
@@ -57,6 +59,7 @@ export class OutcomeWatch {
 
   async #complete(round: number, isCurrent: () => boolean): Promise<void> {
     this.#finalRound = round;
+    this.#components.onEvent?.({ kind: 'measuring', round });
     const { engine, store } = this.#components;
     if (this.#status?.kept?.round !== round) await this.#measureKept(round);
     const quizzed = this.#status?.recall?.round ?? round;

@@ -1,4 +1,4 @@
-import { type TextSettings, textSettingsOf } from '@murmuration/base';
+import { type EngineError, type TextSettings, textSettingsOf } from '@murmuration/base';
 import { fineTunesText } from '@murmuration/base/internal';
 import type { Evaluation } from '@murmuration/evaluator';
 import type { OwnText } from '@murmuration/evaluator/internal';
@@ -14,23 +14,29 @@ import {
 } from '../use-model.ts';
 import { evaluatedExamples } from './defaults.ts';
 
+async function showsBothSides({ run, store }: OfflineRun): Promise<boolean> {
+  const { savedConfig } = await import('@murmuration/peer');
+  return run.data.kind === 'text' && (fineTunesText(run) || savedConfig(store).memorize !== undefined);
+}
+
 /** What a language model has gained over the one that the run began with, and what it recites. */
 async function againstBase(
-  { run, engine: opened, store }: OfflineRun,
+  offline: OfflineRun,
   samples: Parameters<OwnText['evaluateAnswers']>[0],
   { recall, loss, part }: Evaluation,
 ): Promise<Partial<EvaluatedData>> {
-  const { savedConfig } = await import('@murmuration/peer');
-  const engine = opened as typeof opened & OwnText;
+  const engine = offline.engine as OfflineRun['engine'] & OwnText;
   const initial = (): Promise<Evaluation> => engine.evaluate({ ...samples, parameters: 'initial' });
   const quiz = recall !== undefined && { recallBefore: (await initial()).recall ?? 0 };
-  const isWanted = fineTunesText(run) || savedConfig(store).memorize !== undefined;
-  if (run.data.kind !== 'text' || !isWanted || samples.examples === 0 || !Number.isFinite(loss))
+  if (!(await showsBothSides(offline)) || samples.examples === 0 || !Number.isFinite(loss))
     return { ...quiz };
-  const recitation = part === 'held-out' && (await engine.evaluateRecitation(samples));
+  // The engine knows whether the peer trains on this text. A lower loss on that is no gain.
+  const { part: _, ...text } = samples;
+  const recitation = await engine.evaluateRecitation(text);
+  const hasGain = part === 'held-out' || !recitation;
   const answers = await engine.evaluateAnswers(samples);
   return {
-    ...(quiz || { bitsPerByteBefore: (await initial()).bitsPerByte }),
+    ...(quiz || (hasGain && { bitsPerByteBefore: (await initial()).bitsPerByte })),
     ...(answers && { answers }),
     ...(recitation && { recitation }),
   };
@@ -89,8 +95,16 @@ export async function evaluate(
         const text = await withSavedPair(settings, offline.store, path);
         const samples = { ...text, data: [path], ...(part && { part }) };
         const withKept = run.fineTuning !== undefined && path === options.data.at(-1);
-        const result = await engine.evaluate({ ...samples, withKept, withImportance: true });
-        return { ...result, ...(await againstBase(offline, { ...samples, examples }, result)) };
+        const asked = { ...samples, withKept, withImportance: true };
+        const result = await engine.evaluate(asked).catch(async (error: EngineError) => {
+          // Recitation needs no validation split.
+          if (part || error.code !== 'too-little-text' || !(await showsBothSides(offline))) throw error;
+          return engine.evaluate({ ...asked, part: 'all' });
+        });
+        return {
+          ...result,
+          ...(await againstBase(offline, { ...samples, examples, part: result.part }, result)),
+        };
       });
       if (report !== undefined) await writeReport(report, offline, options, results);
       return results;
