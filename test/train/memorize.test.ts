@@ -233,7 +233,8 @@ test('join --dry-run refuses what join refuses, quotes prompts, and follows the 
     const dry = (...flags) =>
       runMurmur('join', link, '--data', 'notes.txt', '--no-mdns', '--dry-run', ...flags);
     assert.match((await dry('--no-memorize')).stdout, /^Run: .*\nYour data:/);
-    assert.match((await dry('--privacy', 'epsilon=8')).stdout, /ε 8, δ/);
+    const { stdout, stderr } = await dry('--privacy', 'epsilon=8', '--data', 'many.jsonl');
+    assert.match(stdout, /ε 8, δ/, stderr);
     const both = await dry('--no-memorize', '--memorize');
     assert.equal(both.code, 2);
     assert.match(both.stderr, /cannot be used with/);

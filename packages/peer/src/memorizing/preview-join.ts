@@ -83,8 +83,10 @@ async function checkData(config: PeerConfig, run: RunConfig, runId: Cid, store: 
   const { data } = run;
   if (data.kind !== 'text' || !trainsWith(config)) return;
   const files = { ...dataSettingsOf(config), paths: config.data, unit: config.privacy?.unit };
+  // A beginning may have too few privacy units.
+  const bytesMax = config.privacy ? undefined : previewBytesMax;
   await checkTexts(
-    { ...files, tokenizer: tokenizerIn(store, data), bytesMax: previewBytesMax },
+    { ...files, tokenizer: tokenizerIn(store, data), bytesMax },
     fineTunesText(run) ? { runId, data, graph: undefined } : undefined,
   );
 }
