@@ -57,8 +57,9 @@ test('train founds a closed run, converges, resumes, and wakes for new data', as
   );
   assert.ok(Number(later?.round) > Number(converged?.round));
 
-  writeFileSync(at('secret.txt'), 'A secret.');
-  const secret = ['--data', at('secret.txt'), '--privacy', 'epsilon=8'];
+  const records = Array.from({ length: 200 }, (_, n) => JSON.stringify({ text: `Secret ${n}.` }));
+  writeFileSync(at('secret.jsonl'), records.join('\n'));
+  const secret = ['--data', at('secret.jsonl'), '--privacy', 'epsilon=8'];
   const [last] = await linesOf(['train', '--store', at('run'), ...secret, ...here], 'converged');
   assert.ok(Number(last?.round) > Number(later?.round));
 });
