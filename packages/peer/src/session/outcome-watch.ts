@@ -59,9 +59,11 @@ export class OutcomeWatch {
 
   async #complete(round: number, isCurrent: () => boolean): Promise<void> {
     this.#finalRound = round;
-    this.#components.onEvent?.({ kind: 'measuring', round });
     const { engine, store } = this.#components;
-    if (this.#status?.kept?.round !== round) await this.#measureKept(round);
+    if (this.#status?.kept?.round !== round) {
+      this.#components.onEvent?.({ kind: 'measuring', round });
+      await this.#measureKept(round);
+    }
     const quizzed = this.#status?.recall?.round ?? round;
     if (quizzed < round - 1 && isCurrent()) {
       const quiz = await engine.evaluate({ part: 'held-out' }).catch(() => undefined);

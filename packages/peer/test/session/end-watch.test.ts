@@ -122,9 +122,9 @@ test('createRestingEngine begins another process for the next call, and keeps th
 });
 
 for (const [kind, quizzed, expected] of [
-  ['converged', 5, ['kept', 'quiz', 'rest', 'converged', 'rest', 'converged']],
-  ['converged', 8, ['kept', 'rest', 'converged', 'rest', 'converged']],
-  ['ended', 9, ['kept', 'ended', 'ended']],
+  ['converged', 5, ['measuring', 'kept', 'quiz', 'rest', 'converged', 'rest', 'converged']],
+  ['converged', 8, ['measuring', 'kept', 'rest', 'converged', 'rest', 'converged']],
+  ['ended', 9, ['measuring', 'kept', 'ended', 'ended']],
 ] as const)
   test(`EndWatch measures the outcome before "${kind}" and not after a restart, with a quiz in round ${quizzed} of 9`, async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'murmuration-watch-'));
