@@ -45,8 +45,8 @@ export async function compareWithLora(
   await jsonOf(withPart, 'part', 'found', model, '--name', 'tr', ...common);
   await jsonOf(withLora, 'train', model, '--train', lora, ...common);
   const lossOf = async (peer: Friend, ...words: string[]): Promise<number> =>
-    (await jsonOf<{ bitsPerByte: number }>(peer, 'eval', '--examples', '0', '--data', test, ...words))[0]?.bitsPerByte ??
-    Number.NaN;
+    (await jsonOf<{ bitsPerByte: number }>(peer, 'eval', '--examples', '0', '--data', test, ...words))[0]
+      ?.bitsPerByte ?? Number.NaN;
   const losses = {
     base: await lossOf(withPart, '--part', 'trunk'),
     part: await lossOf(withPart, '--part', 'tr'),
