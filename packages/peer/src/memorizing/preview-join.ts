@@ -16,7 +16,6 @@ import { fetchSettings, fetchTokenizer } from '../fetching/fetch-run.ts';
 import type { PeerInit } from '../peer.ts';
 import { type PeerConfig, parsePeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
 import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
-import { checkCombination } from '../running/check-entry.ts';
 import { checkMemorize, type DataReview, reviewInRun, tokenizerIn } from './review.ts';
 
 /** What `join` would do with the data. */
@@ -103,7 +102,6 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
     const { seed } = (own && processUsing(own.directory) === undefined ? own : store).identity;
     const secret = init.secret ?? own?.runSecret;
     const run = await visit({ ...init, secret }, config, seed, store);
-    checkCombination(config, run);
     checkAskedPrivacy(run, config);
     if (init.config.data) await checkData(config, run, init.runId, store);
     const { memorize, privacy } = config;
