@@ -36,3 +36,11 @@ export function weightShapes({ config, tensors }: ModelHeader): readonly (readon
   else buildDecoder(checkpoint, decoderIn({ config }), options);
   return [...shapes.values()];
 }
+
+/** For each layer of a decoder, how the names of its MLP's matrices end. */
+export function mlpNames({ config }: Pick<ModelHeader, 'config'>): readonly (readonly string[])[] {
+  const { layers, architecture } = decoderIn({ config });
+  const { gate, up, down } = architecture.weights.perceptron;
+  const names = [gate ?? [], up, down].flat();
+  return layers.map((_, index) => names.map((name) => `.${index}.${name}.weight`));
+}

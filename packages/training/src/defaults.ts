@@ -101,6 +101,12 @@ export const plannedPassesMax = 50;
 export const privatePlan = { lotSize: 64, steps: 80, roundSteps: 1 } as const;
 
 /**
+ * Of a private peer in a run that was made for DP-SGD. Noise fills Adam's second moments, so the peer needs a multiple of the
+ * rate that suits a peer without noise. A mean of clipped gradients is short, so replay is clipped to a share of `clipNorm`.
+ */
+export const privateTuning = { steps: 32, rateFactor: 8, replay: { samples: 12, normShare: 0.08 } } as const;
+
+/**
  * Units are clipped to this share of the run's `clipNorm`, and their sum is scaled up again. So nearly every gradient is as
  * long as noise allows, whatever its length was (Bu et al. 2022, "Automatic Clipping"). Clipped to the whole norm, adapters
  * learned next to nothing: their gradients are short.

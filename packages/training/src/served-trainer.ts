@@ -18,6 +18,7 @@ import type { RunModel } from './graph/run-model.ts';
 import type { LocalTrainer, PoolTrainer, TrainProgress } from './local-trainer.ts';
 import type { OptimizerMemory } from './optimizers/optimizer.ts';
 import type { Lots } from './private/lots.ts';
+import { hasPrivateTuning, privateRateFactor } from './private/private-tuning.ts';
 import type { Protection } from './private/protection.ts';
 import type { Schedule } from './schedule/schedule.ts';
 import { TrainingQueue } from './schedule/training-queue.ts';
@@ -251,6 +252,7 @@ export class ServedTrainer {
   #rateShareAt(round: number): number {
     const { run } = this.#parts.init;
     const { counters } = this.#state;
+    if (this.#parts.protection && hasPrivateTuning(this.#parts.runModel.model)) return privateRateFactor(run);
     const text = this.#parts.data.report?.training;
     if (!text?.masked) return 1;
     if (counters.dataSince?.tokens !== text.tokens)

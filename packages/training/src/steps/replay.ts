@@ -6,7 +6,7 @@
 import { outerStepAt, type RunConfig } from '@murmuration/base';
 import { inputsOfSamples, replaySample } from '@murmuration/datasets';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { replayEverySteps, replayedPerStep } from '../defaults.ts';
+import { privateTuning, replayEverySteps, replayedPerStep } from '../defaults.ts';
 import { createPredictor, distillationModel, type Predict } from '../graph/distributions.ts';
 import { firstParameters } from '../graph/first-weights.ts';
 import { createIntegerWeights } from '../graph/integer-weights.ts';
@@ -15,6 +15,8 @@ import { loadPass, type RunPass } from '../graph/packed-program.ts';
 import { countedIn, passesOf, sequencesIn } from '../graph/passes.ts';
 import { textContextOf } from '../graph/text-model.ts';
 import { differentiateModel } from '../graph/training-graph.ts';
+import { hasPrivateTuning } from '../private/private-tuning.ts';
+import { clipFactor } from '../private/unit-program.ts';
 import type { TrainingInit } from '../training-init.ts';
 import { integerBytesOf, type LearnerInit } from './create-learner.ts';
 import type { Learner } from './learner.ts';
@@ -29,9 +31,10 @@ export const replayedAt = (
   { runId, self }: Pick<TrainingInit, 'runId' | 'self'>,
   encoding: Parameters<typeof replaySample>[0],
   step: number,
+  samples: number = replayedPerStep,
 ): readonly Uint32Array[] =>
-  Array.from({ length: replayedPerStep }, (_, row) =>
-    replaySample(encoding, `${runId}/${self}/replay`, step * replayedPerStep + row),
+  Array.from({ length: samples }, (_, row) =>
+    replaySample(encoding, `${runId}/${self}/replay`, step * samples + row),
   );
 
 /**
@@ -62,9 +65,14 @@ export function createReplay(init: TrainingInit, parts: ReplayParts, weight: num
   const base = firstParameters(init, runModel);
   const gradient = new Float32Array(parameters.length);
   const period = replayPeriodOf(init.run);
+  const clipped = init.privacy && hasPrivateTuning(runModel.model) ? privateTuning.replay : undefined;
+  const whole = [{ start: 0, end: gradient.length }];
   return async (learner, step) => {
     if (!replaysAt(step, period)) return;
-    const sequences = sequencesIn(inputsOfSamples(replayedAt(init, encoding, step), -1), -1);
+    const sequences = sequencesIn(
+      inputsOfSamples(replayedAt(init, encoding, step, clipped?.samples), -1),
+      -1,
+    );
     const sum = optimizer.sum ?? optimizer.gradient;
     const scale = (period * weight * learner.collected) / countedIn(sequences);
     await learner.pull('all');
@@ -78,7 +86,12 @@ export function createReplay(init: TrainingInit, parts: ReplayParts, weight: num
         data: await predict(base, pass),
       } as const;
       await distill({ ...pass.inputs, teacher }, gradient);
-      for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] as number) + scale * (gradient[i] as number);
+      const factor =
+        scale *
+        (clipped
+          ? clipFactor(gradient, whole, pass.counted * clipped.normShare * init.run.inner.clipNorm)
+          : 1);
+      for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] as number) + factor * (gradient[i] as number);
     }
     learner.push('all');
   };

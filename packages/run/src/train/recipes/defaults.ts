@@ -51,6 +51,19 @@ export const learningRate = {
   shareOfTrainedParts: 1 / 2,
 } as const;
 
+/**
+ * With DP-SGD. The scale, alpha ÷ rank, is so high that A stays nearly as it began, as in FFA-LoRA (Sun et al. 2024): noise in
+ * both matrices would multiply. For the same work, few large lots leave less noise than many small ones.
+ */
+export const privateAdapters = {
+  layersMin: 12,
+  fromDepth: 2 / 3,
+  rank: 32,
+  scale: 64,
+  rate: 1.4e-4,
+  lot: { batch: 8, accumulate: 24 },
+} as const;
+
 /** A delta of this size crosses a home uplink in a second. A value in it takes about so many bits with its index. */
 export const delta = { bytes: MiB, bitsPerValue: 5, kMin: 64, kMax: 1_024 } as const;
 

@@ -14,6 +14,8 @@ export interface ModelSize {
   readonly shapes: readonly (readonly number[])[];
   readonly width: number;
   readonly contextMax: number;
+  /** By layer: LoRA targets for its MLP. */
+  readonly mlps?: readonly (readonly string[])[];
   /** Where the run trains a part on a trunk that is stored already. */
   readonly part?: Pick<RunSizes, 'parameters' | 'frozenBytes'> & { readonly isTrained: boolean };
 }
@@ -71,13 +73,18 @@ function paddedTokens(data: DataSize, context: number, lot: number): number {
   return context * (rows + 3 * Math.sqrt(rows + 1));
 }
 
-/** About: embeddings have no adapters, and `names` and `targets` choose fewer. */
-function trainedCount({ shapes, width, part }: ModelSize, train: Plan['settings']['train']): number {
+/** About: embeddings have no adapters, and `names` and patterns choose fewer. */
+function trainedCount(
+  { shapes, width, part, mlps = [] }: ModelSize,
+  train: Plan['settings']['train'],
+): number {
   if (part) return part.parameters;
   const matrices = shapes.filter((shape) => shape.length === 2);
   const countOf = ([rows = 0, columns = 0]: readonly number[]): number =>
     train.kind === 'lora' ? train.rank * Math.min(rows + columns, 10 * width) : rows * columns;
-  return matrices.reduce((sum, shape) => sum + countOf(shape), 0);
+  const targets = train.kind === 'lora' ? train.targets : undefined;
+  const share = targets?.every((name) => mlps.flat().includes(name)) ? targets.length / matrices.length : 1;
+  return Math.ceil(share * matrices.reduce((sum, shape) => sum + countOf(shape), 0));
 }
 
 function rateFor({ width, part }: ModelSize, train: Plan['settings']['train'], epochSteps: number): number {

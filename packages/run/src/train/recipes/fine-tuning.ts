@@ -2,6 +2,7 @@
 
 import { dataSettingsOf } from '@murmuration/base';
 import { contextOf, isCheckpoint, readModelHeader, weightShapes } from '@murmuration/checkpoints';
+import { mlpNames } from '@murmuration/checkpoints/internal';
 import { readStudy } from '@murmuration/datasets/internal';
 import { machineCores } from '@murmuration/machine';
 import type { Tokenizer } from '@murmuration/tokenizer';
@@ -31,6 +32,7 @@ import {
 } from './defaults.ts';
 import { type ModelSize, type Plan, planRun } from './fine-tuning-plan.ts';
 import type { PlanFacts } from './plan-facts.ts';
+import { privateAdaptersOf } from './private-adapters.ts';
 import { privateLot, termsOf } from './terms.ts';
 
 export function sizeOf(path: string): ModelSize {
@@ -40,7 +42,12 @@ export function sizeOf(path: string): ModelSize {
     );
   const header = readModelHeader(path);
   const shapes = weightShapes(header);
-  return { shapes, width: Math.min(...(shapes[0] ?? [])), contextMax: contextOf(header) };
+  return {
+    shapes,
+    width: Math.min(...(shapes[0] ?? [])),
+    contextMax: contextOf(header),
+    mlps: mlpNames(header),
+  };
 }
 
 /** Each passage of study material is a short conversation. */
@@ -89,7 +96,8 @@ export async function fineTuningRecipe(
       : {};
   const study = material && { passages: material.passages, conversations: material.conversations };
   const hasPassages = study !== undefined && study.passages > study.conversations;
-  const { trusted, rounds: roundsMax } = withDefaults(termsOf(request));
+  const privateAdapters = privateAdaptersOf(request, model);
+  const { trusted, rounds: roundsMax } = withDefaults({ ...termsOf(request), ...privateAdapters });
   const isLora = !model.part && (request.train?.kind ?? 'lora') === 'lora';
   const generalizes = request.memorize === false && !isPrivateRun(request);
   const decays = hasPassages || generalizes;
@@ -105,7 +113,7 @@ export async function fineTuningRecipe(
     awaitsPrivate: trusted?.earlyStopping && !request.sites,
     given: {
       ...(hasPassages && { batch: passages.batch }),
-      ...(isPrivateRun(request) && privateLot),
+      ...(isPrivateRun(request) && (privateAdapters ?? privateLot)),
       ...request,
     },
   });
@@ -131,6 +139,7 @@ export async function fineTuningRecipe(
     request;
   return {
     recipe: {
+      ...privateAdapters,
       ...plan.settings,
       ...thinking,
       adamw,

@@ -1,4 +1,5 @@
 import { modelNameOf } from '@murmuration/checkpoints';
+import { withPrivateTuning } from '@murmuration/training/internal';
 import { chooseModel } from '../../create/choose-model.ts';
 import type { Request } from '../../create/request.ts';
 import { resolveModelOptions, trainingUse } from '../../create/resolve-model.ts';
@@ -6,6 +7,7 @@ import { knownOf } from '../../create/training-request.ts';
 import { chosenRecipe } from '../recipes/chosen-recipe.ts';
 import { rank } from '../recipes/defaults.ts';
 import { sizeOf } from '../recipes/fine-tuning.ts';
+import { privateAdaptersOf } from '../recipes/private-adapters.ts';
 import type { PreparedTask, Task } from './task.ts';
 
 async function prepare(request: Request & { readonly model: string }): Promise<PreparedTask> {
@@ -13,10 +15,11 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
   const use = trainingUse({ train: { kind: 'lora', rank: rank.usual }, frozenBits: 4, ...request });
   const resolved = await resolveModelOptions(request, use, request);
   const { model: path, tokenizer = path } = resolved;
-  const { recipe, facts } = await chosenRecipe(request, sizeOf(path), tokenizer);
+  const size = sizeOf(path);
+  const { recipe, facts } = await chosenRecipe(request, size, tokenizer);
   const { model } = await chooseModel(await knownOf(path, { ...resolved, ...recipe }));
   return {
-    model,
+    model: privateAdaptersOf(request, size) ? { ...model, graph: withPrivateTuning(model.graph) } : model,
     recipe,
     fixed: { model: path, samples: 'text' },
     facts: { model: modelNameOf(path), ...facts },
