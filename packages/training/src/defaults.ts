@@ -202,3 +202,6 @@ export const replayEverySteps = 4;
 
 /** A peer that must not memorize plans for at most so many epochs at the peak learning rate. */
 export const exposureMax = 2.5;
+
+/** The sparse mean of n deltas divides each value by √n to n. */
+export const dilution = { power: 0.75, contributorsMax: 3 } as const;

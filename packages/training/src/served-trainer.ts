@@ -82,6 +82,8 @@ export class ServedTrainer {
   readonly #source: SampleSource | undefined;
   #training: Training | undefined;
   readonly #firstPosition: number;
+  /** Of the newest block. */
+  #contributors = 1;
 
   /** `position`: where the samples go on. */
   constructor(parts: TrainerParts, state: TrainingState, position: number) {
@@ -203,6 +205,7 @@ export class ServedTrainer {
   moved(block?: { readonly height: number; readonly moments: readonly SaidMoments[] }): void {
     const { head } = this.#state;
     const { init, protection } = this.#parts;
+    this.#contributors = block?.moments.length || 1;
     // A private peer normalizes by the shared statistics. Others start from them, and again after a snapshot or an undo.
     if (protection || head.newest === undefined || !block) adoptStatistics(head, init.run);
     this.#parts.summed?.restore();
@@ -258,7 +261,12 @@ export class ServedTrainer {
     if (counters.dataSince?.tokens !== text.tokens)
       counters.dataSince = { step: counters.step, tokens: text.tokens };
     const epochSteps = Math.max(1, text.samples / (run.batch * run.inner.accumulate));
-    return rateShareOf({ run, epochSteps }, counters.step - counters.dataSince.step, round);
+    return rateShareOf(
+      { run, epochSteps },
+      counters.step - counters.dataSince.step,
+      round,
+      this.#contributors,
+    );
   }
 
   /** Returns this peer's share of all samples, where second moments are shared. */

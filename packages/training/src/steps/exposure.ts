@@ -5,7 +5,7 @@
  */
 import type { RunConfig } from '@murmuration/base';
 import { learningRateAt } from '@murmuration/parameters';
-import { exposureMax } from '../defaults.ts';
+import { dilution, exposureMax } from '../defaults.ts';
 
 export interface Exposed {
   readonly run: Pick<RunConfig, 'inner' | 'rounds' | 'round' | 'follows' | 'trusted'>;
@@ -33,12 +33,13 @@ function horizonOf({ trusted, inner: { schedule }, rounds }: Exposed['run']): nu
 
 /**
  * The share of the run's rate after so many steps. It spreads `exposureMax` over the expected rounds, and at most as much
- * again over all later ones.
+ * again over all later ones. Aggregation shortens its deltas, so among several `contributors` the bound is higher.
  */
-export function rateShareOf(peer: Exposed, steps: number, round: number): number {
+export function rateShareOf(peer: Exposed, steps: number, round: number, contributors = 1): number {
+  const bound = exposureMax * Math.min(contributors, dilution.contributorsMax) ** dilution.power;
   const horizon = horizonOf(peer.run);
   const stepsByThen = Math.max(0, steps + (horizon - round) * peer.run.round.steps);
-  const planned = Math.max(exposureMax, exposureOf(peer, stepsByThen, horizon));
+  const planned = Math.max(bound, exposureOf(peer, stepsByThen, horizon));
   const overrun = Math.max(1, exposureOf(peer, steps, round) / planned);
-  return exposureMax / planned / overrun ** 2;
+  return bound / planned / overrun ** 2;
 }

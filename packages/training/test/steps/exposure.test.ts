@@ -36,6 +36,13 @@ test('rateShareOf gives a small peer one lower share for the whole schedule', ()
   assert.deepEqual(others, []);
 });
 
+test('rateShareOf makes up for the mean over a few peers, and for no more', () => {
+  const among = (peers, epochSteps = 4) => rateShareOf({ run: runs.decaying, epochSteps }, 20, 10, peers);
+  assert.ok(among(3) > Math.sqrt(3) * among(1) && among(3) < 3 * among(1));
+  assert.equal(among(100), among(3));
+  assert.equal(among(3, 40), 1);
+});
+
 for (const [name, run] of Object.entries(runs))
   test(`rateShareOf bounds the exposure in a ${name} run of hundreds of epochs`, () => {
     const rates = sharesOf(run, 8, 0, 2_000).map((share, round) => share * learningRateAt(run, round));
