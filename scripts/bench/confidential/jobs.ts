@@ -103,7 +103,7 @@ function language(source: Source): Job {
     members: drawn.flatMap(({ members }) => members),
     unseen: drawn.flatMap(({ unseen }) => unseen),
     choice: ['--no-memorize'],
-    peft: { epochs: 3, batch: 4, rate: 2e-3 },
+    peft: { epochs: 3, batch: 4, rate: 4e-3 },
   };
 }
 

@@ -86,13 +86,16 @@ export function plainJob(version: Version, { files, heldOut }: Data, rounds: num
   });
 }
 
+/** With a rate, both versions put adapters on all layers, as Opacus does. */
+const privateOptions = ['--privacy', 'epsilon=8', '--learning-rate', '0.002'];
+
 /** From the loaded model until the peer has contributed `stepsMin` steps. */
 export const privateSteps = (
   version: Version,
   { files, examples }: Data,
   stepsMin: number,
 ): Promise<PrivateSteps> =>
-  withPeers(version, files.slice(0, 1), ['--privacy', 'epsilon=8'], async ({ founder, plan, peakGB }) => {
+  withPeers(version, files.slice(0, 1), privateOptions, async ({ founder, plan, peakGB }) => {
     await until(() => eventsIn(founder.outputSoFar, 'opened').find(({ isReading }) => !isReading));
     const contributed = (wanted: number): Promise<number> =>
       until(() => {
