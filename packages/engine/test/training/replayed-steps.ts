@@ -8,6 +8,7 @@ import { createLayout, exampleRun, nameBlob, parseRunConfig, runIdOf } from '@mu
 import { graphOf } from '@murmuration/checkpoints';
 import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
 import { createObserverHead, errorFeedbackOf } from '@murmuration/parameters';
+import { withPrivateTuning } from '@murmuration/training/internal';
 import { bytesOf } from '../../../../test/npy-files.ts';
 import { genesis } from '../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
@@ -24,12 +25,21 @@ interface Recipe extends Pick<EngineInit, 'trainer' | 'device'> {
   readonly readsWindows?: boolean;
   readonly replay?: number;
   readonly outerStep?: number;
+  readonly rounds?: number;
+  /** Steps of each call of `train`. */
+  readonly pieces?: readonly number[];
+  /** DP-SGD with fixed lots, and without noise. */
+  readonly isPrivate?: boolean;
+  readonly isTuned?: boolean;
 }
 
 const text =
   'What is the name of the river in that town? It is the Aare, and it flows to a lake. You can swim in it for an hour with the ducks.';
 
-export function prepare({ trains, readsWindows, replay = 2, outerStep = 1 }: Recipe, folder: string) {
+export function prepare(
+  { trains, readsWindows, replay = 2, outerStep = 1, rounds = exampleRun.rounds, isTuned, isPrivate }: Recipe,
+  folder: string,
+) {
   const write = (name: string, content: Uint8Array | string): string => {
     writeFileSync(join(folder, name), content);
     return join(folder, name);
@@ -49,6 +59,7 @@ export function prepare({ trains, readsWindows, replay = 2, outerStep = 1 }: Rec
   const run = parseRunConfig({
     ...exampleRun,
     protocol: 7,
+    rounds,
     fineTuning: { replay: 1 },
     batch: 2,
     data: {
@@ -74,29 +85,34 @@ export function prepare({ trains, readsWindows, replay = 2, outerStep = 1 }: Rec
     setting: {
       run: { ...run, fineTuning: { replay }, outer: [{ fromRound: 0, step: outerStep }] },
       runId: runIdOf(run),
-      graph,
+      graph: isTuned ? writeModel(withPrivateTuning(model)) : graph,
     },
     weights: { initial: write('initial', bytesOf(first)), frozen: write('frozen', blob) },
     tokenizer: write('tokenizer', file),
-    data: [write('text.txt', readsWindows ? 'a '.repeat(25_000) : text)],
+    data: isPrivate
+      ? Array.from({ length: 40 }, (_, at) => write(`${at}.txt`, text.slice(at)))
+      : [write('text.txt', readsWindows ? 'a '.repeat(25_000) : text)],
   };
 }
 
-/** How the parameters have moved after two pieces of training, and the kinds of trouble. */
+/** How the parameters have moved after some pieces of training, and the kinds of trouble. */
 export async function replayedSteps(
   t: TestContext,
   recipe: Recipe,
 ): Promise<{ moved: Float32Array; troubles: string[] }> {
   const { first, setting, ...files } = prepare(recipe, temporaryFolder(t));
-  const { trainer, device } = recipe;
-  const init = { ...files, trainer, directory: temporaryFolder(t) };
+  const { trainer, device, isPrivate, pieces = [2, 4] } = recipe;
+  const guarantee = { epsilon: 8, delta: 1e-6, unit: 'document' };
+  const privacy = isPrivate && { guarantee, ledger: temporaryFolder(t), declaredUnits: 1 };
+  const fixedDraws = { drawLot: () => [0], uniformOf: () => () => 0.5, addNoise: () => undefined };
+  const init = { ...files, trainer, privacy, directory: temporaryFolder(t) };
   const troubles: string[] = [];
   const engine = await (device
     ? startEngine(t, setting, { ...init, device })
-    : startEngineHere(t, setting, init, ({ kind }) => void troubles.push(kind)));
+    : startEngineHere(t, setting, init, ({ kind }) => void troubles.push(kind), fixedDraws));
   try {
     assert.equal((await engine.open(genesis)).device.name, device ?? 'cpu');
-    for (const steps of [2, 4]) await engine.train({ steps, round: 0 });
+    for (const steps of pieces) await engine.train({ steps, round: 0 });
   } finally {
     await engine.close();
   }
