@@ -218,6 +218,28 @@ virtualTest(
   },
 );
 
+virtualTest('dry runs warn of an unlearned column and of protected data', (t) =>
+  withRun(t, async (link) => {
+    const rows = Array.from(
+      { length: 60 },
+      (_, at) => `Parcel ${at} is late again today,${at % 2 ? 'billing' : 'shipping'}`,
+    );
+    writeFileSync('late.csv', ['text,category', ...rows].join('\n'));
+    const data = ['late.csv'];
+    const warningsOf = async (more) =>
+      (await planJoin(link, { ...friend, directory: 'dry', data, ...more })).warnings.join();
+    assert.match(await warningsOf({}), /category/);
+    assert.doesNotMatch(await warningsOf({}), /protected/);
+    await joinOnce(link, { data, privacy });
+    assert.match(await warningsOf({}), /protected.*Pass --privacy/);
+    assert.match(await warningsOf({ privacy }), /may be spent/);
+    assert.doesNotMatch(await warningsOf({ privacy: null }), /protected/);
+    const notices = [];
+    await planTraining({ ...request, directory: 'dry', data, ...noticesInto(notices) });
+    assert.match(notices.join(), /protected.*Pass --privacy/);
+  }),
+);
+
 test('join --dry-run refuses what join refuses, quotes prompts, and follows the choice', (t) =>
   withRun(t, async (link) => {
     writeFileSync('tickets.csv', 'Ticket,Wrote,Dept\n100,Charged twice,billing\n101,Parcel late,shipping\n');

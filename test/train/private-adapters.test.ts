@@ -28,4 +28,13 @@ test('a private founder gets adapters on the late MLPs, unless it has settings o
   for (const own of [{ learningRate: 1e-3 }, { train: { kind: 'lora', rank: 4 } }, { strangers: true }])
     assert.deepEqual(await chosenFor({ privacy, ...own }), [false, undefined, 100]);
   assert.deepEqual(await chosenFor({ rounds: 9 }), [false, undefined, 9]);
+  for (const count of [499, 500]) {
+    const chats = Array.from({ length: count }, (_, at) =>
+      JSON.stringify({ prompt: `wren ${at}`, completion: 'heron' }),
+    );
+    writeFileSync('chats.jsonl', chats.join('\n'));
+    const notices = [];
+    await chosenFor({ privacy, data: ['chats.jsonl'], onProgress: ({ message }) => notices.push(message) });
+    assert.equal(/so few examples/.test(notices.join()), count < 500);
+  }
 });

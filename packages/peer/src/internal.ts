@@ -41,7 +41,7 @@ export { volunteersIn } from './pool/pool-ports.ts';
 export { type Ports, withPorts } from './ports.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
 export { protectedAmong } from './privacy/protected-data.ts';
-export { whyDataAreProtected } from './privacy/why-protected.ts';
+export { protectionWarnings, whyDataAreProtected } from './privacy/why-protected.ts';
 export { bestReplay } from './releases/best-replay.ts';
 export { checkCombination } from './running/check-entry.ts';
 export { checkOwnSites, readSites } from './sums/check-sites.ts';

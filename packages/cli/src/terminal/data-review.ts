@@ -47,7 +47,7 @@ export function printReview({ files, study, obstacle, audience }: DataReview): v
 
 const flagOf = (memorize: boolean): string => (memorize ? '--memorize' : '--no-memorize');
 
-export function printJoinPlan({ run, review, memorize, privacy }: JoinPlan): void {
+export function printJoinPlan({ run, review, memorize, privacy, warnings = [] }: JoinPlan): void {
   say(`Run: ${printable(run.name)}`);
   const { files, audience } = review;
   printReview(memorize === false ? { files, audience, obstacle: '--no-memorize turns it off' } : review);
@@ -56,6 +56,7 @@ export function printJoinPlan({ run, review, memorize, privacy }: JoinPlan): voi
     say('The model is not trained to recite your data, but only --privacy gives a guarantee.');
   else if (memorize !== undefined) say(`Your choice: ${flagOf(memorize)}.`);
   else if (review.study) say('Without either flag, a new peer in a terminal asks, and any other memorizes.');
+  for (const warning of warnings) say(`Warning: ${printable(warning)}`);
   if (run.data.kind !== 'text') say('Your data were not checked: a dry run reads only text.');
   say('Nothing derived from your data was sent, and nothing was saved.');
 }

@@ -16,6 +16,7 @@ import { fetchSettings, fetchTokenizer } from '../fetching/fetch-run.ts';
 import type { PeerInit } from '../peer.ts';
 import { type PeerConfig, parsePeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
 import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
+import { protectionWarnings } from '../privacy/why-protected.ts';
 import { checkMemorize, type DataReview, reviewInRun, tokenizerIn } from './review.ts';
 
 /** What `join` would do with the data. */
@@ -26,6 +27,8 @@ export interface JoinPlan {
   readonly memorize?: boolean | undefined;
   /** Likewise the guarantee. */
   readonly privacy?: PeerConfig['privacy'];
+  /** Columns that are not learned, and data that differential privacy protects already. */
+  readonly warnings?: readonly string[];
 }
 
 interface PreviewInit extends PeerInit {
@@ -77,17 +80,23 @@ async function visit(
   }
 }
 
-/** Throws as an engine would. Without the graph, only fine-tuning is known to need conversations that fit the context. */
-async function checkData(config: PeerConfig, run: RunConfig, runId: Cid, store: Store): Promise<void> {
+/** Warns and throws as an engine would. Without the graph, only fine-tuning is known to need conversations that fit the context. */
+async function checkData(
+  config: PeerConfig,
+  run: RunConfig,
+  runId: Cid,
+  store: Store,
+): Promise<readonly string[]> {
   const { data } = run;
-  if (data.kind !== 'text' || !trainsWith(config)) return;
+  if (data.kind !== 'text' || !trainsWith(config)) return [];
   const files = { ...dataSettingsOf(config), paths: config.data, unit: config.privacy?.unit };
   // A beginning may have too few privacy units.
   const bytesMax = config.privacy ? undefined : previewBytesMax;
-  await checkTexts(
+  const report = await checkTexts(
     { ...files, tokenizer: tokenizerIn(store, data), bytesMax },
     fineTunesText(run) ? { runId, data, graph: undefined } : undefined,
   );
+  return report.warnings ?? [];
 }
 
 export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
@@ -103,9 +112,14 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
     const secret = init.secret ?? own?.runSecret;
     const run = await visit({ ...init, secret }, config, seed, store);
     checkAskedPrivacy(run, config);
-    if (init.config.data) await checkData(config, run, init.runId, store);
+    const warnings = init.config.data
+      ? [
+          ...(await checkData(config, run, init.runId, store)),
+          ...(await protectionWarnings({ ...config, privacy: config.privacy ?? init.config.privacy })),
+        ]
+      : [];
     const { memorize, privacy } = config;
-    return { run, review: await reviewInRun(config, run, store, secret), memorize, privacy };
+    return { run, review: await reviewInRun(config, run, store, secret), memorize, privacy, warnings };
   } finally {
     own?.close();
     store?.close();

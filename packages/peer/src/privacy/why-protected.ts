@@ -1,5 +1,6 @@
-import type { DataSettings } from '@murmuration/base';
+import { type DataSettings, dataSettingsOf } from '@murmuration/base';
 import { type ProtectedPath, protectedPathIn } from '@murmuration/budget';
+import type { PeerConfigInput } from '../peer-config.ts';
 import { readPolicy } from '../policy/policy.ts';
 import { privacyLedger } from './ledger-folder.ts';
 import { findProtected } from './protected-copies.ts';
@@ -26,4 +27,17 @@ export async function whyDataAreProtected(
   settings?: DataSettings,
 ): Promise<string | undefined> {
   return inWords(await findProtected([privacyLedger()], paths, settings));
+}
+
+/** For a dry run, which opens no privacy budget. */
+export async function protectionWarnings(config: PeerConfigInput): Promise<readonly string[]> {
+  const { data, privacy, role } = config;
+  if (!data || privacy === null || role === 'observer') return [];
+  const reason = await whyDataAreProtected(data, dataSettingsOf(config));
+  if (!reason) return [];
+  return [
+    privacy
+      ? `${reason}, so its privacy budget may be spent. Check \`murmur status\` of the peer that trained on it.`
+      : `${reason}, so the peer will refuse to train on it. Pass --privacy.`,
+  ];
 }

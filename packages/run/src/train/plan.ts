@@ -5,8 +5,10 @@
 
 import { peerIdOf, type RunConfig, second } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
+import { protectionWarnings } from '@murmuration/peer/internal';
 import { keepingTokenizer } from '@murmuration/tokenizer/internal';
 import { combine } from '../create/combine.ts';
+import { settledDataPaths } from '../create/data-paths.ts';
 import { foundOptions, foundWith } from '../create/found-options.ts';
 import { refuseIdleSettings } from '../create/idle-settings.ts';
 import { roleIn } from '../create/machine-check.ts';
@@ -106,6 +108,11 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
     async preview() {
       const { run } = await checkedDraft(options, peerIdOf(new Uint8Array(32)));
       // Otherwise the peer warns.
+      for (const warning of await protectionWarnings({
+        ...request,
+        data: settledDataPaths(request.data ?? []),
+      }))
+        notify(request, `Warning: ${warning}`);
       if (request.memorize && request.data && !facts.study)
         notify(
           request,

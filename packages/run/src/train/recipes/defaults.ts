@@ -64,6 +64,9 @@ export const privateAdapters = {
   lot: { batch: 8, accumulate: 24 },
 } as const;
 
+/** Fewer draw a warning. The recipe was tuned for about 1,600 at each peer. */
+export const privateExamplesMin = 500;
+
 /** A delta of this size crosses a home uplink in a second. A value in it takes about so many bits with its index. */
 export const delta = { bytes: MiB, bitsPerValue: 5, kMin: 64, kMax: 1_024 } as const;
 

@@ -23,6 +23,7 @@ import {
   type DataSize,
   errorFeedback,
   passages,
+  privateExamplesMin,
   replayWeight,
   round,
   studiedConversations,
@@ -132,6 +133,12 @@ export async function fineTuningRecipe(
     notify(
       request,
       "Note: without --data, the settings suit long plain text. For documents or conversations, add --data with a public example of one peer's size; an observer does not train on it.",
+    );
+  if (privateAdapters && data && data.textTokens === 0 && data.conversations < privateExamplesMin)
+    notify(
+      request,
+      'Warning: with so few examples, the noise of --privacy may harm the model more than they teach it. ' +
+        `Use ${privateExamplesMin} or more.`,
     );
   const { train, frozenBits, steps } = plan.settings;
   const period = hasLongRounds ? Math.min(steps, round.stepsMax) : 1;
