@@ -6,6 +6,7 @@ import { rememberDevice, rememberedDevice } from './device/remembered-device.ts'
 import type { OpenedRun } from './open-run.ts';
 import { createOptimizer, type OptimizerMemory, withoutState } from './optimizers/optimizer.ts';
 import { createLearnerByUnits, type LearnerWithLots } from './private/create-private-learner.ts';
+import { hasPrivateTuning } from './private/private-tuning.ts';
 import { openProtection, type Protection, warnOfMiscount } from './private/protection.ts';
 import type { PrivateRandomness } from './private/secret-random.ts';
 import type { DeviceChoice } from './runtime/devices.ts';
@@ -161,10 +162,11 @@ export async function prepareTrainer(
           sampleShapes,
         })
       : await createLearner({ ...parts, packed, sizes, isTimed });
+    const isClipped = protection && hasPrivateTuning(runModel.model);
     const replay =
       run.fineTuning &&
       packed &&
-      createReplay(init, { ...parts, packed, sizes, tokenizer }, run.fineTuning.replay);
+      createReplay(init, { ...parts, packed, sizes, tokenizer, isClipped }, run.fineTuning.replay);
     const summed = run.sites && new SummedSteps(run, placed.learner, optimizer);
     return { ...placed, learner: summed?.learner ?? placed.learner, summed, replay, optimizer, stepParts };
   };

@@ -5,8 +5,9 @@ import { cost, pacing } from '../defaults.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
 import { loadPackedTraining } from '../graph/packed-program.ts';
 import { passesOf, type Sequence } from '../graph/passes.ts';
+import { clipFactor } from '../optimizers/clip-factor.ts';
 import { integerBytesOf } from '../steps/create-learner.ts';
-import { clipFactor, type UnitProgramInit } from './unit-program.ts';
+import type { UnitProgramInit } from './unit-program.ts';
 
 export interface SequenceGradients {
   /** For one row. */

@@ -5,6 +5,7 @@
 import { EngineError } from '@murmuration/base';
 import type { CoordinateRange } from '@murmuration/parameters';
 import { createTrainingProgram, type TrainingProgram } from '../graph/program.ts';
+import { clipFactor } from '../optimizers/clip-factor.ts';
 import type { LearnerInit } from '../steps/create-learner.ts';
 
 /** Leaves the sum of a micro-batch in the optimizer's gradient. */
@@ -51,18 +52,6 @@ export async function createSingleUnitProgram(
       return loss;
     },
   };
-}
-
-/** 0 for a gradient that is not finite, which counts as none. */
-export function clipFactor(
-  gradient: Float32Array,
-  trained: readonly CoordinateRange[],
-  unitNorm: number,
-): number {
-  let squares = 0;
-  for (const { start, end } of trained)
-    for (let i = start; i < end; i++) squares += (gradient[i] as number) * (gradient[i] as number);
-  return Number.isFinite(squares) ? Math.min(1, unitNorm / Math.sqrt(squares)) : 0;
 }
 
 function clip(

@@ -15,8 +15,7 @@ import { loadPass, type RunPass } from '../graph/packed-program.ts';
 import { countedIn, passesOf, sequencesIn } from '../graph/passes.ts';
 import { textContextOf } from '../graph/text-model.ts';
 import { differentiateModel } from '../graph/training-graph.ts';
-import { hasPrivateTuning } from '../private/private-tuning.ts';
-import { clipFactor } from '../private/unit-program.ts';
+import { clipFactor } from '../optimizers/clip-factor.ts';
 import type { TrainingInit } from '../training-init.ts';
 import { integerBytesOf, type LearnerInit } from './create-learner.ts';
 import type { Learner } from './learner.ts';
@@ -24,6 +23,7 @@ import type { Learner } from './learner.ts';
 interface ReplayParts extends LearnerInit {
   readonly packed: PackedModel;
   readonly tokenizer: Tokenizer;
+  readonly isClipped?: boolean | undefined;
 }
 
 /** The general samples of a peer's step. */
@@ -65,7 +65,7 @@ export function createReplay(init: TrainingInit, parts: ReplayParts, weight: num
   const base = firstParameters(init, runModel);
   const gradient = new Float32Array(parameters.length);
   const period = replayPeriodOf(init.run);
-  const clipped = init.privacy && hasPrivateTuning(runModel.model) ? privateTuning.replay : undefined;
+  const clipped = parts.isClipped ? privateTuning.replay : undefined;
   const whole = [{ start: 0, end: gradient.length }];
   return async (learner, step) => {
     if (!replaysAt(step, period)) return;
