@@ -3,6 +3,7 @@ import { textSettingsOf } from '@murmuration/base';
 import { problemOfFields } from '@murmuration/base/internal';
 import { DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
 import { type FilePath, type FoundFiles, findFiles } from './find-files.ts';
+import { Findings } from './findings.ts';
 import type { ReadingOptions } from './formats/reading.ts';
 import { isTooMany, RowCheck } from './formats/row-check.ts';
 import { Progress } from './progress.ts';
@@ -27,7 +28,14 @@ async function recallOrRead(
   const mark: FileMark = { path: name, size: file.size, modifiedMs: file.modifiedMs, ...text };
   const recalled = taker.recall(mark);
   if (recalled && !(recalled.skipped && isTooMany(recalled.skipped, badRowsMax))) return recalled;
-  const options = { ...text, units, signal, isInherited: inherits?.(name), rows: new RowCheck(badRowsMax) };
+  const options = {
+    ...text,
+    units,
+    signal,
+    isInherited: inherits?.(name),
+    rows: new RowCheck(badRowsMax),
+    findings: new Findings(mark.isIncluded),
+  };
   if (!(file instanceof DiskFile)) return await readFolder(file, mark, taker, options);
   const source = await sourceOf({
     name: basename(name),

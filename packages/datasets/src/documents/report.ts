@@ -1,4 +1,5 @@
 /** What was read, what was left out and why: for people, and for programs as JSON. */
+import type { Finding } from './findings.ts';
 import type { ChatSpeakers } from './text-taker.ts';
 
 /** A file that nothing is learned from, or rows of one. */
@@ -26,6 +27,8 @@ export interface DocumentsReport extends Amount {
   readonly speakers?: readonly (ChatSpeakers & { readonly path: string })[];
   /** Text fields that are not learned, in words; absent where all are. */
   readonly warnings?: readonly string[];
+  /** The first credentials, hidden texts and personal data of each file; absent where there are none. */
+  readonly findings?: readonly (Finding & { readonly path: string })[];
   /** How the first text begins. */
   readonly beginning: string;
 }

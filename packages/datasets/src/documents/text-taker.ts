@@ -1,6 +1,7 @@
 /** How texts get from people's files, which `readTexts` reads, to whoever makes tokens of them. */
 import type { TextSettings } from '@murmuration/base';
 import type { Turn } from '@murmuration/tokenizer';
+import type { Block } from './blocks.ts';
 
 /** A text, or a piece of a long one. */
 export interface TextPiece {
@@ -10,7 +11,9 @@ export interface TextPiece {
   readonly isContinued?: boolean;
   /** Who says what, if the text is a conversation, which is always in one piece; `bytes` is it in readable form. */
   readonly turns?: readonly Turn[];
-  /** By what privacy budgets recognize a conversation, where that is not `bytes`. */
+  /** Where the reader knows the structure. Those of a text's pieces together are the whole text. */
+  readonly blocks?: readonly Block[];
+  /** By what privacy budgets recognize a text, where that is not `bytes`. Those of its pieces are joined. */
   readonly identity?: string;
   /** `identity` lacks a part of the prompt, so another person's record may have the same. */
   readonly sharesIdentity?: boolean;
@@ -23,6 +26,8 @@ export interface FileMark extends TextSettings {
   readonly path: string;
   readonly size: number;
   readonly modifiedMs: number;
+  /** Whether its owner includes it on purpose, with credentials and hidden text. */
+  readonly isIncluded?: true;
 }
 
 /** Rows of a file that were skipped because they are broken. */

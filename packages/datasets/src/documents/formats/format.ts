@@ -1,4 +1,5 @@
 import type { TextSettings } from '@murmuration/base';
+import type { Findings } from '../findings.ts';
 import type { SourceFile } from '../source/source-file.ts';
 import { requiredFieldOf, type UnitOptions } from './reading.ts';
 import type { RowCheck } from './row-check.ts';
@@ -11,6 +12,7 @@ export interface FormatOptions extends TextSettings {
   readonly isInherited?: boolean | undefined;
   /** Is told of broken rows. */
   readonly rows: RowCheck;
+  readonly findings: Findings;
 }
 
 type Naming = Pick<FormatOptions, keyof TextSettings | 'units'>;

@@ -1,5 +1,6 @@
 import type { Turn } from '@murmuration/tokenizer';
 import { batchBytes } from '../../defaults.ts';
+import type { Block } from '../blocks.ts';
 import type { ChatSpeakers, TextPiece } from '../text-taker.ts';
 
 type Conversed = Pick<TextPiece, 'turns' | 'identity' | 'sharesIdentity'>;
@@ -16,6 +17,10 @@ export interface Texts {
   readonly turns?: ReadonlyMap<number, Conversed>;
   /** Whose each text is, where people named a field for that. */
   readonly units?: readonly (string | undefined)[];
+  /** Only with a single text, or a part of one: `bytes` is their `textOfBlocks`. */
+  readonly blocks?: readonly Block[];
+  /** Only with a single text, or a part of one: as `TextPiece.identity`. */
+  readonly identity?: string;
   /** Of a chat export. */
   readonly speakers?: ChatSpeakers;
 }
