@@ -91,6 +91,10 @@ export const comparedCharacters = 100;
 export const comparedTextsMax = 16;
 /** Fields that are reported as not learned. Keys of JSON may be ids, of which there is no end. */
 export const unreadFieldsMax = 32;
+/** Findings that are named, of those left out and of those flagged: in one file, and in a report. All are counted. */
+export const findingsMax = { file: 100, report: 1_000 } as const;
+/** Warnings about whole files in a report. */
+export const fileWarningsMax = 32;
 
 /** A chat log has two exchanges or more, and a time on one line in ten, since messages may have several lines. */
 export const chatMessagesMin = 4;

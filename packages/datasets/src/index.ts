@@ -70,6 +70,7 @@ export { UnitCounter } from './corpus/unit-counter.ts';
 export { evaluationContextMax, heldOutShare, npyHeaderBytesMax, smallBytesMax } from './defaults.ts';
 export { speakersInWords } from './documents/chats/speakers.ts';
 export { dataRevision } from './documents/data-revision.ts';
+export type { Finding, FindingCounts } from './documents/findings.ts';
 export type {
   ReadingOptions,
   ReadingProgress as DocumentsProgress,

@@ -50,6 +50,7 @@ const isSame = (stored: FileMark, mark: FileMark): boolean =>
   resolve(stored.path) === resolve(mark.path) &&
   stored.size === mark.size &&
   stored.modifiedMs === mark.modifiedMs &&
+  stored.isIncluded === mark.isIncluded &&
   isDeepStrictEqual(textSettingsOf(stored), textSettingsOf(mark));
 
 const firstLineOf = (making: Making): string => JSON.stringify({ version: formatVersion, ...making });

@@ -1,4 +1,5 @@
 /** What a file contains that its owner may not want to teach. A finding never has the text itself. */
+import { findingsMax } from '../defaults.ts';
 
 export interface Finding {
   /** In words: `password`, `hidden text`, `phone number`. */
@@ -9,20 +10,39 @@ export interface Finding {
   readonly isLeftOut: boolean;
 }
 
+/** Of all findings, listed or not. */
+export interface FindingCounts {
+  readonly leftOut: number;
+  readonly flagged: number;
+}
+
+export const countOf = ({ isLeftOut }: Finding): keyof FindingCounts => (isLeftOut ? 'leftOut' : 'flagged');
+
 /** Of one file. */
 export class Findings {
+  /** The first ones. */
   readonly listed: Finding[] = [];
+  readonly counts = { leftOut: 0, flagged: 0 };
   /** About the whole file, such as garbled text. */
   readonly warnings: Set<string> = new Set();
-  readonly #isIncluded: boolean;
+  readonly isIncluded: boolean;
 
   constructor(isIncluded = false) {
-    this.#isIncluded = isIncluded;
+    this.isIncluded = isIncluded;
   }
 
   /** Notes a credential or hidden text. Returns whether to leave it out: not in a file that is included on purpose. */
   leavesOut(what: string, where: string): boolean {
-    this.listed.push({ what, where, isLeftOut: !this.#isIncluded });
-    return !this.#isIncluded;
+    this.#note({ what, where, isLeftOut: !this.isIncluded });
+    return !this.isIncluded;
+  }
+
+  /** Notes what is trained on all the same. */
+  flag(what: string, where: string): void {
+    this.#note({ what, where, isLeftOut: false });
+  }
+
+  #note(finding: Finding): void {
+    if (++this.counts[countOf(finding)] <= findingsMax.file) this.listed.push(finding);
   }
 }

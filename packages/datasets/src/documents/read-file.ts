@@ -122,6 +122,7 @@ async function takeTexts(
   if (bytes === 0) throw new LeftOut('contains no text');
   const skipped = options.rows.end();
   const { dropped, unread, keptField } = options.rows;
+  const { listed, counts, warnings } = options.findings;
   return {
     ...mark,
     documents,
@@ -131,6 +132,8 @@ async function takeTexts(
     ...(dropped.length > 0 && { dropped }),
     ...(unread.size > 0 && { unread: [...unread] }),
     ...(keptField !== undefined && { keptField }),
+    ...(listed.length > 0 && { findings: listed, findingCounts: counts }),
+    ...(warnings.size > 0 && { warnings: [...warnings] }),
     beginning,
     digest: digest.digest('hex'),
   };

@@ -1,5 +1,6 @@
-import { unreadFieldsMax } from '../defaults.ts';
+import { fileWarningsMax, findingsMax, unreadFieldsMax } from '../defaults.ts';
 import { isClassField, pairRemedy } from './conversations/named-pair.ts';
+import { countOf, type Finding } from './findings.ts';
 import { droppedInWords, skippedInWords } from './formats/row-check.ts';
 import type { Amount, DocumentsReport, LeftFile } from './report.ts';
 import type { ChatSpeakers, ReadFile } from './text-taker.ts';
@@ -33,6 +34,11 @@ function fieldWarnings(files: readonly ReadFile[]): readonly string[] {
     : all;
 }
 
+const firstWarnings = (all: readonly string[]): readonly string[] =>
+  all.length > fileWarningsMax
+    ? [...all.slice(0, fileWarningsMax), `Warnings about other files: ${all.length - fileWarningsMax}.`]
+    : all;
+
 /** Writes down what becomes of each file. */
 export class ReportWriter {
   readonly #left: LeftFile[];
@@ -40,6 +46,10 @@ export class ReportWriter {
   readonly #speakers: (ChatSpeakers & { readonly path: string })[] = [];
   readonly #formats = new Map<string, Amount>();
   readonly #partlyRead: ReadFile[] = [];
+  readonly #warnings: string[] = [];
+  readonly #findings: (Finding & { readonly path: string })[] = [];
+  readonly #found = { leftOut: 0, flagged: 0 };
+  readonly #listed = { leftOut: 0, flagged: 0 };
   #total = nothing;
   #beginning = '';
 
@@ -56,6 +66,18 @@ export class ReportWriter {
     if (file.unread ?? file.keptField) this.#partlyRead.push(file);
     if (file.speakers) this.#speakers.push({ path: file.path, ...file.speakers });
     if (file.guess !== undefined) this.#guesses.push({ path: file.path, guess: file.guess });
+    for (const warning of file.warnings ?? []) this.#warnings.push(`${file.path}: ${warning}`);
+    this.addFindings(file.path, file);
+  }
+
+  addFindings(
+    path: string,
+    { findings = [], findingCounts }: Pick<ReadFile, 'findings' | 'findingCounts'>,
+  ): void {
+    this.#found.leftOut += findingCounts?.leftOut ?? 0;
+    this.#found.flagged += findingCounts?.flagged ?? 0;
+    for (const finding of findings)
+      if (++this.#listed[countOf(finding)] <= findingsMax.report) this.#findings.push({ path, ...finding });
   }
 
   leave(path: string, reason: string): void {
@@ -63,13 +85,15 @@ export class ReportWriter {
   }
 
   get written(): DocumentsReport {
+    const warnings = [...fieldWarnings(this.#partlyRead), ...firstWarnings(this.#warnings)];
     return {
       ...this.#total,
       formats: Object.fromEntries(this.#formats),
       left: this.#left,
       guesses: this.#guesses,
       ...(this.#speakers.length > 0 && { speakers: this.#speakers }),
-      ...(this.#partlyRead.length > 0 && { warnings: fieldWarnings(this.#partlyRead) }),
+      ...(warnings.length > 0 && { warnings }),
+      ...(this.#findings.length > 0 && { findings: this.#findings, findingCounts: this.#found }),
       beginning: this.#beginning,
     };
   }

@@ -1,5 +1,5 @@
 /** What was read, what was left out and why: for people, and for programs as JSON. */
-import type { Finding } from './findings.ts';
+import type { Finding, FindingCounts } from './findings.ts';
 import type { ChatSpeakers } from './text-taker.ts';
 
 /** A file that nothing is learned from, or rows of one. */
@@ -25,10 +25,11 @@ export interface DocumentsReport extends Amount {
   readonly guesses: readonly { readonly path: string; readonly guess: string }[];
   /** For each chat export; absent where there is none. */
   readonly speakers?: readonly (ChatSpeakers & { readonly path: string })[];
-  /** Text fields that are not learned, in words; absent where all are. */
+  /** Text fields that are not learned, and files that may be misread, in words; absent where there are none. */
   readonly warnings?: readonly string[];
   /** The first credentials, hidden texts and personal data of each file; absent where there are none. */
   readonly findings?: readonly (Finding & { readonly path: string })[];
+  readonly findingCounts?: FindingCounts;
   /** How the first text begins. */
   readonly beginning: string;
 }

@@ -2,6 +2,7 @@
 import type { TextSettings } from '@murmuration/base';
 import type { Turn } from '@murmuration/tokenizer';
 import type { Block } from './blocks.ts';
+import type { Finding, FindingCounts } from './findings.ts';
 
 /** A text, or a piece of a long one. */
 export interface TextPiece {
@@ -74,6 +75,11 @@ export interface ReadFile extends FileMark {
   /** The field that is learned only because it was before an upgrade. */
   readonly keptField?: string;
   readonly speakers?: ChatSpeakers;
+  /** Its first credentials, hidden texts and personal data. */
+  readonly findings?: readonly Finding[];
+  readonly findingCounts?: FindingCounts;
+  /** About the whole file, such as garbled text. */
+  readonly warnings?: readonly string[];
   /** How its first text begins. */
   readonly beginning: string;
   /** Equal for files with the same text. */

@@ -13,41 +13,62 @@ function cutIn(bytes: Buffer): number {
   return at;
 }
 
+type Part = Pick<Texts, 'bytes' | 'blocks' | 'identity'>;
+
+const isBare = ({ blocks, identity }: Part): boolean => !blocks && identity === undefined;
+
+/** The first piece of a part has all of its blocks and identity. */
+const restOf = ({ bytes, blocks, identity }: Part, cut: number): Part => ({
+  bytes: bytes.subarray(cut),
+  ...(blocks && { blocks: [] }),
+  ...(identity !== undefined && { identity: '' }),
+});
+
 /** Cuts long texts into pieces. The end of one that goes on is held back until more of it comes, or nothing. */
 export class PieceCutter {
-  #held: Buffer | undefined;
+  #held: Part | undefined;
 
-  *cut({ bytes, ends = [bytes.length], isContinued, turns, units }: Texts): Generator<TextPiece> {
+  *cut({
+    bytes,
+    ends = [bytes.length],
+    isContinued,
+    turns,
+    units,
+    blocks,
+    identity,
+  }: Texts): Generator<TextPiece> {
+    const known = { ...(blocks && { blocks }), ...(identity !== undefined && { identity }) };
     let start = 0;
     for (const [index, end] of ends.entries()) {
-      const text = bytes.subarray(start, end);
       const said = turns?.get(index);
+      const part = { bytes: bytes.subarray(start, end), ...(said ?? known) };
       const unit = units?.[index];
-      const whose = unit === undefined ? {} : { unit };
       start = end + 1;
-      if (said) yield { ...whose, bytes: text, ...said };
-      else
-        for (const piece of this.#cutText(text, isContinued === true && index === ends.length - 1))
-          yield { ...whose, ...piece };
+      const goesOn = isContinued === true && index === ends.length - 1;
+      for (const piece of said?.turns ? [part] : this.#cutText(part, goesOn))
+        yield unit === undefined ? piece : { unit, ...piece };
     }
   }
 
   /** What was held back, if the last text has ended with the file. */
   *end(): Generator<TextPiece> {
-    if (this.#held) yield { bytes: this.#held };
+    if (this.#held) yield this.#held;
     this.#held = undefined;
   }
 
-  *#cutText(text: Buffer, goesOn: boolean): Generator<TextPiece> {
-    let rest = this.#held ? Buffer.concat([this.#held, text]) : text;
+  *#cutText(part: Part, goesOn: boolean): Generator<TextPiece> {
+    const held = this.#held;
     this.#held = undefined;
-    while (goesOn || rest.length > textPieceBytes) {
-      const cut = cutIn(rest);
+    let rest = part;
+    if (held && isBare(held) && isBare(part)) rest = { bytes: Buffer.concat([held.bytes, part.bytes]) };
+    else if (held) yield { ...held, isContinued: true };
+    while ((goesOn && isBare(rest)) || rest.bytes.length > textPieceBytes) {
+      const cut = cutIn(rest.bytes);
       if (cut === 0) break;
-      yield { bytes: rest.subarray(0, cut), isContinued: true };
-      rest = rest.subarray(cut);
+      yield { ...rest, bytes: rest.bytes.subarray(0, cut), isContinued: true };
+      rest = restOf(rest, cut);
     }
     if (goesOn) this.#held = rest;
-    else yield { bytes: rest };
+    else yield rest;
   }
 }
