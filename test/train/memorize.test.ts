@@ -99,7 +99,7 @@ test('where nothing can be memorized, an answer is no consent, and the flag gets
   writeFileSync('talk.jsonl', JSON.stringify({ messages: [...turns, ...turns] }));
   for (const [more, reason] of [
     [{ data: ['many.jsonl'] }, /no effect: the data exceed 500 conversations\./],
-    [{ data: ['long.txt'] }, /no effect: the data exceed 256 KiB\./],
+    [{ data: ['long.txt'] }, /exceed the time budget .* Not trained on: the rest of \S*long\.txt\./],
     [{ data: ['talk.jsonl'] }, /no effect: the data are mostly multi-turn dialogues\./],
     [{ context: 8 }, /no effect: most .* context of 8 tokens\./],
     [{ replay: 0 }, /no effect.*--replay 0/],

@@ -4,6 +4,7 @@ export { examplesOf, type TextExamples } from './batches/text/text-examples.ts';
 export { reportAsStudied } from './batches/text/text-report.ts';
 export { notableClippedShare } from './defaults.ts';
 export { splitByLabels } from './sampling/rows.ts';
+export { readItems } from './study/read-items.ts';
 export { readStudy } from './study/study-material.ts';
 export { type ColumnReport, ColumnSummary } from './tables/column-summary.ts';
 export { columnKeyOf } from './tables/sheet.ts';

@@ -19,6 +19,10 @@ export interface TextSamplesReport {
   readonly conversations: ConversationFit;
   /** Present if the data are trained on as study material: sentences of documents, and conversations. */
   readonly study?: { readonly passages: number; readonly conversations: number };
+  /** The files that study material is made of. */
+  readonly studiedFiles?: readonly string[];
+  /** Name what exceeds its time budget. */
+  readonly studyWarnings?: readonly string[];
   /** Why the data do not suit study material, in a peer that would use it. */
   readonly studyObstacle?: string;
   /** Present with the goldfish loss, which `memorize: false` selects. So many tokens repeat others, and count once. */

@@ -1,8 +1,29 @@
 /** The benchmark `knowledge` checks these together. */
 import { KiB } from '@murmuration/base';
 
-/** Each sentence is trained on some dozen times, so a peer studies at most about 100 pages, or a FAQ of this size. */
-export const studied = { bytesMax: 256 * KiB, conversationsMax: 500 } as const;
+export const studied = {
+  /** Without its owner's choice, a peer with more text memorizes none. */
+  bytesMax: 256 * KiB,
+  /** More teach a skill rather than facts. */
+  conversationsMax: 500,
+  /**
+   * The time budget, in trained tokens, so that every machine chooses the same passages: about 100 English pages, or 12 hours
+   * of one core with 135 million weights.
+   */
+  workMax: 5_000_000,
+  /** Many times what fits the budget. */
+  readBytesMax: 4_096 * KiB,
+} as const;
+
+/** Samples share the rest of the chat template. `seconds` is for a token and a weight on one core, with replay. */
+export const effort = {
+  epochs: { passage: 50, conversation: 6 },
+  templateTokens: 16,
+  seconds: 6.3e-11,
+} as const;
+
+/** In a warning. */
+export const namedFilesMax = 10;
 
 /** A shorter sentence or list item joins its neighbor, and a longer one is cut between words. */
 export const passageLength = { min: 40, max: 400 } as const;
@@ -23,7 +44,10 @@ export const cloze = {
   titled: 0.25,
 } as const;
 
-/** The first tokens of an answer decide which passage follows, and take longest to learn. So this share of answers ends there. */
+/**
+ * The first tokens of an answer decide which passage follows, and take longest to learn. So this share of answers ends
+ * once it differs from all others, after so many tokens at least.
+ */
 export const shortAnswers = { share: 0.7, tokens: 4 } as const;
 
 /** Of the samples of a conversation, this share has a reworded prompt. */

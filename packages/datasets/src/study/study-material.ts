@@ -3,19 +3,15 @@
  * conversation's answer follows rewordings of its prompt. A sample is a function of the files, a seed and a position, so
  * nothing is stored. All facts are trained on: validation holds out prompts instead.
  */
-import { parse } from 'node:path';
-import { createRandom, type DataSettings, dataSettingsOf, KiB, type Random } from '@murmuration/base';
+import { createRandom, type Random } from '@murmuration/base';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
-import { readBeginning } from '../documents/read-beginning.ts';
-import type { TextPiece, TextTaker } from '../documents/text-taker.ts';
 import { createPermutation } from '../sampling/permutation.ts';
-import { faqClozeShare, quiz, rewordedShare, shortAnswers, studied } from './defaults.ts';
+import { effort, faqClozeShare, quiz, rewordedShare, shortAnswers } from './defaults.ts';
 import { type Encoding, encodeTurns, turnsOf } from './encode-exchange.ts';
-import { type Passage, passagesOf } from './passages.ts';
 import { clozeOf, reworded } from './questions.ts';
-
-/** One thing to learn. */
-type Item = Passage | { readonly turns: readonly Turn[] };
+import type { Item, StudyFiles } from './read-items.ts';
+import { isPassage, readSyllabus, type Syllabus } from './syllabus.ts';
+import { tellingLengths } from './telling-lengths.ts';
 
 export interface StudyMaterial {
   readonly passages: number;
@@ -30,36 +26,9 @@ export interface StudyMaterial {
   quiz(): readonly Uint32Array[];
 }
 
-export interface StudyInit extends Encoding, DataSettings {
-  readonly paths: readonly string[];
+export interface StudyInit extends Encoding, StudyFiles {
   /** For training samples, where it differs: a part also learns the prompts. */
   readonly trainingTokenizer?: Tokenizer | undefined;
-}
-
-/** `undefined` beyond `studied.bytesMax`. Adds the paths that it reads to `files`. */
-async function readItems(init: StudyInit, files: string[]): Promise<readonly Item[] | undefined> {
-  const items: Item[] = [];
-  const pieces: TextPiece[] = [];
-  const taker: TextTaker = {
-    recall: () => undefined,
-    take: (piece) => void pieces.push({ ...piece, bytes: Uint8Array.from(piece.bytes) }),
-    keep({ path }) {
-      files.push(path);
-      const name = parse(path).name.replace(/[_-]+/g, ' ');
-      const document: Uint8Array[] = [];
-      for (const { bytes, isContinued, turns } of pieces.splice(0)) {
-        if (turns) items.push({ turns });
-        else document.push(bytes);
-        if (path && !turns && !isContinued)
-          items.push(...passagesOf(Buffer.concat(document.splice(0)).toString(), name));
-      }
-      return 0;
-    },
-    drop: () => void pieces.splice(0),
-  };
-  return (
-    (await readBeginning(init.paths, taker, { ...dataSettingsOf(init), bytesMax: studied.bytesMax })) && items
-  );
 }
 
 function ask(item: Item, random: Random, isNew: boolean): readonly Turn[] {
@@ -78,9 +47,6 @@ function ask(item: Item, random: Random, isNew: boolean): readonly Turn[] {
   return item.turns.map((turn, at) => (at === first ? { ...turn, content: vary(turn.content) } : turn));
 }
 
-const isDialogue = (item: Item): boolean =>
-  'turns' in item && item.turns.filter(({ role }) => role === 'assistant').length > 1;
-
 /** As the files have it. An answer may be a mere label, so the beginning of its prompt precedes it. */
 function quoteOf(item: Item): string {
   if ('text' in item) return item.text;
@@ -93,61 +59,51 @@ interface Study {
   readonly material?: StudyMaterial;
   /** Up to `count` of its sentences and exchanges. */
   quotes?(count: number): readonly string[];
+  /** In tokens: of an epoch, and of the longest sample. */
+  readonly size?: { readonly tokens: number; readonly longest: number };
+  /** Until it is learned, on one CPU core. */
+  readonly minutes?: number;
+  /** Name what exceeds the time budget. */
+  readonly warnings?: readonly string[];
   readonly obstacle?: string;
 }
 
 /**
- * `undefined` with `memorize: false`, without a chat template, for too much data, and for dialogues, which teach a manner
+ * `undefined` with `memorize: false`, without a chat template, for too many conversations, and for dialogues, which teach a manner
  * rather than facts.
  */
 export async function readStudyMaterial(init: StudyInit): Promise<StudyMaterial | undefined> {
   return (await readStudy(init)).material;
 }
 
-export async function readStudy(init: StudyInit): Promise<Study> {
-  if (init.memorize === false) return {};
+function materialOf({ entries, files }: Syllabus, init: StudyInit): StudyMaterial {
   const { tokenizer, trainingTokenizer, context } = init;
-  if (!tokenizer.applyChatTemplate) return { obstacle: 'the model has no chat template' };
-  const files: string[] = [];
-  const all = await readItems(init, files);
-  if (!all) return { obstacle: `the data exceed ${studied.bytesMax / KiB} KiB` };
-  if (all.length === 0) return { obstacle: 'no sentence or conversation was found in the data' };
-  const chats = all.filter((item) => 'turns' in item);
-  if (chats.length > studied.conversationsMax)
-    return { obstacle: `the data exceed ${studied.conversationsMax} conversations` };
-  if (2 * chats.filter(isDialogue).length >= all.length)
-    return { obstacle: 'the data are mostly multi-turn dialogues' };
-  const whole = { tokenizer, context: Number.POSITIVE_INFINITY };
-  const lengthOf = (item: Item): number =>
-    encodeTurns('turns' in item ? item.turns : turnsOf([item.text, item.text]), whole).length;
-  const lengths = all.map(lengthOf);
-  const items = all.filter((_, at) => lengths[at]);
-  if (items.length === 0) return { obstacle: 'the chat template leaves no answer to learn' };
-  if (2 * lengths.filter((length) => length > context).length > all.length)
-    return { obstacle: `most questions and answers exceed the run's context of ${context} tokens` };
-
+  const items = entries.map(({ item }) => item);
+  const telling = tellingLengths(items.map((item) => ('text' in item ? tokenizer.encode(item.text) : [])));
   function draw(
     seed: string,
     position: number,
     isNew = false,
-  ): { readonly turns: readonly Turn[]; readonly isShort: boolean } {
+  ): { readonly turns: readonly Turn[]; readonly isShort: boolean; readonly opening: number } {
     const order = createPermutation(items.length, `${seed}/pass ${Math.floor(position / items.length)}`);
-    const item = items[order(position % items.length)] as Item;
+    const at = order(position % items.length);
+    const item = items[at] as Item;
     const random = createRandom(`${seed}/${position}`);
     return {
       turns: ask(item, random, isNew),
-      isShort: 'text' in item && !item.question && random.unit() < shortAnswers.share,
+      isShort: isPassage(item) && random.unit() < shortAnswers.share,
+      opening: Math.max(shortAnswers.tokens, telling[at] as number),
     };
   }
-  const passages = items.filter((item) => 'text' in item && !item.question).length;
-  const material: StudyMaterial = {
+  const passages = items.filter(isPassage).length;
+  return {
     passages,
     conversations: items.length - passages,
     files,
     turnsAt: (seed, position) => draw(seed, position).turns,
     sampleAt(seed, position) {
-      const { turns, isShort } = draw(seed, position);
-      const sample = encodeTurns(turns, init, isShort ? shortAnswers.tokens : context);
+      const { turns, isShort, opening } = draw(seed, position);
+      const sample = encodeTurns(turns, init, isShort ? opening : context);
       return trainingTokenizer
         ? encodeTurns(turns, { tokenizer: trainingTokenizer, context }, sample.length)
         : sample;
@@ -155,12 +111,30 @@ export async function readStudy(init: StudyInit): Promise<Study> {
     quiz: () =>
       Array.from(
         { length: Math.min(quiz.promptsMax, Math.max(quiz.promptsMin, items.length >> 1)) },
-        (_, at) => encodeTurns(draw('quiz', at, true).turns, init, quiz.answerTokens),
+        (_, at) => {
+          const { turns, opening } = draw('quiz', at, true);
+          return encodeTurns(turns, init, Math.max(quiz.answerTokens, opening));
+        },
       ),
   };
-  const order = createPermutation(items.length, 'show');
+}
+
+/** `weights` is the model's size, for the time. */
+export async function readStudy(init: StudyInit & { readonly weights?: number | undefined }): Promise<Study> {
+  if (init.memorize === false) return {};
+  if (!init.tokenizer.applyChatTemplate) return { obstacle: 'the model has no chat template' };
+  const syllabus = await readSyllabus(init);
+  if (typeof syllabus === 'string') return { obstacle: syllabus };
+  const { entries, work, warnings } = syllabus;
+  const order = createPermutation(entries.length, 'show');
   return {
-    material,
-    quotes: (count) => items.slice(0, count).map((_, at) => quoteOf(items[order(at)] as Item)),
+    material: materialOf(syllabus, init),
+    quotes: (count) => entries.slice(0, count).map((_, at) => quoteOf(entries[order(at)]?.item as Item)),
+    size: {
+      tokens: entries.reduce((sum, { tokens }) => sum + tokens, 0),
+      longest: entries.reduce((most, { length }) => Math.max(most, length), 0),
+    },
+    ...(init.weights && { minutes: Math.ceil((work * init.weights * effort.seconds) / 60) }),
+    warnings,
   };
 }

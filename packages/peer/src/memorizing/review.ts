@@ -28,7 +28,7 @@ export interface DataReview {
 export type OnReview = (review: DataReview, signal: AbortSignal) => boolean | Promise<boolean>;
 
 /** What matters of a run, which need not exist yet. */
-interface ReviewedRun extends Pick<Parameters<typeof readStudy>[0], 'tokenizer' | 'context'> {
+interface ReviewedRun extends Pick<Parameters<typeof readStudy>[0], 'tokenizer' | 'context' | 'weights'> {
   readonly audience: DataReview['audience'];
   readonly replays: boolean;
 }
@@ -79,7 +79,7 @@ export function tokenizerIn(
 
 export function reviewInRun(
   config: PeerConfigInput,
-  { data, partOf, pools, fineTuning }: RunConfig,
+  { data, partOf, pools, fineTuning, model }: RunConfig,
   store: Pick<Store, 'blobPath'>,
   secret: Uint8Array | undefined,
 ): Promise<DataReview> {
@@ -87,6 +87,7 @@ export function reviewInRun(
     audience: audienceOf({ part: partOf, pool: pools, closed: secret }),
     replays: fineTuning !== undefined,
     tokenizer: tokenizerIn(store, data),
+    weights: model.frozen?.values,
     context: data.kind === 'text' ? data.context : 0,
   });
 }

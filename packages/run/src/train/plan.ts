@@ -113,6 +113,7 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
         data: settledDataPaths(request.data ?? []),
       }))
         notify(request, `Warning: ${warning}`);
+      for (const warning of facts.studyWarnings ?? []) notify(request, `Warning: ${warning}`);
       if (request.memorize && request.data && !facts.study)
         notify(
           request,

@@ -73,7 +73,11 @@ function* quizBatches(
 export async function withStudyMaterial(data: RunData, init: Init): Promise<RunData> {
   const { paths, trainedOn = paths, tokenizer, context } = init;
   const trainingTokenizer = init.learnsPrompts ? withLearnedPrompts(tokenizer) : undefined;
-  const { material: own, obstacle } = paths.length > 0 ? await readStudy({ ...init, trainingTokenizer }) : {};
+  const {
+    material: own,
+    obstacle,
+    warnings,
+  } = paths.length > 0 ? await readStudy({ ...init, trainingTokenizer }) : {};
   async function materialFor(request: EvaluationRequest): Promise<StudyMaterial | undefined> {
     const { data: files, part } = request;
     if (part !== 'held-out' || (files && !shareFiles(files, trainedOn))) return undefined;
@@ -115,6 +119,13 @@ export async function withStudyMaterial(data: RunData, init: Init): Promise<RunD
       const file = data.tokenFile?.();
       return file && { ...file, samples: 'given' };
     },
-    report: { ...data.report, training: reportAsStudied(training, own) },
+    report: {
+      ...data.report,
+      training: {
+        ...reportAsStudied(training, own),
+        studiedFiles: own.files,
+        ...(warnings?.length && { studyWarnings: warnings }),
+      },
+    },
   };
 }

@@ -9,6 +9,7 @@ import type { TokenStream } from '../../sampling/token-stream.ts';
 import type { TextSamplesReport } from '../reports.ts';
 import type { TextCorpus } from './corpus.ts';
 import { withLongInWindows } from './inherited-data.ts';
+import { tokenizerWarnings } from './tokenizer-fit.ts';
 
 const some = (count: number, of: number, verb: string): string =>
   `${count} of ${of} ${of === 1 ? 'conversation' : 'conversations'} ${count === 1 ? 'is' : 'are'} ${verb}`;
@@ -112,7 +113,7 @@ export function planText(
       { code: 'too-little-text', paths, ...conversations },
     );
   if (training !== corpus.training) warnings.push(inWindows(context));
-  warnings.push(...(corpus.report?.warnings ?? []));
+  warnings.push(...(corpus.report?.warnings ?? []), ...tokenizerWarnings(training, options.tokenizer));
   const hasValidation = !isEmpty(validation);
   if (!hasValidation) warnings.push(noValidation);
   if (lostReasoning) warnings.push(reasoningLost(lostReasoning));

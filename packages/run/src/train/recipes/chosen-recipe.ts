@@ -19,6 +19,7 @@ async function choiceOf(
       replays: replay === undefined ? !model.part?.isTrained : replay > 0,
       tokenizer: typeof tokenizer === 'string' ? tokenizerOf(readTokenizer(tokenizer)) : tokenizer,
       context: request.context ?? model.contextMax,
+      weights: model.shapes.reduce((sum, [rows = 1, columns = 1]) => sum + rows * columns, 0),
     },
   ).catch(nameFlag);
   return askOwner(onReview, review, request.signal);

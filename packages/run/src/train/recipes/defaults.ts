@@ -123,10 +123,10 @@ export const peerBytes: number = 250 * MiB;
 export const replayWeight = { usual: 1, conversations: 3 } as const;
 
 /**
- * A passage with its question costs about `tokens`, so a step takes more of them. Passages are
+ * A passage with its question is short, so a step takes more of them. Passages are
  * learned in some dozen epochs, over which the learning rate falls to a floor at which a late peer still learns.
  */
-export const passages = { tokens: 42, batch: 16, epochs: 50, floor: 0.25, roundsMin: 60 } as const;
+export const passages = { batch: 16, epochs: 50, floor: 0.25, roundsMin: 60 } as const;
 
 /** A public run leaves time for a volunteer that is so much slower than one thread of the estimate. */
 export const volunteerSlowdown = 3;

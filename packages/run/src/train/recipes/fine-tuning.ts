@@ -20,7 +20,7 @@ import { measureTexts } from '../../prepare/measure-texts.ts';
 import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
 import {
   adamw,
-  type DataSize,
+  context,
   errorFeedback,
   passages,
   privateExamplesMin,
@@ -51,17 +51,6 @@ export function sizeOf(path: string): ModelSize {
   };
 }
 
-/** Each passage of study material is a short conversation. */
-function sizeAsStudied(data: DataSize, study: PlanFacts['study']): DataSize {
-  if (!study?.passages) return data;
-  return {
-    conversations: data.conversations + study.passages,
-    lengths: [Math.max(passages.tokens, ...data.lengths)],
-    conversationTokens: data.conversationTokens + study.passages * passages.tokens,
-    textTokens: 0,
-  };
-}
-
 /** Measures the data, and chooses the settings. The recipe includes those of the request. */
 export async function fineTuningRecipe(
   request: Request,
@@ -86,16 +75,26 @@ export async function fineTuningRecipe(
   const opened = typeof tokenizer === 'string' ? tokenizerOf(readTokenizer(tokenizer), thinks) : tokenizer;
   // With differential privacy a step's padding grows with the context.
   const expectsChats = replays && opened.applyChatTemplate !== undefined && !isPrivateRun(request);
-  const { material, obstacle } =
+  const { material, obstacle, size, warnings } =
     followsData && replays
       ? await readStudy({
           ...dataSettingsOf(request),
           paths,
           tokenizer: opened,
-          context: request.context ?? model.contextMax,
+          context: request.context ?? Math.min(model.contextMax, context.conversationsMax),
         })
       : {};
   const study = material && { passages: material.passages, conversations: material.conversations };
+  // Each passage is a short conversation.
+  const studied =
+    size && study && data?.textTokens
+      ? {
+          conversations: study.passages + study.conversations,
+          lengths: [size.longest],
+          conversationTokens: size.tokens,
+          textTokens: 0,
+        }
+      : undefined;
   const hasPassages = study !== undefined && study.passages > study.conversations;
   const privateAdapters = privateAdaptersOf(request, model);
   const { trusted, rounds: roundsMax } = withDefaults({ ...termsOf(request), ...privateAdapters });
@@ -107,7 +106,7 @@ export async function fineTuningRecipe(
   const plan = planRun({
     model,
     role: roleIn(request),
-    data: { ...(data && followsData ? sizeAsStudied(data, study) : unknownData), expectsChats },
+    data: { ...(data && followsData ? (studied ?? data) : unknownData), expectsChats },
     threads: request.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
     ...(hasLongRounds && { roundsPerEpochMin: round.perEpochMin }),
     generalizes,
@@ -162,6 +161,7 @@ export async function fineTuningRecipe(
       train,
       ...thinking,
       ...(study && { study }),
+      ...(warnings?.length && { studyWarnings: warnings }),
       ...(obstacle && { studyObstacle: obstacle }),
       ...(frozenBits && { frozenBits }),
       ...(data && {

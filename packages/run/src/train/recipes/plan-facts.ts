@@ -20,6 +20,8 @@ export interface PlanFacts {
   readonly memorize?: boolean;
   /** Why the data do not suit study material. */
   readonly studyObstacle?: string;
+  /** Name what exceeds the time budget of study material. */
+  readonly studyWarnings?: readonly string[];
   /** Columns that the model does not read. */
   readonly leftOut?: readonly { readonly name: string; readonly reason: string }[];
   /** Present if this peer's rows are split by patient. */

@@ -1,0 +1,76 @@
+/** What there is to study in each file. */
+import { parse } from 'node:path';
+import { type DataSettings, dataSettingsOf } from '@murmuration/base';
+import type { Turn } from '@murmuration/tokenizer';
+import { findFiles } from '../documents/find-files.ts';
+import { readBeginning } from '../documents/read-beginning.ts';
+import type { TextPiece, TextTaker } from '../documents/text-taker.ts';
+import { studied } from './defaults.ts';
+import { type Passage, passagesOf } from './passages.ts';
+
+/** One thing to learn. */
+export type Item = Passage | { readonly turns: readonly Turn[] };
+
+export interface StudyFiles extends DataSettings {
+  readonly paths: readonly string[];
+}
+
+/** The pieces of one document or conversation. */
+export type Text = readonly TextPiece[];
+
+interface Read<File> {
+  readonly files: readonly (File & { readonly path: string })[];
+  /** The file in which the limit was reached, and those after it. */
+  readonly unread: readonly string[];
+}
+
+function filesFrom(first: string, { paths }: StudyFiles): string[] {
+  const all = findFiles(paths).files.map((file) =>
+    typeof file === 'object' && 'path' in file ? file.path : file.toString(),
+  );
+  return [first, ...all.slice(all.indexOf(first) + 1)];
+}
+
+export async function readStudyTexts(
+  init: StudyFiles,
+  bytesMax: number,
+): Promise<Read<{ readonly texts: readonly Text[] }>> {
+  const files: { readonly path: string; readonly texts: Text[] }[] = [];
+  const texts: TextPiece[][] = [];
+  let path = '';
+  const taker: TextTaker = {
+    recall(file) {
+      path = file.path;
+      return undefined;
+    },
+    take(piece) {
+      if (!texts.at(-1)?.at(-1)?.isContinued) texts.push([]);
+      texts.at(-1)?.push({ ...piece, bytes: Uint8Array.from(piece.bytes) });
+    },
+    keep() {
+      files.push({ path, texts: texts.splice(0) });
+      return 0;
+    },
+    drop: () => void texts.splice(0),
+  };
+  const report = await readBeginning(init.paths, taker, { ...dataSettingsOf(init), bytesMax });
+  return { files, unread: report ? [] : filesFrom(path, init) };
+}
+
+/** `lengthMax` is that of a passage, in characters. */
+export async function itemsOf(text: Text, path: string, _lengthMax?: number): Promise<readonly Item[]> {
+  const turns = text[0]?.turns;
+  if (turns) return [{ turns }];
+  const name = parse(path).name.replace(/[_-]+/g, ' ');
+  return passagesOf(Buffer.concat(text.map(({ bytes }) => bytes)).toString(), name);
+}
+
+/** All items, whatever the model and the time budget. */
+export async function readItems(init: StudyFiles): Promise<Read<{ readonly items: readonly Item[] }>> {
+  const { files, unread } = await readStudyTexts(init, studied.readBytesMax);
+  const itemized = files.map(async ({ path, texts }) => ({
+    path,
+    items: (await Promise.all(texts.map((text) => itemsOf(text, path)))).flat(),
+  }));
+  return { files: await Promise.all(itemized), unread };
+}
