@@ -34,3 +34,25 @@ export function questionOpeningsOf(text: string): readonly string[] {
   const most = Math.max(...counts, commonShareMin * words.length);
   return languages[counts.indexOf(most)]?.[1].split('|') ?? [''];
 }
+
+/** For a text that is too short to count in: by words that other languages lack. */
+export const seemsEnglish = (text: string): boolean =>
+  /(?<!\S)(?:the|and|with|that|this|what|who|when|where|which|how|why|does|did|can|should|your?|there|it|from|about|^is|^are|^do (?:i|we))(?![\p{L}-])/iu.test(
+    text,
+  ) && !/\p{Lo}|\p{sc=Cyrillic}/u.test(text);
+
+export function questionMarkOf(text: string): string {
+  if (/\p{sc=Arabic}/u.test(text)) return '؟';
+  return /[\p{sc=Han}\p{sc=Hiragana}]/u.test(text) ? '？' : '?';
+}
+
+export const unspaced: RegExp =
+  /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}\p{sc=Khmer}\p{sc=Lao}\p{sc=Myanmar}]/u;
+let segmenter: Intl.Segmenter | undefined;
+
+export function wordsOf(text: string): string[] {
+  if (!unspaced.test(text)) return text.match(/[\p{L}\p{N}](?:\S*[\p{L}\p{M}\p{N}])?/gu) ?? [];
+  segmenter ??= new Intl.Segmenter('en', { granularity: 'word' });
+  const segments = [...segmenter.segment(text)];
+  return segments.filter(({ isWordLike }) => isWordLike).map(({ segment }) => segment);
+}

@@ -1,13 +1,23 @@
 /** Cuts a document into the sentences that answer questions, each with what a question may refer to. */
-import { cutSentences } from '../split/sentences.ts';
+import { parse } from 'node:path';
+import type { Block } from '../documents/blocks.ts';
+import { blocksOfMarkdown } from '../documents/markdown/markdown-blocks.ts';
 import { headingLengthMax, passageLength } from './defaults.ts';
+import { impliedBlocks } from './implied-blocks.ts';
+import { withoutJunk, withoutNumber } from './junk.ts';
 import { questionOpeningsOf } from './languages.ts';
-import { withoutMarkup } from './markup.ts';
+import { blocksOfPlainText } from './plain-blocks.ts';
+import { isQuestion, isShort } from './sentences.ts';
+import { asLead, listed, type Statement, statementsOf } from './statements.ts';
 
 export interface Passage {
   readonly text: string;
-  /** Of the document, and of the section. */
+  /** The beginning of `text` that its neighbors share: a list's lead-in, or a row's first cell. */
+  readonly lead?: string;
+  /** Of the document, then of each section that contains it. */
   readonly titles: readonly string[];
+  /** The title that distinguishes it from a similar passage. Every question names it. */
+  readonly topic?: string;
   /** The sentence before it, which may name what this one calls "it". */
   readonly previous: string;
   readonly openings: readonly string[];
@@ -15,93 +25,141 @@ export interface Passage {
   readonly question?: string | undefined;
 }
 
-const pieces = new RegExp(`.{1,${passageLength.max}}(?= |$)|.{1,${passageLength.max}}`, 'gu');
-/** In the languages that have question words. */
-const labeledQuestion =
-  /^(?:[QPFDVВ]|Question|Pregunta|Frage) ?: (.+)\n+(?:[ARО]|Answer|Respuesta|Antwort) ?: /gm;
-
-/** A line that fills the page and has no full stop continues on the next, unless that begins a list item or a table row. */
-const unwrapped = (paragraph: string): string =>
-  paragraph.replace(/(?<=.{50}[^.!?\n])\n(?!\s*(?:[-*•|]|\d+\.) )/g, ' ');
-
-function sentencesOf(paragraph: string): string[] {
-  const bytes = Buffer.from(unwrapped(paragraph));
-  const sentences: string[] = [];
-  let start = 0;
-  for (const end of cutSentences(bytes)) {
-    const sentence = bytes.toString('utf8', start, end).replace(/\s+/g, ' ').trim();
-    const isShort = Buffer.byteLength(sentences.at(-1) ?? '') < passageLength.min;
-    const isNumber =
-      /(?:^| )(?:núm|no|nr|approx|ca|pp?|pág|tel)\.$/i.test(sentences.at(-1) ?? '') && /^\d/.test(sentence);
-    sentences.push(isShort || isNumber ? `${sentences.pop() ?? ''} ${sentence}` : sentence);
-    start = end;
-  }
-  return sentences.flatMap((sentence) => sentence.match(pieces) ?? []).map((piece) => piece.trim());
-}
-
-/** Without markup, a heading is a short line before a full sentence. Other short lines may be all that a note contains. */
-const isHeading = (paragraph: string, next = ''): boolean =>
-  /^#+ /.test(paragraph) ||
-  (paragraph.length <= headingLengthMax &&
-    !/\n|^[-*•] |[:=] |\p{L}.*\d|[.!。।]\W*$/u.test(paragraph) &&
-    /[.!。।]\W*$/.test(next));
-
 /** A heading or a question, and what stands below it. */
-interface Section extends Pick<Passage, 'titles' | 'question'> {
-  readonly paragraphs: string[];
+interface Section {
+  readonly titles: readonly string[];
+  readonly heading: string;
+  readonly level: number;
+  readonly blocks: Block[];
 }
 
-/** A question is a line that ends as one, or the first sentence of a line. */
-const paragraphsOf = (document: string): string[] =>
-  withoutMarkup(document)
-    .replace(labeledQuestion, (_, question: string) => `# ${question.trim().replace(/[.?？]?$/, '?')}\n`)
-    .split(/\n\s*\n|^(#+ .*)$|^(?!\p{Ll})(.{1,200}[?？] *$|[^\n.!?]{1,200}\? (?=\p{Lu}))/mu)
-    .map((paragraph = '') => paragraph.trim())
-    .filter((paragraph) => /[\p{L}\p{N}]/u.test(paragraph));
+const markdownName = /\.(?:md|mdx|markdown|mdown|mkd|qmd|rmd)(?:\.\w{2,4})?$/i;
+const markdownSyntax = /^```\w*$|^\|[ :]*---[ :|-]*$|\]\(https?:|^\*\*\w[^*\n]*\?\*\*/m;
+/** Passages are similar if they share so many first characters. */
+const similarLength = 20;
 
-function sectionsOf(paragraphs: readonly string[], name: string): Section[] {
-  const sections: Section[] = [{ titles: [name], paragraphs: [] }];
-  for (const [index, paragraph] of paragraphs.entries()) {
-    const last = sections.at(-1) as Section;
-    const line = paragraph.replace(/^#+ /, '');
-    const isAnswer = last.question && last.paragraphs.length === 0 && line === paragraph;
-    if (/^.{1,200}[?？]$/.test(line) && !isAnswer)
-      sections.push({ titles: last.titles, question: line, paragraphs: [] });
-    else if (isHeading(paragraph, paragraphs[index + 1]) && !isAnswer)
-      sections.push({
-        titles: [...last.titles.slice(0, Math.min(1, index)), line.slice(0, headingLengthMax)],
-        paragraphs: [],
-      });
-    else last.paragraphs.push(paragraph);
+async function blocksOf(document: string | readonly Block[], path: string): Promise<readonly Block[]> {
+  if (typeof document !== 'string') return document;
+  const text = document.replace(/\p{Zs}/gu, ' ');
+  return markdownName.test(path) || markdownSyntax.test(text)
+    ? await blocksOfMarkdown(text)
+    : blocksOfPlainText(text);
+}
+
+const tidied = (block: Block): Block => ({
+  ...block,
+  text: block.text
+    .replace(/\s+/g, (space) => (space.includes('\n') && block.kind !== 'heading' ? '\n' : ' '))
+    .trim(),
+});
+
+/** `name` is the title, unless the document begins with a heading above all others. */
+function sectionsOf(blocks: readonly Block[], name: string): Section[] {
+  const [first, ...others] = blocks.filter(({ kind }) => kind === 'heading');
+  const hasTitle =
+    first &&
+    first === blocks[0] &&
+    !isQuestion(first.text) &&
+    others.every(({ level = 1 }) => level > (first.level ?? 1));
+  const sections: Section[] = [{ titles: hasTitle ? [] : [name], heading: '', level: -1, blocks: [] }];
+  let open = [...sections];
+  for (const block of blocks) {
+    if (block.kind !== 'heading') {
+      sections.at(-1)?.blocks.push(block);
+      continue;
+    }
+    const [heading, level] = [withoutNumber(block.text), block.level ?? 1];
+    open = open.filter((outer) => outer.level < level);
+    const own = isQuestion(heading) ? [] : [heading.slice(0, headingLengthMax)];
+    const section = {
+      titles: [...new Set([...(open.at(-1)?.titles ?? []), ...own])],
+      heading,
+      level,
+      blocks: [],
+    };
+    open.push(section);
+    sections.push(section);
   }
   return sections;
 }
 
-/** A question gets as much of its answer as fits, since a later sentence may qualify the first. */
-function cutSection({ titles, question, paragraphs }: Section): Omit<Passage, 'openings'>[] {
-  const sentences = (paragraphs.length > 0 ? paragraphs : [question ?? ''])
-    .map(sentencesOf)
-    .flatMap((texts) =>
-      texts.map((text, at) => ({ text, titles, previous: question ?? texts[at - 1] ?? '' })),
-    )
-    .filter(({ text }) => text);
-  if (!question || paragraphs.length === 0) return sentences;
-  let length = -1;
-  const beyond = sentences.findIndex(({ text }, at) => {
-    length += 1 + text.length;
-    return at > 0 && length > passageLength.max;
-  });
-  const answer = sentences.splice(0, beyond < 0 ? sentences.length : beyond);
-  return [
-    { text: answer.map(({ text }) => text).join(' '), titles, previous: question, question },
-    ...sentences,
-  ];
+/** Removes as much of the answer as fits, since a later sentence may qualify the first. */
+function takeAnswer(statements: Statement[], question: string, lengthMax: number): string {
+  let [answer, said] = ['', ''];
+  while (statements[0]) {
+    const { lead, body } = statements[0];
+    const longer =
+      lead && lead === said
+        ? listed(answer, body)
+        : `${answer} ${lead.replace(asLead(question), '')}${body}`.trim();
+    if (answer && longer.length > lengthMax) break;
+    [answer, said] = [longer, lead];
+    statements.shift();
+  }
+  return answer;
 }
 
-/** `name` is the title unless the document begins with a heading. */
-export function passagesOf(document: string, name: string): Passage[] {
-  const openings = questionOpeningsOf(document);
-  return sectionsOf(paragraphsOf(document), name)
-    .flatMap(cutSection)
+function cutSection(
+  { titles, heading, level, blocks }: Section,
+  next: Section | undefined,
+  lengthMax: number,
+): Omit<Passage, 'openings'>[] {
+  const isNote =
+    blocks.length === 0 && (next?.level ?? 0) <= level && (!next || !isShort(heading) || /\d/.test(heading));
+  const question = isQuestion(heading) && !isNote ? heading : undefined;
+  const statements = statementsOf(
+    isNote ? [{ kind: 'paragraph', text: heading }] : blocks,
+    heading,
+    lengthMax,
+  );
+  const answer = question && takeAnswer(statements, question, lengthMax);
+  const rest = statements.map(({ lead, body, previous }) => ({
+    text: lead + body,
+    titles,
+    previous: question ?? previous,
+    ...(lead && { lead }),
+  }));
+  return answer ? [{ text: answer, titles, previous: heading, question }, ...rest] : rest;
+}
+
+/** Among passages with the same key, the topic is the innermost title that not all have. */
+function withTopics(passages: readonly Passage[], keyOf: (passage: Passage) => unknown): Passage[] {
+  const shared = new Map<unknown, readonly string[]>();
+  for (const passage of passages) {
+    const titles = shared.get(keyOf(passage)) ?? passage.titles;
+    shared.set(
+      keyOf(passage),
+      titles.filter((title) => passage.titles.includes(title)),
+    );
+  }
+  return passages.map((passage) => {
+    const topic = passage.titles.findLast((title) => !shared.get(keyOf(passage))?.includes(title));
+    return topic ? { ...passage, topic } : passage;
+  });
+}
+
+/** A question that several sections have names its own. */
+const withOwnQuestion = (passage: Passage): Passage =>
+  passage.question && passage.topic
+    ? { ...passage, question: `${passage.topic}: ${passage.question}` }
+    : passage;
+
+/** A string is Markdown or plain text. No passage has more than `lengthMax` characters. */
+export async function passagesOf(
+  document: string | readonly Block[],
+  path: string,
+  lengthMax: number = passageLength.max,
+): Promise<Passage[]> {
+  const blocks = impliedBlocks(withoutJunk((await blocksOf(document, path)).map(tidied)));
+  const openings = questionOpeningsOf(
+    blocks.flatMap(({ kind, text }) => (kind === 'code' ? [] : text)).join(' '),
+  );
+  const name = parse(path)
+    .name.replace(/ [\da-f]{32}$/, '')
+    .replace(/[_-]+/g, ' ');
+  const passages = sectionsOf(blocks, name)
+    .flatMap((section, at, all) => cutSection(section, all[at + 1], lengthMax))
     .map((passage) => ({ ...passage, openings }));
+  const byText = withTopics(passages, ({ question, text }) => question ?? text.slice(0, similarLength));
+  return withTopics(byText, ({ question, titles }) => question ?? titles.at(-1)).map(withOwnQuestion);
 }

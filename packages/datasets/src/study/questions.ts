@@ -5,21 +5,15 @@
 import type { Random } from '@murmuration/base';
 import { cloze } from './defaults.ts';
 import { generalExchanges } from './general-exchanges.ts';
+import { questionMarkOf, seemsEnglish, unspaced, wordsOf } from './languages.ts';
 import type { Passage } from './passages.ts';
 
-const unspaced = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}\p{sc=Khmer}\p{sc=Lao}\p{sc=Myanmar}]/u;
 const needlessSpace = new RegExp(`(?<=${unspaced.source}) (?=${unspaced.source})`, 'gu');
 
-function wordsOf(text: string): string[] {
-  if (!unspaced.test(text)) return text.match(/[\p{L}\p{N}](?:\S*[\p{L}\p{M}\p{N}])?/gu) ?? [];
-  const segments = [...new Intl.Segmenter('en', { granularity: 'word' }).segment(text)];
-  return segments.filter(({ isWordLike }) => isWordLike).map(({ segment }) => segment);
-}
-
 const questionOf = (words: readonly string[]): string =>
-  `${words.filter(Boolean).join(' ').replace(needlessSpace, '').trim()}?`;
+  `${words.filter(Boolean).join(' ').replace(needlessSpace, '').trim()}${questionMarkOf(words.join(''))}`;
 
-/** People's questions have words that the passage lacks. */
+/** People's questions have words that the passage lacks. Other languages than English take them from the text nearby. */
 const fillers = generalExchanges.flatMap(([prompt]) => prompt.match(/(?<= )[a-z]+(?=[ ?.])/g) ?? []);
 
 const oneOf = (values: readonly string[], random: Random): string =>
@@ -30,10 +24,18 @@ function insert(words: string[], from: readonly string[], count: number, random:
   words.splice(random.below(words.length + 1), 0, ...from.slice(start, start + count));
 }
 
-/** A span of the passage with a gap, behind a question word. */
-export function clozeOf({ text, titles, previous, openings }: Passage, random: Random): string {
+function spanOf(text: string, random: Random): string {
+  const words = wordsOf(text);
+  return words.splice(random.below(Math.max(1, words.length - cloze.wordsMin + 1)), cloze.wordsMin).join(' ');
+}
+
+/** A span of the passage with a gap, behind a question word. A lead-in is shared, so it never stands alone. */
+export function clozeOf(
+  { text, lead = '', topic, titles, previous, openings }: Passage,
+  random: Random,
+): string {
   const happens = (probability: number): boolean => random.unit() < probability;
-  const all = wordsOf(text);
+  const all = wordsOf(text.slice(lead.length));
   const length = Math.min(all.length, cloze.wordsMin + random.below(cloze.wordsMax - cloze.wordsMin + 1));
   const start = Math.max(0, Math.min(all.length - length, random.below(all.length + 1) - (length >> 1)));
   const gap = Math.min(length >> 1, random.below(3));
@@ -42,8 +44,12 @@ export function clozeOf({ text, titles, previous, openings }: Passage, random: R
   const words = (happens(cloze.swapped) ? sides.reverse() : sides)
     .flat()
     .filter(() => !happens(cloze.dropped));
-  if (happens(cloze.filler)) insert(words, fillers, 1, random);
+  const nearby = `${previous} ${text}`;
+  const isEnglish = openings[0] ? seemsEnglish(openings[0]) : seemsEnglish(nearby);
+  if (happens(cloze.filler)) insert(words, isEnglish ? fillers : wordsOf(nearby), 1, random);
   if (happens(cloze.related)) insert(words, wordsOf(oneOf([...titles, previous], random)), 2, random);
+  if (lead) insert(words, [spanOf(lead, random)], 1, random);
+  if (topic) insert(words, [spanOf(topic, random)], 1, random);
   if (happens(cloze.subject)) words.unshift(oneOf(wordsOf(titles[0] ?? ''), random));
   const cased = happens(cloze.lowerCase) ? words.map((word) => word.toLowerCase()) : words;
   const question = questionOf([oneOf(openings, random), ...cased]);
@@ -56,6 +62,7 @@ export function reworded(prompt: string, random: Random): string {
     .split(' ')
     .filter((word) => !/^\p{Ll}{1,3}$/u.test(word) || random.unit() >= cloze.dropped);
   const last = words.splice(-1);
-  for (let left = 1 + random.below(3); left > 0; left--) insert(words, fillers, 1, random);
+  const added = seemsEnglish(prompt) ? fillers : wordsOf(prompt);
+  for (let left = 1 + random.below(3); left > 0; left--) insert(words, added, 1, random);
   return [...words, ...last].join(' ');
 }

@@ -1,5 +1,4 @@
 /** What there is to study in each file. */
-import { parse } from 'node:path';
 import { type DataSettings, dataSettingsOf } from '@murmuration/base';
 import type { Turn } from '@murmuration/tokenizer';
 import { findFiles } from '../documents/find-files.ts';
@@ -58,11 +57,12 @@ export async function readStudyTexts(
 }
 
 /** `lengthMax` is that of a passage, in characters. */
-export async function itemsOf(text: Text, path: string, _lengthMax?: number): Promise<readonly Item[]> {
+export async function itemsOf(text: Text, path: string, lengthMax?: number): Promise<readonly Item[]> {
   const turns = text[0]?.turns;
   if (turns) return [{ turns }];
-  const name = parse(path).name.replace(/[_-]+/g, ' ');
-  return passagesOf(Buffer.concat(text.map(({ bytes }) => bytes)).toString(), name);
+  const blocks = text.flatMap((piece) => piece.blocks ?? []);
+  const source = (): string => Buffer.concat(text.map(({ bytes }) => bytes)).toString();
+  return await passagesOf(blocks.length > 0 ? blocks : source(), path, lengthMax);
 }
 
 /** All items, whatever the model and the time budget. */

@@ -1,5 +1,7 @@
 import type { MarkdownIt, Token } from 'markdown-it';
 import { type Block, rowOf } from '../blocks.ts';
+import { withoutNoteSyntax } from './note-syntax.ts';
+import { unwrapped } from './wrapped-lines.ts';
 
 let parser: Promise<MarkdownIt> | undefined;
 
@@ -8,16 +10,16 @@ function textOf({ children }: Token): string {
   const pieces = (children ?? []).map(({ type, tag, nesting, content }) => {
     if (tag === 's') struck += nesting;
     if (struck > 0 || type === 'image' || type === 'html_inline') return '';
-    return { softbreak: ' ', hardbreak: '\n' }[type] ?? content;
+    return { softbreak: '\n', hardbreak: '\n' }[type] ?? content;
   });
-  return pieces.join('').replace(/ +/g, ' ').trim();
+  return unwrapped(pieces.join('')).replace(/ +/g, ' ').trim();
 }
 
 export async function blocksOfMarkdown(markdown: string): Promise<Block[]> {
   parser ??= import('markdown-it').then(({ default: create }) =>
     create({ html: true }).disable('html_block'),
   );
-  const tokens = (await parser).parse(markdown, {});
+  const tokens = (await parser).parse(withoutNoteSyntax(markdown), {});
   const blocks: Block[] = [];
   const headers: string[] = [];
   const cells: string[] = [];

@@ -1,0 +1,61 @@
+/** The blocks of plain text, with the conventions that reStructuredText shares. */
+import type { Block } from '../documents/blocks.ts';
+import { listMarker, unwrapped } from '../documents/markdown/wrapped-lines.ts';
+import { headingLengthMax } from './defaults.ts';
+
+const rule = /^([-=~^*#"_+])\1{2,}$/;
+const indentOf = (line: string): number => line.search(/\S/);
+
+const withoutRoles = (text: string): string =>
+  text
+    .replace(/(?::[a-z:]{1,20}:)?``?[~!]?([^`<']{1,200}?)(?: <[^`>]{1,300}>)?``?_{0,2}/g, '$1')
+    .replace(/::$/, ':');
+
+/** By `## ` or `2.1. `. */
+function headingOf(line: string): Block | undefined {
+  const [, hashes, number = '', text] = /^(?:(#{1,6})|((?:\d{1,2}\.){2,6})) (.+)/.exec(line) ?? [];
+  if (!text || (number && text.endsWith('.'))) return undefined;
+  return { kind: 'heading', text, level: hashes?.length ?? number.split('.').length - 1 };
+}
+
+export function blocksOfPlainText(document: string): Block[] {
+  const blocks: Block[] = [];
+  const underlines = new Set<string>();
+  let itemIndents: number[] = [];
+  let codeIndent = Number.POSITIVE_INFINITY;
+
+  function addLine(line: string, continues: boolean): void {
+    const [text, indent, heading] = [withoutRoles(line.trim()), indentOf(line), headingOf(line)];
+    const last = continues ? blocks.at(-1) : undefined;
+    itemIndents = itemIndents.filter((outer) => outer < indent);
+    if (heading) blocks.push(heading);
+    else if (listMarker.test(text))
+      blocks.push({ kind: 'item', text: text.replace(listMarker, ''), level: itemIndents.push(indent) });
+    else if (last?.kind === 'paragraph' || (last?.kind === 'item' && itemIndents.length > 0))
+      blocks.splice(-1, 1, { ...last, text: `${last.text}\n${text}` });
+    else if (text) blocks.push({ kind: 'paragraph', text });
+  }
+
+  function addLines(lines: string[]): void {
+    if (rule.test(lines[0]?.trim() ?? '')) lines.shift();
+    const [text = '', second = ''] = lines.slice(0, 2).map((line) => withoutRoles(line.trim()));
+    if (rule.test(second) && text.length <= headingLengthMax && !text.endsWith('.')) {
+      const level = [...underlines.add(second.charAt(0))].indexOf(second.charAt(0)) + 1;
+      blocks.push({ kind: 'heading', text, level });
+      lines.splice(0, 2);
+    }
+    const kept = lines.filter((line) => !rule.test(line.trim()));
+    for (const [at, line] of unwrapped(kept.join('\n')).split('\n').entries()) addLine(line, at > 0);
+  }
+
+  for (const paragraph of document.replace(/^#{1,6} .*/gm, '\n$&\n').match(/(?:^[^\S\n]*\S.*\n?)+/gm) ?? []) {
+    const text = paragraph.replace(/\.\. (?:note|warning|important|caution|tip)::/, '').trimEnd();
+    if (indentOf(text) > codeIndent || /^\s*(?:>>>|\$) /.test(text))
+      blocks.push({ kind: 'code', text: text.trim() });
+    else {
+      codeIndent = /::$|^\s*\.\. (?:code|toctree)/.test(text) ? indentOf(text) : Number.POSITIVE_INFINITY;
+      if (!/^\s*\.\. /.test(text)) addLines(text.split('\n'));
+    }
+  }
+  return blocks;
+}
