@@ -41,7 +41,7 @@ function elementsIn(xml: string | undefined, parent: string, name: string): read
 function itemHandler(
   item: string,
   onItem: (text: string, attributes: Attributes, hasFormula: boolean) => void,
-): Required<MarkupHandler> {
+): Required<Omit<MarkupHandler, 'oncomment'>> {
   let [text, isValue, isPhonetic, hasFormula] = ['', false, false, false];
   let own: Attributes = {};
   return {

@@ -25,8 +25,8 @@ const kinds: readonly UnreadKind[] = [
     at: 'anywhere',
   },
   {
-    reason: 'slides: save them as PDF',
-    magics: ['ppt/presentation', 'opendocument.presentation'],
+    reason: 'slides: save them as .pptx',
+    magics: ['opendocument.presentation'],
     at: 'anywhere',
   },
   {

@@ -1,27 +1,16 @@
 import { posix } from 'node:path';
 import { LeftOut } from '../../errors.ts';
+import { releasedHtml } from '../released/html.ts';
+import { BlockBuilder } from '../structure/block-builder.ts';
+import { htmlParser } from '../structure/html-parser.ts';
+import { StyleSheet } from '../structure/style-sheet.ts';
+import { wholeText } from './block-texts.ts';
 import type { Format } from './format.ts';
-import { textOfHtml } from './html.ts';
-import { parseXml } from './markup-parser.ts';
+import { elementsIn, parseXml } from './markup-parser.ts';
 import { namesInZip, readZip } from './zip-files.ts';
 
 const container = 'META-INF/container.xml';
 const encryption = 'META-INF/encryption.xml';
-
-/** The attributes of all elements of some names, in order. */
-function elementsIn(
-  xml: string,
-  ...names: readonly string[]
-): { name: string; attributes: Record<string, string> }[] {
-  const found: { name: string; attributes: Record<string, string> }[] = [];
-  parseXml(xml, {
-    onopentag(prefixed, attributes) {
-      const name = prefixed.replace(/^.*:/, '');
-      if (names.includes(name)) found.push({ name, attributes });
-    },
-  });
-  return found;
-}
 
 /** Names in a package are addresses, relative to it. */
 function pathOf(folder: string, href = ''): string {
@@ -47,10 +36,24 @@ function chaptersIn(packagePath: string, xml: string): ReadonlySet<string> {
   );
 }
 
+function titleIn(xml: string): string {
+  let title = '';
+  let isTitle = false;
+  parseXml(xml, {
+    onopentag(name) {
+      isTitle = name === 'dc:title' && title === '';
+    },
+    ontext(text) {
+      if (isTitle) title += text;
+    },
+  });
+  return title;
+}
+
 export const epub: Format = {
   name: 'EPUB',
   matches: async (file) => (await namesInZip(file)).includes(container),
-  async read(file) {
+  async *read(file, options) {
     const about = await readZip(file, (name) => name === container || name === encryption);
     const [root] = elementsIn(about.get(container) ?? '', 'rootfile');
     const packagePath = root?.attributes['full-path'] ?? '';
@@ -59,12 +62,15 @@ export const epub: Format = {
     const locked = elementsIn(about.get(encryption) ?? '', 'CipherReference');
     if (locked.some(({ attributes }) => chapters.has(pathOf('', attributes.URI))))
       throw new LeftOut('a DRM-protected book');
-    const pages = await readZip(file, (name) => chapters.has(name));
-    const text = Array.from(chapters)
-      .map((chapter) => textOfHtml(pages.get(chapter) ?? ''))
-      .filter(Boolean)
-      .join('\n');
-    if (text === '') throw new LeftOut('a book without text');
-    return text;
+    const files = await readZip(file, (name) => chapters.has(name) || name.endsWith('.css'));
+    const pages = Array.from(chapters, (chapter) => files.get(chapter) ?? '');
+    const styles = new StyleSheet();
+    for (const [name, css] of files) if (!chapters.has(name)) styles.add(css);
+    const builder = new BlockBuilder(options.findings);
+    builder.entitle(titleIn(packages.get(packagePath) ?? ''));
+    for (const page of pages) htmlParser(builder, { styles }).end(page);
+    const blocks = builder.end();
+    if (blocks.length === 0) throw new LeftOut('a book without text');
+    yield wholeText(blocks, options, () => pages.map(releasedHtml).filter(Boolean).join('\n'));
   },
 };

@@ -7,23 +7,27 @@ import { html } from './html.ts';
 import { json } from './json.ts';
 import { jsonLines } from './json-lines.ts';
 import { mail } from './mail.ts';
+import { mediaWiki } from './mediawiki.ts';
 import { notebook } from './notebook.ts';
 import { odt } from './odt.ts';
 import { parquet } from './parquet.ts';
 import { pdf } from './pdf.ts';
 import { plainText } from './plain-text.ts';
+import { pptx } from './pptx.ts';
 import { rtf } from './rtf.ts';
 import { table } from './table.ts';
 import { xml } from './xml.ts';
 
 export const formats: readonly Format[] = [
   docx,
+  pptx,
   odt,
   epub,
   pdf,
   parquet,
   rtf,
   html,
+  mediaWiki,
   xml,
   mail,
   notebook,

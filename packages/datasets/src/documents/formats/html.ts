@@ -1,50 +1,8 @@
-import type { Parser } from 'htmlparser2';
 import { LeftOut } from '../../errors.ts';
+import { releasedPageParser } from '../released/html.ts';
+import { htmlParser } from '../structure/html-parser.ts';
+import { streamedText } from './block-texts.ts';
 import type { Format } from './format.ts';
-import { markupParser, proseIn } from './markup-parser.ts';
-import { Prose } from './prose.ts';
-
-const hidden = new Set(
-  'script style noscript template title textarea select svg math iframe object nav'.split(' '),
-);
-const paragraphs = new Set(
-  'p h1 h2 h3 h4 h5 h6 blockquote pre ul ol dl table figure article section hr'.split(' '),
-);
-const lines = new Set(
-  'br div li dt dd tr main header footer aside address form figcaption option'.split(' '),
-);
-
-/** A parser that writes down what a browser would show, without menus. */
-function pageParser(prose: Prose): Parser {
-  let hiddenDepth = 0;
-  let verbatimDepth = 0;
-  const separate = (name: string): void => {
-    if (paragraphs.has(name)) prose.paragraph();
-    else if (lines.has(name)) prose.line();
-    else if (name === 'td' || name === 'th') prose.add(' ');
-  };
-  return markupParser({
-    onopentag(name) {
-      if (hidden.has(name)) hiddenDepth++;
-      if (name === 'pre') verbatimDepth++;
-      separate(name);
-    },
-    ontext(text) {
-      if (hiddenDepth === 0) prose.add(text, verbatimDepth > 0);
-    },
-    onclosetag(name) {
-      if (hidden.has(name)) hiddenDepth--;
-      if (name === 'pre') verbatimDepth--;
-      if (name !== 'br') separate(name);
-    },
-  });
-}
-
-export function textOfHtml(html: string): string {
-  const prose = new Prose();
-  pageParser(prose).end(html);
-  return prose.end();
-}
 
 const comments = /<!--[\s\S]*?-->/g;
 
@@ -55,9 +13,13 @@ export const html: Format = {
     const isPage = /^(<\?xml[^>]*>\s*)?<(!doctype html|html[\s>])/i.test(head);
     return isPage || (/^\.x?html?$/.test(extension) && /<[a-z!/]/i.test(head));
   },
-  read({ text }) {
+  read({ text }, options) {
     if (!text) throw new LeftOut('no text');
-    const prose = new Prose();
-    return proseIn(text, pageParser(prose), prose);
+    return streamedText(
+      text,
+      options,
+      (builder) => htmlParser(builder, { isTitled: true }),
+      releasedPageParser,
+    );
   },
 };

@@ -2,9 +2,11 @@
 import PostalMime from 'postal-mime';
 import { documentBytesMax, rowCharactersMax } from '../../defaults.ts';
 import { inOneLine, LeftOut } from '../../errors.ts';
+import { releasedMail } from '../released/mail.ts';
+import { blocksOfMail } from '../structure/mail-blocks.ts';
+import { wholeText } from './block-texts.ts';
 import type { Format, FormatOptions } from './format.ts';
-import { textOfHtml } from './html.ts';
-import { TextBatch, type Texts } from './texts.ts';
+import type { Texts } from './texts.ts';
 
 /** The line above each letter of an mbox. In letters, such lines begin with another sign. */
 const separator = /(?<=^|\n\r?\n)From \S+ .*\d:\d\d.*\n/g;
@@ -21,11 +23,7 @@ function isLetter(head: Buffer): boolean {
   );
 }
 
-/** Its own text, without attachments. */
-async function textOfLetter(bytes: Buffer): Promise<string> {
-  const { text, html } = await PostalMime.parse(bytes);
-  return text?.trim() ? `${text.trim()}\n` : textOfHtml(html ?? '');
-}
+const unescaped = (text = ''): string => text.replace(/^>(>*From )/gm, '$1');
 
 /** The letters in an mbox. Throws `LeftOut` for one that is too long. */
 async function* lettersIn(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
@@ -44,27 +42,30 @@ async function* lettersIn(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer>
   for (const letter of rest.split(separator)) if (letter !== '') yield Buffer.from(letter, 'latin1');
 }
 
-async function* textsInMbox(chunks: AsyncIterable<Buffer>, { rows }: FormatOptions): AsyncGenerator<Texts> {
-  const batch = new TextBatch();
+async function* textsInMbox(chunks: AsyncIterable<Buffer>, options: FormatOptions): AsyncGenerator<Texts> {
   let number = 0;
   for await (const letter of lettersIn(chunks)) {
-    number++;
+    const where = `email ${++number}`;
     try {
-      batch.add((await textOfLetter(letter)).replace(/^>(>*From )/gm, '$1'));
-      rows.good();
+      const email = await PostalMime.parse(letter);
+      const written = { ...email, text: unescaped(email.text), html: unescaped(email.html) };
+      const blocks = blocksOfMail(written, options.findings, where);
+      options.rows.good();
+      if (blocks.length === 0) continue;
+      const text = wholeText(blocks, options, () => unescaped(releasedMail(email)));
+      yield { ...text, ends: [text.bytes.length] };
     } catch (error) {
-      rows.bad(`email ${number}: ${inOneLine((error as Error).message)}`);
+      options.rows.bad(`${where}: ${inOneLine((error as Error).message)}`);
     }
-    if (batch.isFull) yield batch.take();
   }
-  if (!batch.isEmpty) yield batch.take();
 }
 
 export const mail: Format = {
   name: 'mail',
   matches: ({ head }) => isLetter(head),
   async *read(file, options) {
-    if (isMbox(file.head)) yield* textsInMbox(file.chunks(), options);
-    else yield { bytes: Buffer.from(await textOfLetter(await file.whole(documentBytesMax))) };
+    if (isMbox(file.head)) return yield* textsInMbox(file.chunks(), options);
+    const email = await PostalMime.parse(await file.whole(documentBytesMax));
+    yield wholeText(blocksOfMail(email, options.findings), options, () => releasedMail(email));
   },
 };

@@ -1,13 +1,13 @@
 import { Parser, type ParserOptions } from 'htmlparser2';
-import { markupBytesMax, markupDepthMax } from '../../defaults.ts';
+import { markupDepthMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
-import type { TextContent } from '../source/source-file.ts';
-import type { Prose } from './prose.ts';
-import type { Texts } from './texts.ts';
+
+export type Attributes = Readonly<Record<string, string>>;
 
 export interface MarkupHandler {
-  onopentag(name: string, attributes: Readonly<Record<string, string>>): void;
+  onopentag(name: string, attributes: Attributes): void;
   ontext?(text: string): void;
+  oncomment?(text: string): void;
   onclosetag?(name: string): void;
 }
 
@@ -21,6 +21,7 @@ export function markupParser(handler: MarkupHandler, options?: ParserOptions): P
         handler.onopentag(name, attributes);
       },
       ontext: (text) => handler.ontext?.(text),
+      oncomment: (text) => handler.oncomment?.(text),
       onclosetag(name) {
         depth--;
         handler.onclosetag?.(name);
@@ -34,23 +35,17 @@ export function markupParser(handler: MarkupHandler, options?: ParserOptions): P
 export const parseXml = (xml: string, handler: MarkupHandler): void =>
   markupParser(handler, { xmlMode: true }).end(xml);
 
-/**
- * The prose that a parser makes of a text, as it comes. Throws `LeftOut` for a tag or comment without end, and where
- * there is none.
- */
-export async function* proseIn(text: TextContent, parser: Parser, prose: Prose): AsyncGenerator<Texts> {
-  const decoder = new TextDecoder();
-  let written = 0;
-  for await (const chunk of text.chunks()) {
-    const markup = decoder.decode(chunk, { stream: true });
-    written += markup.length;
-    parser.write(markup);
-    if (written - parser.endIndex > markupBytesMax) throw new LeftOut('an unclosed tag or comment');
-    const some = prose.take();
-    if (some !== '') yield { bytes: Buffer.from(some), isContinued: true };
-  }
-  parser.end();
-  const rest = prose.end();
-  if (rest === '') throw new LeftOut('a page without text');
-  yield { bytes: Buffer.from(rest), isContinued: true };
+/** All elements of some names, whatever their prefix, in order. */
+export function elementsIn(
+  xml: string,
+  ...names: readonly string[]
+): { name: string; attributes: Attributes }[] {
+  const found: { name: string; attributes: Attributes }[] = [];
+  parseXml(xml, {
+    onopentag(prefixed, attributes) {
+      const name = prefixed.replace(/^.*:/, '');
+      if (names.includes(name)) found.push({ name, attributes });
+    },
+  });
+  return found;
 }

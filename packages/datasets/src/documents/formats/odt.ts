@@ -1,43 +1,11 @@
-import { LeftOut } from '../../errors.ts';
+import { releasedOdt } from '../released/odt.ts';
+import { blocksOfOdt } from '../structure/odt-blocks.ts';
+import { wholeText } from './block-texts.ts';
 import type { Format } from './format.ts';
-import { parseXml } from './markup-parser.ts';
-import { Prose } from './prose.ts';
 import { namesInZip, readZip } from './zip-files.ts';
 
 const part = 'content.xml';
-const paragraphs = new Set(['text:p', 'text:h']);
-const hidden = new Set(['text:tracked-changes', 'office:annotation', 'text:note-citation']);
-/** A file may ask for any number of spaces in a few letters. */
-const spacesMax = 100;
-
-function textOfContent(xml: string): string {
-  const prose = new Prose();
-  let depth = 0;
-  let hiddenDepth = 0;
-  const add = (text: string, isVerbatim = false): void => {
-    if (depth > 0 && hiddenDepth === 0) prose.add(text, isVerbatim);
-  };
-  parseXml(xml, {
-    onopentag(name, attributes) {
-      if (paragraphs.has(name)) {
-        depth++;
-        prose.line();
-      } else if (hidden.has(name)) hiddenDepth++;
-      else if (name === 'text:s')
-        add(' '.repeat(Math.min(Math.max(Number(attributes['text:c'] ?? 1) || 1, 1), spacesMax)), true);
-      else if (name === 'text:tab') add('\t', true);
-      else if (name === 'text:line-break') prose.line();
-    },
-    ontext: (text) => add(text),
-    onclosetag(name) {
-      if (paragraphs.has(name)) {
-        depth--;
-        prose.line();
-      } else if (hidden.has(name)) hiddenDepth--;
-    },
-  });
-  return prose.end();
-}
+const styles = 'styles.xml';
 
 export const odt: Format = {
   name: 'OpenDocument',
@@ -46,10 +14,10 @@ export const odt: Format = {
     const files = await readZip(file, (name) => name === 'mimetype');
     return files.get('mimetype')?.startsWith('application/vnd.oasis.opendocument.text') === true;
   },
-  async read(file) {
-    const files = await readZip(file, (name) => name === part);
-    const text = textOfContent(files.get(part) ?? '');
-    if (text === '') throw new LeftOut('a document without text');
-    return text;
+  async *read(file, options) {
+    const files = await readZip(file, (name) => name === part || name === styles);
+    const content = files.get(part) ?? '';
+    const blocks = blocksOfOdt(content, files.get(styles) ?? '', options.findings);
+    yield wholeText(blocks, options, () => releasedOdt(content));
   },
 };

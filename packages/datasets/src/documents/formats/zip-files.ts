@@ -8,7 +8,9 @@ const isZip = ({ head }: SourceFile): boolean => head.toString('latin1', 0, 4) =
 
 /** The first file in documents. A zip that is too large and begins with another one is an archive. */
 const isDocument = ({ head }: SourceFile): boolean =>
-  /^(mimetype|\[Content_Types\]|_rels\/|docProps\/|word\/|META-INF\/)/.test(head.toString('latin1', 30, 60));
+  /^(mimetype|\[Content_Types\]|_rels\/|docProps\/|word\/|ppt\/|META-INF\/)/.test(
+    head.toString('latin1', 30, 60),
+  );
 
 async function wholeZip(file: SourceFile): Promise<Buffer | undefined> {
   try {

@@ -11,7 +11,7 @@ test('html gives what a browser shows, block by block', async (t) => {
   assert.deepEqual(await readAs(t, 'page', page), {
     format: 'HTML',
     texts: [
-      `${mill.greek}\nA bold word\u00a0& more.\nNext\n\n${mill.hindi}\none\ntwo\n\n1 2\n\n  kept\n   so\n`,
+      `Mill\n\n${mill.greek}\nA bold word\u00a0& more.\nNext\n\n${mill.hindi}\n- one\n- two\n\n1: 2\n\n  kept\n   so\n`,
     ],
   });
 });

@@ -20,11 +20,11 @@ ${picture}
 `;
 
 test('mail gives the text of a letter, without its attachments', async (t) => {
-  const read = { format: 'mail', texts: ['Die alte Mühle steht leer.\n'] };
+  const read = { format: 'mail', texts: ['The mill\n\nDie alte Mühle steht leer.\n'] };
   assert.deepEqual(await readAs(t, 'a.eml', letter), read);
   assert.deepEqual(await readAs(t, 'a', letter.replaceAll('\n', '\r\n')), read);
   const page = `${header}Content-Type: text/html; charset=utf-8\n\n<p>${mill.french}</p>`;
-  assert.deepEqual((await readAs(t, 'a.eml', page)).texts, [mill.french]);
+  assert.deepEqual((await readAs(t, 'a.eml', page)).texts, [`The mill\n\n${mill.french}`]);
 });
 
 test('mail reads an mbox letter by letter', async (t) => {
@@ -35,7 +35,7 @@ test('mail reads an mbox letter by letter', async (t) => {
   );
   const { format, texts } = await readAs(t, 'Inbox', letters.join(''));
   assert.deepEqual([format, texts.length], ['mail', 3_000]);
-  assert.equal(texts[2_999], 'Dear miller 2999,\nFrom here on\n');
+  assert.equal(texts[2_999], 'The mill\n\nDear miller 2999,\nFrom here on\n');
 });
 
 test('a text with a line like that of a letter is none', async (t) => {

@@ -15,12 +15,12 @@ test('docx gives the text of paragraphs, without what was deleted', async (t) =>
   );
   assert.deepEqual(await readAs(t, 'letter', zipOf({ 'word/document.xml': document })), {
     format: 'Word',
-    texts: ['Самара & \tΔ\none\ntwo\nbox\n'],
+    texts: ['Самара & \tΔ\n\none\ntwo\n\nbox\n'],
   });
   const notes =
     '<w:footnotes><w:footnote w:type="separator"><w:p/></w:footnote><w:footnote><w:p><w:r><w:t>note</w:t></w:r></w:p></w:footnote></w:footnotes>';
   const noted = zipOf({ 'word/footnotes.xml': notes, 'word/document2.xml': document });
-  assert.match((await readAs(t, 'a.docx', noted)).texts.join(), /two\nbox\n\n+note\n$/);
+  assert.match((await readAs(t, 'a.docx', noted)).texts.join(), /two\n\nbox\n\nnote\n$/);
   assert.equal(
     await reasonFor(t, 'a.docx', zipOf({ 'word/document.xml': word('') })),
     'a document without text',
@@ -44,7 +44,7 @@ test('odt gives the text of paragraphs, with the spaces that it counts', async (
   });
   assert.deepEqual(await readAs(t, 'letter.odt', file), {
     format: 'OpenDocument',
-    texts: [`${mill.arabic}a   b c d\ne\n`],
+    texts: [`${mill.arabic}\na   b c d\ne\n`],
   });
 });
 

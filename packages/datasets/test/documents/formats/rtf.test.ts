@@ -16,7 +16,7 @@ test('rtf gives the text in the code pages of its fonts, and Unicode', async (t)
 \f0\uc1\u8222\'84x\u8220?\u-10179 ?\u-8704 ?\emdash\~{\pict\bin3 }}}}ok\par}`;
   assert.deepEqual(await readAs(t, 'letter.doc', source), {
     format: 'RTF',
-    texts: ['Mühle {a}\tb\nМельница\nソ連の表\n„x“😀—\u00a0ok\n'],
+    texts: ['Mühle {a}\tb\n\nМельница\n\nソ連の表\n\n„x“😀—\u00a0ok\n'],
   });
 });
 
