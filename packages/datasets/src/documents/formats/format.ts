@@ -13,6 +13,7 @@ export interface FormatOptions extends TextSettings {
   /** Is told of broken rows. */
   readonly rows: RowCheck;
   readonly findings: Findings;
+  readonly signal?: AbortSignal | undefined;
 }
 
 type Naming = Pick<FormatOptions, keyof TextSettings | 'units'>;

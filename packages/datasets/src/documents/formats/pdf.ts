@@ -1,23 +1,25 @@
 import { documentBytesMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
+import { textOfBlocks } from '../blocks.ts';
 import { PdfThread } from '../pdf/pdf-thread.ts';
 import type { Format } from './format.ts';
-import { tidyLines } from './tidy-lines.ts';
 
 const thread = new PdfThread();
+
+const garbledWarning = ([first, ...others]: readonly number[]): string =>
+  `garbled text on page ${first}${others.length > 0 ? ` and ${others.length} more` : ''}: a font does not map its glyphs to letters. Use the original document, or run OCR.`;
 
 export const pdf: Format = {
   name: 'PDF',
   matches: ({ head }) => head.subarray(0, 1_024).includes('%PDF-'),
-  async *read(file) {
-    async function* pages(): AsyncGenerator<Buffer> {
-      for await (const text of thread.read(await file.whole(documentBytesMax))) yield Buffer.from(text);
-    }
-    let hasText = false;
-    for await (const bytes of tidyLines(pages(), false)) {
-      hasText = true;
-      yield { bytes, isContinued: true };
-    }
-    if (!hasText) throw new LeftOut('scanned pages without text: run OCR first');
+  async *read(file, { findings, units, signal }) {
+    const bytes = await file.whole(documentBytesMax);
+    const request = { bytes, keepsHidden: findings.isIncluded, needsIdentity: units !== undefined };
+    const { blocks, hidden, garbledPages, identity } = await thread.read(request, signal);
+    for (const { what, page } of hidden) findings.leavesOut(what, `page ${page}`);
+    if (garbledPages.length > 0) findings.warnings.add(garbledWarning(garbledPages));
+    if (blocks.length === 0)
+      throw new LeftOut(hidden.length > 0 ? 'only hidden text' : 'scanned pages without text: run OCR first');
+    yield { bytes: Buffer.from(textOfBlocks(blocks)), blocks, ...(/\S/.test(identity) && { identity }) };
   },
 };

@@ -7,11 +7,12 @@ import { Worker } from 'node:worker_threads';
 import { MiB, second } from '@murmuration/base';
 import { pdfIdleMs, pdfMemoryMaxBytes, pdfPageTimeMaxMs } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
+import type { PdfContent, PdfRequest } from './read-pdf.ts';
 
 /** What a thread says of a file. */
 export type PdfAnswer =
-  | { readonly kind: 'page'; readonly text: string }
-  | { readonly kind: 'end' }
+  | { readonly kind: 'page'; readonly page: number }
+  | { readonly kind: 'end'; readonly content: PdfContent }
   | { readonly kind: 'left-out'; readonly reason: string }
   | { readonly kind: 'damaged'; readonly message: string };
 
@@ -42,52 +43,45 @@ class Request {
   }
 
   /** Throws `LeftOut`, and the library's errors for damaged files. */
-  async *pages(bytes: Buffer): AsyncGenerator<string> {
-    const answers = on(this.#worker, 'message', { close: ['exit'] }) as AsyncIterable<[PdfAnswer]>;
-    this.#worker.on('message', this.#note);
-    const copy = Uint8Array.from(bytes);
-    this.#worker.postMessage(copy, [copy.buffer]);
+  async read(request: PdfRequest, signal: AbortSignal | undefined): Promise<PdfContent> {
+    const bytes = Uint8Array.from(request.bytes);
+    this.#worker.postMessage({ ...request, bytes }, [bytes.buffer]);
     try {
+      const answers = on(this.#worker, 'message', { close: ['exit'], signal }) as AsyncIterable<[PdfAnswer]>;
       for await (const [answer] of answers) {
-        if (answer.kind === 'end') return;
+        this.isDone = answer.kind !== 'page';
+        if (answer.kind === 'end') return answer.content;
         if (answer.kind === 'left-out') throw new LeftOut(answer.reason);
         if (answer.kind === 'damaged') throw new Error(answer.message);
-        yield answer.text;
+        this.#pages = answer.page;
+        this.#timer.refresh();
       }
       throw this.#isLate
         ? new LeftOut(`page ${this.#pages + 1} takes more than ${pdfPageTimeMaxMs / second} s to read`)
         : new Error('the PDF reader thread exited');
     } catch (error) {
+      signal?.throwIfAborted();
       const { code } = error as NodeJS.ErrnoException;
       throw code === 'ERR_WORKER_OUT_OF_MEMORY' ? new LeftOut('needs too much memory') : error;
     } finally {
       clearTimeout(this.#timer);
-      this.#worker.off('message', this.#note);
     }
   }
-
-  /** At once, also while whoever takes the pages is busy with another one. */
-  readonly #note = ({ kind }: PdfAnswer): void => {
-    if (kind === 'page') this.#pages++;
-    else this.isDone = true;
-    if (this.isDone) clearTimeout(this.#timer);
-    else this.#timer.refresh();
-  };
 }
 
 export class PdfThread {
   #idle: Worker | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  /** The text of a file, page by page. Throws as `Request` does. */
-  async *read(bytes: Buffer): AsyncGenerator<string> {
+  /** Throws as `Request` does. */
+  async read(file: PdfRequest, signal?: AbortSignal): Promise<PdfContent> {
     clearTimeout(this.#timer);
     const worker = this.#idle ?? startWorker();
     this.#idle = undefined;
     worker.ref();
     const request = new Request(worker);
     try {
-      yield* request.pages(bytes);
+      return await request.read(file, signal);
     } finally {
       if (request.isDone) this.#rest(worker);
       else void worker.terminate();

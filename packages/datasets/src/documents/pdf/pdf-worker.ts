@@ -1,15 +1,14 @@
-/** The thread that reads PDF files, one after another, and tells the text of each page as soon as it has it. */
+/** The thread that reads PDF files, one after another, and reports each page that is done. */
 import { parentPort } from 'node:worker_threads';
 import { LeftOut } from '../../errors.ts';
-import { pagesOfPdf } from './pages-of-pdf.ts';
 import type { PdfAnswer } from './pdf-thread.ts';
+import { type PdfRequest, readPdf } from './read-pdf.ts';
 
 const say = (answer: PdfAnswer): void => parentPort?.postMessage(answer);
 
-parentPort?.on('message', async (bytes: Uint8Array) => {
+parentPort?.on('message', async (request: PdfRequest) => {
   try {
-    for await (const text of pagesOfPdf(bytes)) say({ kind: 'page', text });
-    say({ kind: 'end' });
+    say({ kind: 'end', content: await readPdf(request, (page) => say({ kind: 'page', page })) });
   } catch (error) {
     const { name, message } = error as Error;
     if (error instanceof LeftOut) say({ kind: 'left-out', reason: message });

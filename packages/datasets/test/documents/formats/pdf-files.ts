@@ -1,13 +1,15 @@
 /** A PDF with one page for each drawing, in Helvetica (`/F`) or a second font (`/G`). */
-export function pdfOf(drawings: readonly string[], secondFont = 'null'): string {
+export function pdfOf(drawings: readonly string[], secondFont = 'null', annotations = ''): string {
   const pages = drawings.map((_, index) => `${10 + 2 * index} 0 R`).join(' ');
   const objects = [
-    '1 0 obj <</Type /Catalog /Pages 2 0 R>> endobj',
+    '1 0 obj <</Type /Catalog /Pages 2 0 R /OCProperties <</OCGs [5 0 R] /D <</OFF [5 0 R]>>>>>> endobj',
     `2 0 obj <</Type /Pages /Kids [${pages}] /Count ${drawings.length}>> endobj`,
     '3 0 obj <</Type /Font /Subtype /Type1 /BaseFont /Helvetica /Encoding /WinAnsiEncoding>> endobj',
     `4 0 obj ${secondFont} endobj`,
+    '5 0 obj <</Type /OCG /Name (Off)>> endobj',
+    '6 0 obj <</Subtype /Image /Width 1 /Height 1 /ColorSpace /DeviceGray /BitsPerComponent 8 /Length 1>> stream\nx\nendstream endobj',
     ...drawings.flatMap((drawing, index) => [
-      `${10 + 2 * index} 0 obj <</Type /Page /Parent 2 0 R /MediaBox [0 0 600 800] /Contents ${11 + 2 * index} 0 R /Resources <</Font <</F 3 0 R /G 4 0 R>>>>>> endobj`,
+      `${10 + 2 * index} 0 obj <</Type /Page /Parent 2 0 R /MediaBox [0 0 600 800] /Annots [${annotations}] /Contents ${11 + 2 * index} 0 R /Resources <</Properties <</Off 5 0 R>> /XObject <</Image 6 0 R>> /ExtGState <</Half <</ca 0.5>> /Clear <</ca 0>>>> /Font <</F 3 0 R /G 4 0 R>>>>>> endobj`,
       `${11 + 2 * index} 0 obj <</Length ${drawing.length}>> stream\n${drawing}\nendstream endobj`,
     ]),
   ];
