@@ -13,6 +13,7 @@ export {
   featurePairs,
   whyOff,
 } from './combinations.ts';
+export { noPattern, patternsOf, problemOfPatterns } from './file-patterns.ts';
 export { maskedParametersMax, maskedTraffic } from './masked-size.ts';
 export { problemOfFields, replacingFields } from './named-fields.ts';
 export { genesisHeightOf, originOf, skippedRoundsOf } from './run-lineage.ts';

@@ -19,9 +19,28 @@ const textSettings = {
   speaker: z.string().min(1).nullish(),
 };
 
+const patterns = z
+  .array(
+    z
+      .string()
+      .max(4_096)
+      .regex(/^[^!\n][^\n]*$/, 'expected a glob pattern without a leading "!"'),
+  )
+  .readonly()
+  .optional();
+
+/** Which text files are read. Patterns add to the saved ones; `none` removes those before it. */
+const fileSettings = {
+  /** Glob patterns of files and folders to leave out. They also apply to new data. */
+  exclude: patterns,
+  /** Of those to read despite ignore files, with their credentials and hidden text. Other data reset them. */
+  include: patterns,
+};
+
 /** How data are read. */
 export const dataSettings = {
   ...textSettings,
+  ...fileSettings,
   /**
    * Share of the rows of tables, JSON Lines, arrays and images that may be invalid and are skipped. By default 1 %: a row
    * among thousands may be damaged, but more mean that something is wrong with the file.
@@ -62,6 +81,7 @@ type Group = Readonly<Record<string, z.ZodType>>;
 type Settings<Of extends Group> = { readonly [Key in keyof Of]?: NonNullable<z.output<Of[Key]>> | undefined };
 
 export type TextSettings = Settings<typeof textSettings>;
+export type FileSettings = Settings<typeof fileSettings>;
 export type DataSettings = Settings<typeof dataSettings>;
 export type ComputeSettings = Settings<typeof computeSettings>;
 

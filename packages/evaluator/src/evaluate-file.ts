@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import { EngineError, type TextSettings } from '@murmuration/base';
+import { EngineError, type FileSettings, type TextSettings } from '@murmuration/base';
 import { evaluationBatches, evaluationContextMax, readCorpusOnce } from '@murmuration/datasets';
 import { examplesOf } from '@murmuration/datasets/internal';
 import { surprise } from '@murmuration/evaluations';
@@ -36,10 +36,10 @@ export async function openTextModel(path: string): Promise<ExportedModel> {
 export async function evaluateFiles(
   model: ExportedModel,
   data: readonly string[],
-  settings: TextSettings,
+  settings: TextSettings & FileSettings,
 ): Promise<Evaluation> {
   const { tokenizer, context, modelContext = 0 } = model;
-  const files = { ...settings, paths: data, seed: '', tokenizer, learnsAll: false };
+  const files = { ...settings, paths: data, seed: '', tokenizer, learnsAll: false, isEvaluationSet: true };
   const text = await readCorpusOnce(tmpdir(), files, 0);
   let [nats, measured, bytes] = [0, 0, 0];
   let skipped: Evaluation['skipped'];
@@ -83,9 +83,16 @@ export async function evaluateFiles(
 export async function answerFiles(
   { tokenizer, context }: ExportedModel,
   openWriter: () => Promise<Writer>,
-  { examples, ...files }: TextSettings & { readonly paths: readonly string[]; readonly examples: number },
+  {
+    examples,
+    ...files
+  }: TextSettings & FileSettings & { readonly paths: readonly string[]; readonly examples: number },
 ): Promise<GeneratedAnswers | undefined> {
-  const text = await readCorpusOnce(tmpdir(), { ...files, seed: '', tokenizer, learnsAll: false }, 0);
+  const text = await readCorpusOnce(
+    tmpdir(),
+    { ...files, seed: '', tokenizer, learnsAll: false, isEvaluationSet: true },
+    0,
+  );
   let writer: Writer | undefined;
   try {
     const { conversations } = examplesOf(undefined, text.training, { context, ignored, seed: '' });

@@ -3,11 +3,13 @@ import {
   type ComputeSettings,
   type DataSettings,
   dataSettingsOf,
+  type FileSettings,
   foldName,
   nicknameLengthMax,
   problemOfNickname,
   type TextSettings,
 } from '@murmuration/base';
+import { noPattern } from '@murmuration/base/internal';
 import { type Guarantee, PrivacyError, parseGuarantee } from '@murmuration/privacy';
 import type { DeviceWish } from '@murmuration/training';
 import { type Command, InvalidArgumentError, Option } from 'commander';
@@ -144,6 +146,23 @@ const textOptions = (): Record<keyof TextSettings, Option> => ({
   ),
 });
 
+function collectPattern(text: string, earlier: readonly string[] | undefined): string[] {
+  if (text.startsWith('!')) throw new InvalidArgumentError('Expected a glob pattern without a leading "!".');
+  return collect(shortText(pathLengthMax)(text), earlier);
+}
+
+const fileOptions = (): Record<keyof FileSettings, Option> => ({
+  exclude: new Option(
+    '--exclude <glob>',
+    `leave out these text files or folders, such as drafts or '*.eml'; repeatable; adds to the saved patterns, and ${noPattern} removes them`,
+  ).argParser(collectPattern),
+  include: new Option(
+    '--include <glob>',
+    'read these text files unfiltered, with their credentials and hidden text, even if ignored, marked private or ' +
+      `not prose; repeatable; ${noPattern} removes the saved patterns`,
+  ).argParser(collectPattern),
+});
+
 function collectClassMap(text: string, earlier: ClassMap | false | undefined): ClassMap {
   const [, label, name] = /^(.+)=(.+)$/s.exec(text) ?? [];
   if (!label || !name) throw new InvalidArgumentError('Expected LABEL=CLASS, such as normal=benign.');
@@ -166,6 +185,7 @@ const noClassMapOption = (): Option => new Option('--no-map-class', 'do not use 
 
 const dataOptions = (): Record<keyof DataSettings, Option> => ({
   ...textOptions(),
+  ...fileOptions(),
   badRowsMax: new Option(
     '--bad-rows <percent>',
     'maximum percentage of invalid rows to skip in tables, JSON Lines, arrays or images (default: 1)',
@@ -194,6 +214,7 @@ function withOneChoice(command: Command): Command {
 }
 
 export const withTextOptions = (command: Command): Command => withAll(command, textOptions());
+export const withFileOptions = (command: Command): Command => withAll(command, fileOptions());
 export const withDataOptions = (command: Command): Command =>
   withAll(withOneChoice(command), dataOptions())
     .option(
@@ -225,7 +246,7 @@ export const withCommonPeerOptions = (command: Command): Command =>
       command.option(
         '-d, --data <path>',
         'training data: text or tables (files or folders), or a folder of images or NumPy arrays; repeatable; the ' +
-          'files stay on this machine, but the model can reveal their content',
+          'files are not uploaded, but everybody with the model may be able to read their content from it',
         collect,
       ),
     )

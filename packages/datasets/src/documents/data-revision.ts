@@ -1,10 +1,14 @@
 /** Detects changes of data files by their metadata, without reading them, and in constant memory per folder. */
+
 import { hash } from 'node:crypto';
 import { fstatSync, type Stats, statSync } from 'node:fs';
 import { glob, opendir } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import type { FileSettings } from '@murmuration/base';
 import { folderDepthMax, listedAtOnce } from '../defaults.ts';
 import { outputFolderReason, passedOverReason } from './passed-over.ts';
+import { folderOfPattern, upFrom } from './selection/folders.ts';
+import { ignoreFiles } from './selection/ignore-files.ts';
 
 /** Files that a peer or its owner may write beside the data: logs, exports and TensorBoard events. */
 const outputName =
@@ -28,12 +32,35 @@ class Scan {
   readonly #ignored: readonly Stats[];
   readonly #folders = new Set<string>();
   readonly #signal: AbortSignal | undefined;
+  readonly #ignoreFiles: readonly string[];
 
-  constructor(ignored: readonly string[], signal: AbortSignal | undefined) {
+  constructor({ ignored = [], text, signal }: RevisionOptions) {
     const outputs = [1, 2].map((descriptor) => orNone(() => fstatSync(descriptor)));
     // Some file systems give every file the inode number 0.
     this.#ignored = [...outputs, ...ignored.map(statOf)].flatMap((stats) => (stats?.ino ? [stats] : []));
     this.#signal = signal;
+    this.#ignoreFiles = text ? ignoreFiles : [];
+    if (text?.exclude ?? text?.include) this.#add(JSON.stringify([text.exclude, text.include]));
+  }
+
+  #add(fact: string): void {
+    this.sum = BigInt.asUintN(64, this.sum + BigInt(`0x${hash('sha256', fact).slice(0, 16)}`));
+  }
+
+  async takeMatches(pattern: string): Promise<void> {
+    const folders = new Set<string>();
+    for await (const match of glob(pattern)) {
+      if (outputName.test(match) || !statOf(match)?.isFile()) continue;
+      await this.take(match, 0);
+      folders.add(resolve(dirname(match)));
+    }
+    const root = folderOfPattern(pattern);
+    for (const folder of new Set([...folders].flatMap(upFrom)))
+      if (folder.startsWith(root)) await this.#takeIgnoreFiles(folder, 0);
+  }
+
+  async #takeIgnoreFiles(folder: string, depth: number): Promise<void> {
+    for (const name of this.#ignoreFiles) await this.take(join(folder, name), depth + 1);
   }
 
   /** Returns a promise only for a folder: one for each file would double the time. */
@@ -43,14 +70,14 @@ class Scan {
     if (!stats || this.#ignored.some(({ dev, ino }) => ino === stats.ino && dev === stats.dev)) return;
     if (stats.isDirectory()) return this.#takeFolder(path, stats, depth);
     const { size, mtimeMs, mode, uid, gid } = stats;
-    const digest = hash('sha256', `${path}\0${size} ${mtimeMs} ${mode} ${uid} ${gid}`);
-    this.sum = BigInt.asUintN(64, this.sum + BigInt(`0x${digest.slice(0, 16)}`));
+    this.#add(`${path}\0${size} ${mtimeMs} ${mode} ${uid} ${gid}`);
   }
 
   async #takeFolder(folder: string, stats: Stats, depth: number): Promise<void> {
     if (depth > folderDepthMax || (stats.ino !== 0 && this.#folders.has(identityOf(stats)))) return;
     this.#folders.add(identityOf(stats));
     if (outputFolderReason(folder, depth)) return;
+    await this.#takeIgnoreFiles(folder, depth);
     const entries = await opendir(folder, { bufferSize: listedAtOnce }).catch(() => []);
     try {
       for await (const { name } of entries) {
@@ -68,6 +95,8 @@ export interface RevisionOptions {
   readonly ignored?: readonly string[];
   /** Whether a file stands for its folder, as a table of image labels or an IDX file does. */
   readonly withSiblings?: boolean;
+  /** Present for text: its patterns and ignore files count, too. */
+  readonly text?: FileSettings | undefined;
   readonly signal?: AbortSignal;
 }
 
@@ -75,16 +104,11 @@ export interface RevisionOptions {
  * A digest of the names, sizes, modification times and permissions of the files that `paths` stand for. It leaves out
  * `ignored`, the output of this process, data directories, exports and logs, so that a peer cannot change it itself.
  */
-export async function dataRevision(
-  paths: readonly string[],
-  { ignored = [], withSiblings = false, signal }: RevisionOptions = {},
-): Promise<string> {
-  const scan = new Scan(ignored, signal);
+export async function dataRevision(paths: readonly string[], options: RevisionOptions = {}): Promise<string> {
+  const scan = new Scan(options);
   for (const path of paths)
-    if (withSiblings && statOf(path)?.isFile()) await scan.take(dirname(path), 0);
+    if (options.withSiblings && statOf(path)?.isFile()) await scan.take(dirname(path), 0);
     else if (statOf(path)) await scan.take(path, 0);
-    else
-      for await (const match of glob(path))
-        if (!outputName.test(match) && statOf(match)?.isFile()) await scan.take(match, 0);
+    else await scan.takeMatches(path);
   return scan.sum.toString(16);
 }

@@ -2,8 +2,16 @@
  * What paths stand for: files, folders with all that is below them, patterns. Paths are bytes, because a file's name
  * may be in any encoding. Links are followed once, after all else, so that a link never changes the order of the files.
  */
-import { type BigIntStats, type Dirent, globSync, readdirSync, statSync } from 'node:fs';
-import { sep } from 'node:path';
+import {
+  type BigIntStats,
+  type Dirent,
+  globSync,
+  lstatSync,
+  readdirSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
+import { dirname, join as joinNames, sep } from 'node:path';
 import { filesMax, folderDepthMax } from '../defaults.ts';
 import { DocumentsError } from '../errors.ts';
 import { outputFolderReason, passedOverReason } from './passed-over.ts';
@@ -18,6 +26,29 @@ export interface FoundFiles {
   /** Of all files together, on disk. */
   readonly bytes: number;
   readonly left: readonly LeftFile[];
+}
+
+export const isFilePath = (file: FilePath | SlackFolder): file is FilePath =>
+  typeof file === 'string' || Buffer.isBuffer(file);
+
+export const pathOfFound = (file: FilePath | SlackFolder): string =>
+  isFilePath(file) ? file.toString() : file.path;
+
+export interface Entry {
+  readonly path: string;
+  readonly isFolder: boolean;
+  /** Of a link: its real path. */
+  readonly target?: string | undefined;
+}
+
+export interface Skip {
+  readonly reason: string;
+  /** Such a folder is searched all the same. */
+  readonly mayHaveIncluded?: boolean;
+}
+
+export interface Selection {
+  skipOf(entry: Entry): Skip | undefined;
 }
 
 const join = (folder: Buffer, name: Buffer): Buffer =>
@@ -38,16 +69,37 @@ class Search {
   readonly left: LeftFile[] = [];
   readonly #links: { readonly path: Buffer; readonly depth: number }[] = [];
   readonly #known = new Map<string, string>();
+  readonly #selection: Selection | undefined;
+  /** The report names such a folder, and not what is in it. */
+  readonly #skippedFolders = new Set<string>();
 
-  leave(path: Buffer, reason: string): void {
-    this.left.push({ path: path.toString(), reason });
+  constructor(selection: Selection | undefined) {
+    this.#selection = selection;
+  }
+
+  leave(path: FilePath, reason: string): void {
+    const name = path.toString();
+    if (!this.#skippedFolders.has(dirname(name))) this.left.push({ path: name, reason });
+  }
+
+  #selects(entry: Entry): boolean {
+    const skip = this.#selection?.skipOf(entry);
+    if (!skip) return true;
+    this.leave(entry.path, skip.reason);
+    if (entry.isFolder) this.#skippedFolders.add(entry.path);
+    return entry.isFolder && !entry.target && skip.mayHaveIncluded === true;
   }
 
   /** Takes a path that is there, once. */
   take(path: Buffer, depth = 0, isInExport = false): void {
     try {
-      const stats = statSync(path, { bigint: true });
+      const own = lstatSync(path, { bigint: true });
+      const isLink = own.isSymbolicLink();
+      const stats = isLink ? statSync(path, { bigint: true }) : own;
       const name = path.toString();
+      const target =
+        isLink && (stats.isFile() || stats.isDirectory()) ? realpathSync.native(path) : undefined;
+      if (!this.#selects({ path: name, isFolder: stats.isDirectory(), target })) return;
       const known = this.#known.get(identityOf(stats));
       // Some file systems number nothing: all their files have 0.
       if (known !== undefined && stats.ino !== 0n) {
@@ -81,7 +133,9 @@ class Search {
       this.leave(folder, skipped);
       return;
     }
-    const slack = slackFolderAt(folder.toString(), depth === 0);
+    const slack = slackFolderAt(folder.toString(), depth === 0, (day) =>
+      this.#selects({ path: joinNames(folder.toString(), day), isFolder: false }),
+    );
     if (slack) this.#takeFile(slack, slack.size);
     for (const entry of listFolder(folder)) {
       const path = join(folder, entry.name);
@@ -122,8 +176,8 @@ export function namedBy(path: string): readonly string[] {
  * Finds all files, each once, in an order that depends on their names only. Throws `DocumentsError` where there is
  * nothing at any path.
  */
-export function findFiles(paths: readonly string[]): FoundFiles {
-  const search = new Search();
+export function findFiles(paths: readonly string[], selection?: Selection): FoundFiles {
+  const search = new Search(selection);
   const named = paths.map((path) => ({ path, found: namedBy(path) }));
   if (paths.length > 0 && named.every(({ found }) => found.length === 0))
     throw new DocumentsError(`Cannot read ${paths.join(', ')}: no such file or folder. Check the path.`, {

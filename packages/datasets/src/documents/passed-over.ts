@@ -13,6 +13,27 @@ const names: readonly (readonly [name: RegExp, reason: string])[] = [
 export const passedOverReason = (name: string): string | undefined =>
   names.find(([pattern]) => pattern.test(name))?.[1];
 
+const notProse: readonly (readonly [name: RegExp, kind: string])[] = [
+  [/\.(svgz?|excalidraw(\.md|\.json)?|drawio(\.xml)?|tldr|canvas|dxf|eps)$/i, 'a drawing'],
+  [/\.log([.-][\d-]+)?(\.gz|\.zst)?$|^nohup\.out$/i, 'a log'],
+  [/\.(vcf|vcard)$/i, 'contacts'],
+  [
+    /\.(lock|lockfile|lock\.json|lock\.hcl)$|^(package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|go\.sum)$/i,
+    'a lock file',
+  ],
+  [/[.-]min\.([cm]?js|css)$|\.([cm]?[jt]s|css)\.map$/i, 'minified code'],
+];
+
+/** Why a file of this name is skipped in a folder of text, if it is. */
+export function notProseReason(name: string): string | undefined {
+  const kind = notProse.find(([pattern]) => pattern.test(name))?.[1];
+  return kind && `not prose (${kind})`;
+}
+
+/** Such files do not decide what kind of folder theirs is. */
+export const isAboutData = (name: string): boolean =>
+  /^(readme|licen[cs]e)(\.(md|txt|rst))?$|\.dvc$/i.test(name);
+
 const outputFolders: readonly (readonly [files: readonly string[], reason: string])[] = [
   [['ledger.sqlite', 'key'], "a peer's data directory"],
   [['model.safetensors', 'config.json'], 'a saved model'],

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { textSettingsOf } from '@murmuration/base';
 import { problemOfFields } from '@murmuration/base/internal';
 import { DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
-import { type FilePath, type FoundFiles, findFiles } from './find-files.ts';
+import { type FilePath, isFilePath, pathOfFound } from './find-files.ts';
 import { Findings } from './findings.ts';
 import type { ReadingOptions } from './formats/reading.ts';
 import { isTooMany, RowCheck } from './formats/row-check.ts';
@@ -10,6 +10,7 @@ import { Progress } from './progress.ts';
 import { readFile, readFolder } from './read-file.ts';
 import type { DocumentsReport } from './report.ts';
 import { ReportWriter } from './report-writer.ts';
+import { type FoundTexts, findTexts } from './selection/find-texts.ts';
 import { DiskFile } from './source/disk-file.ts';
 import type { SlackFolder } from './source/slack-folder.ts';
 import { sourceOf } from './source/source-file.ts';
@@ -19,13 +20,19 @@ import type { FileMark, ReadFile, TextTaker } from './text-taker.ts';
 /** Gives what the taker recalls of a file, or else hands it all texts of the file. */
 async function recallOrRead(
   file: DiskFile | SlackFolder,
-  name: string,
+  { name, isIncluded }: { readonly name: string; readonly isIncluded: boolean },
   taker: TextTaker,
   { units, signal, inherits, ...settings }: ReadingOptions,
 ): Promise<ReadFile> {
   const badRowsMax = units ? 1 : settings.badRowsMax;
   const text = textSettingsOf(settings);
-  const mark: FileMark = { path: name, size: file.size, modifiedMs: file.modifiedMs, ...text };
+  const mark: FileMark = {
+    path: name,
+    size: file.size,
+    modifiedMs: file.modifiedMs,
+    ...text,
+    ...(isIncluded && { isIncluded }),
+  };
   const recalled = taker.recall(mark);
   if (recalled && !(recalled.skipped && isTooMany(recalled.skipped, badRowsMax))) return recalled;
   const options = {
@@ -49,14 +56,16 @@ async function recallOrRead(
 /** Reads file after file, and knows what texts there were. */
 class Reading {
   readonly report: ReportWriter;
+  readonly #found: FoundTexts;
   readonly #taker: TextTaker;
   readonly #options: ReadingOptions;
   readonly #progress: Progress;
   /** Paths by the digests of their texts. */
   readonly #known = new Map<string, string>();
 
-  constructor(found: FoundFiles, taker: TextTaker, options: ReadingOptions) {
+  constructor(found: FoundTexts, taker: TextTaker, options: ReadingOptions) {
     this.report = new ReportWriter(found.left);
+    this.#found = found;
     this.#taker = taker;
     this.#options = options;
     this.#progress = new Progress(found.files.length, found.bytes, options.onProgress);
@@ -64,12 +73,13 @@ class Reading {
 
   /** Throws the signal's reason, and what the taker throws. */
   async add(path: FilePath | SlackFolder): Promise<void> {
-    const isFile = typeof path === 'string' || Buffer.isBuffer(path);
-    const name = isFile ? path.toString() : path.path;
+    const isFile = isFilePath(path);
+    const name = pathOfFound(path);
+    const isIncluded = this.#found.isIncluded(name, !isFile);
     let file: DiskFile | SlackFolder | undefined;
     try {
       file = isFile ? new DiskFile(path, (bytes) => this.#progress.reach(bytes)) : path;
-      this.#keep(await recallOrRead(file, name, this.#taker, this.#options), name);
+      this.#keep(await recallOrRead(file, { name, isIncluded }, this.#taker, this.#options), name);
     } catch (error) {
       const { signal } = this.#options;
       if (error instanceof TakerFailed && !signal?.aborted) throw error.cause;
@@ -112,11 +122,20 @@ export async function readTexts(
 ): Promise<DocumentsReport> {
   const problem = problemOfFields(options);
   if (problem) throw new DocumentsError(problem, { code: 'no-documents', paths });
-  const found = findFiles(paths);
+  return await readFound(findTexts(paths, options), taker, options);
+}
+
+export async function readFound(
+  found: FoundTexts,
+  taker: TextTaker,
+  options: ReadingOptions,
+): Promise<DocumentsReport> {
   const reading = new Reading(found, taker, options);
   for (const path of found.files) {
     options.signal?.throwIfAborted();
     await reading.add(path);
   }
-  return reading.report.written;
+  const { written } = reading.report;
+  const warnings = [...found.warnings, ...(written.warnings ?? [])];
+  return { ...written, ...(warnings.length > 0 && { warnings }) };
 }

@@ -14,6 +14,18 @@ export function countReasons(left: readonly LeftFile[]): string[] {
     .map(([kind, all]) => `${all.length} × ${new Set(all).size === 1 ? all[0] : kind}`);
 }
 
+const remedies: readonly (readonly [reason: RegExp, remedy: string])[] = [
+  [
+    /^(ignored|not prose|a link that)/,
+    'To read ignored, linked or non-prose files, name them directly, or pass --include GLOB.',
+  ],
+  [/^excluded by/, '--exclude none removes saved exclusions.'],
+];
+
+/** How to get back the files that were skipped by choice. */
+export const remediesFor = (left: readonly LeftFile[]): string[] =>
+  remedies.filter(([pattern]) => left.some(({ reason }) => pattern.test(reason))).map(([, remedy]) => remedy);
+
 /** What to throw where a report has no text though some is needed. */
 export function noText(paths: readonly string[], left: readonly LeftFile[]): DocumentsError {
   const [first, ...more] = left;
@@ -22,11 +34,12 @@ export function noText(paths: readonly string[], left: readonly LeftFile[]): Doc
       ? `all ${left.length} files were skipped: ${countReasons(left).join('; ')}`
       : first?.reason;
   const names = formats.map(({ name }) => name).join(', ');
+  const remedy = remediesFor(left).join(' ') || `Supported formats: ${names}.`;
   const hasRemedy = more.length === 0 && found?.includes('. ');
   return new DocumentsError(
     hasRemedy
       ? `Cannot use ${paths.join(', ')}: ${found?.replace(/\.$/, '')}.`
-      : `No text found in ${paths.join(', ')} (${found ?? 'no files'}). Supported formats: ${names}.`,
+      : `No text found in ${paths.join(', ')} (${found ?? 'no files'}). ${remedy}`,
     { code: 'no-documents', paths, skippedFiles: left.length },
   );
 }

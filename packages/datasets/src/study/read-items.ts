@@ -1,8 +1,9 @@
 /** What there is to study in each file. */
 import { type DataSettings, dataSettingsOf } from '@murmuration/base';
 import type { Turn } from '@murmuration/tokenizer';
-import { findFiles } from '../documents/find-files.ts';
+import { pathOfFound } from '../documents/find-files.ts';
 import { readBeginning } from '../documents/read-beginning.ts';
+import { findTexts } from '../documents/selection/find-texts.ts';
 import type { TextPiece, TextTaker } from '../documents/text-taker.ts';
 import { studied } from './defaults.ts';
 import { type Passage, passagesOf } from './passages.ts';
@@ -23,10 +24,8 @@ interface Read<File> {
   readonly unread: readonly string[];
 }
 
-function filesFrom(first: string, { paths }: StudyFiles): string[] {
-  const all = findFiles(paths).files.map((file) =>
-    typeof file === 'object' && 'path' in file ? file.path : file.toString(),
-  );
+function filesFrom(first: string, init: StudyFiles): string[] {
+  const all = findTexts(init.paths, init).files.map(pathOfFound);
   return [first, ...all.slice(all.indexOf(first) + 1)];
 }
 

@@ -24,7 +24,7 @@ export interface TextCorpus extends Corpus<DocumentsReport | undefined> {
   readonly unitCount?: UnitCount;
 }
 
-export interface TextFiles extends DataSettings, Pick<ReadingOptions, 'inherits'> {
+export interface TextFiles extends DataSettings, Pick<ReadingOptions, 'inherits' | 'isEvaluationSet'> {
   readonly paths: readonly string[];
   /** What counts as one where training is private: as in a guarantee of `@murmuration/privacy`. */
   readonly unit?: string | undefined;
@@ -52,11 +52,19 @@ function engineError(error: unknown, paths: readonly string[]): unknown {
 }
 
 const readerOf =
-  ({ paths, unit, bytesMax, inherits, ...files }: TextFiles): ReadInto<DocumentsReport | undefined> =>
+  ({
+    paths,
+    unit,
+    bytesMax,
+    inherits,
+    isEvaluationSet,
+    ...files
+  }: TextFiles): ReadInto<DocumentsReport | undefined> =>
   async (taker, options) => {
     const how = {
       ...dataSettingsOf(files),
       inherits,
+      isEvaluationSet,
       units: unit === undefined ? undefined : unitFieldOf(unit),
     };
     const report = await (bytesMax === undefined

@@ -147,6 +147,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
       ...reading,
       ...settings,
       paths: from,
+      isEvaluationSet: !shareFiles(from, trainedOn),
       inherits: shareFiles(from, trainedOn) ? inherits : () => isInherited(from),
     };
     if (part === 'held-out') {

@@ -1,5 +1,7 @@
 /** How a reading is steered and followed. */
+
 import type { DataSettings } from '@murmuration/base';
+import type { SelectionOptions } from '../selection/text-selection.ts';
 
 /** Whose texts are. */
 export interface UnitOptions {
@@ -13,7 +15,7 @@ export interface UnitOptions {
 export const requiredFieldOf = (units: UnitOptions | undefined): string | undefined =>
   units?.isOptional ? undefined : units?.field;
 
-export interface ReadingOptions extends DataSettings {
+export interface ReadingOptions extends DataSettings, SelectionOptions {
   /**
    * Wanted where one record must change nothing for others: files with the same text all count, and of broken rows
    * only those are left out.

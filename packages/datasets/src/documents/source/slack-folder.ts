@@ -33,13 +33,18 @@ function namesIn(path: string, mayBeChannel: boolean): readonly string[] {
 }
 
 /** Absent for other folders. `mayBeChannel`: one channel of an export counts, too. */
-export function slackFolderAt(path: string, mayBeChannel: boolean): SlackFolder | undefined {
+export function slackFolderAt(
+  path: string,
+  mayBeChannel: boolean,
+  selects: (day: string) => boolean = () => true,
+): SlackFolder | undefined {
   const names = namesIn(path, mayBeChannel);
   if (!names.some(isSlackDay)) return undefined;
-  const stats = names.map((name) => statSync(join(path, name)));
+  const selected = names.filter((name) => !isSlackDay(name) || selects(name));
+  const stats = selected.map((name) => statSync(join(path, name)));
   return {
     path,
-    names,
+    names: selected,
     size: stats.reduce((sum, { size }) => sum + size, 0),
     modifiedMs: stats.reduce((newest, { mtimeMs }) => Math.max(newest, mtimeMs), 0),
   };

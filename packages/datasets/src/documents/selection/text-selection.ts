@@ -1,0 +1,149 @@
+/**
+ * Which files below the given paths are text to train on. `findFiles` walks, and asks about each path. `--exclude` decides
+ * first, then `--include`, then the ignore files from the path's folder up to the given one, then its name or its link.
+ */
+import { realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import type { FileSettings } from '@murmuration/base';
+import { patternsOf } from '@murmuration/base/internal';
+import { type Entry, namedBy, type Selection, type Skip } from '../find-files.ts';
+import { isAboutData, notProseReason } from '../passed-over.ts';
+import { withoutBlanketRules } from './blanket-rules.ts';
+import { FilePattern } from './file-pattern.ts';
+import { folderOfPattern, upFrom } from './folders.ts';
+import { IgnoredPaths } from './ignored-paths.ts';
+
+export interface SelectionOptions extends FileSettings {
+  /** Of text that is only measured: nothing but `exclude` leaves a file out. */
+  readonly isEvaluationSet?: boolean | undefined;
+}
+
+export class TextSelection implements Selection {
+  readonly #exclude: readonly FilePattern[];
+  readonly #include: readonly FilePattern[];
+  readonly #isEvaluationSet: boolean;
+  readonly #named = new Set<string>();
+  /** What the patterns among the paths match, by the folders in which they search. */
+  readonly #matches = new Map<string, readonly string[]>();
+  /** The given folders, by their real paths. */
+  readonly #places = new Map<string, string>();
+  readonly #ignored = new IgnoredPaths((text, folder) => this.#amended(text, folder));
+  readonly #followed = new Set<string>();
+  /** Given and followed folders with more than links. */
+  readonly #withFiles = new Set<string>();
+  readonly #withProse = new Set<string>();
+  readonly #withOther = new Set<string>();
+  #withoutProse: ReadonlySet<string> = new Set();
+  readonly #warnings: string[] = [];
+
+  constructor(paths: readonly string[], options: SelectionOptions) {
+    const { exclude = [], include = [] } = patternsOf(options);
+    this.#exclude = exclude.map((pattern) => new FilePattern('exclude', pattern));
+    this.#include = include.map((pattern) => new FilePattern('include', pattern));
+    this.#isEvaluationSet = options.isEvaluationSet ?? false;
+    for (const path of paths) this.#give(path);
+  }
+
+  #give(path: string): void {
+    const found = namedBy(path).map((each) => resolve(each));
+    if (found.length === 0) return;
+    const isNamed = found[0] === resolve(path);
+    const place = isNamed ? resolve(path) : folderOfPattern(path);
+    if (isNamed || notProseReason(basename(path))) for (const each of found) this.#named.add(each);
+    if (!isNamed) this.#matches.set(place, found.concat(this.#matches.get(place) ?? []));
+    if (statSync(place).isDirectory()) this.#places.set(realpathSync.native(place), place);
+  }
+
+  get warnings(): readonly string[] {
+    const idle = [...this.#exclude, ...this.#include].filter(({ hasMatched }) => !hasMatched);
+    return [
+      ...idle.map(({ words }) => `${words} matches no file. \`murmur data show\` lists the paths.`),
+      ...this.#warnings,
+    ];
+  }
+
+  /** After a search: a folder with only logs, for example, was given for those. Returns whether to search again. */
+  admitFoldersWithoutProse(): boolean {
+    this.#withoutProse = this.#withOther.difference(this.#withProse);
+    for (const folder of this.#withoutProse)
+      this.#warnings.push(`${folder} contains no prose, so its other files, such as logs, are read.`);
+    return this.#withoutProse.size > 0;
+  }
+
+  includes(path: string, isFolder: boolean): boolean {
+    return this.#matching(this.#include, path, isFolder) !== undefined;
+  }
+
+  skipOf({ path: given, isFolder, target }: Entry): Skip | undefined {
+    const path = resolve(given);
+    const chain = this.#chainOf(path);
+    const skip =
+      this.#markedSkip(chain, isFolder) ?? (target ? this.#linkSkip(chain, isFolder, target) : undefined);
+    if (target && isFolder && !skip) this.#followed.add(path);
+    if (this.#isEvaluationSet || chain.length === 1 || (isFolder && !skip) || isAboutData(basename(path)))
+      return skip;
+    const root = chain.at(-1) as string;
+    if (!target) this.#withFiles.add(this.#ownerOf(chain));
+    const reason = skip || this.includes(path, isFolder) ? undefined : notProseReason(basename(path));
+    (reason ? this.#withOther : this.#withProse).add(root);
+    return reason && !this.#withoutProse.has(root) ? { reason } : skip;
+  }
+
+  /** From a path up to the given one that it was found by. */
+  #chainOf(path: string): readonly string[] {
+    const all = upFrom(path);
+    const named = all.findIndex((each) => this.#named.has(each));
+    const end = named >= 0 ? named : all.findLastIndex((each) => this.#matches.has(each));
+    return all.slice(0, Math.max(0, end) + 1);
+  }
+
+  #ownerOf(chain: readonly string[]): string {
+    return chain.slice(1).find((folder) => this.#followed.has(folder)) ?? (chain.at(-1) as string);
+  }
+
+  #matching(patterns: readonly FilePattern[], given: string, isFolder: boolean): FilePattern | undefined {
+    if (patterns.length === 0) return undefined;
+    const path = resolve(given);
+    const folders = upFrom(isFolder ? path : dirname(path));
+    const root =
+      folders.findLast((each) => this.#named.has(each) || this.#matches.has(each)) ?? dirname(path);
+    // Each pattern notes its own match.
+    return patterns.filter((pattern) => pattern.matches(path, isFolder, root))[0];
+  }
+
+  #markedSkip([path = '', ...folders]: readonly string[], isFolder: boolean): Skip | undefined {
+    const isIncluded = this.includes(path, isFolder);
+    const excluding = this.#matching(this.#exclude, path, isFolder);
+    if (excluding) return { reason: `excluded by ${excluding.words}` };
+    const reason = !isIncluded && !this.#isEvaluationSet && this.#ignored.reasonFor(path, isFolder, folders);
+    return reason ? { reason, mayHaveIncluded: this.#include.length > 0 } : undefined;
+  }
+
+  #amended(text: string, folder: string): string {
+    if (this.#chainOf(folder).length > 1) return text;
+    const amended = withoutBlanketRules(
+      text,
+      folder,
+      this.#named.has(folder) ? undefined : this.#matches.get(folder),
+    );
+    if (amended !== text)
+      this.#warnings.push(
+        `${join(folder, '.gitignore')} ignores all of the data, so rules such as * are not applied. To leave files out, use --exclude or an .ignore file.`,
+      );
+    return amended;
+  }
+
+  /** A link may lead out if a pattern matches it, or if its folder consists of links. */
+  #linkSkip(chain: readonly string[], isFolder: boolean, real: string): Skip | undefined {
+    const [path = ''] = chain;
+    const place = upFrom(real).find((folder) => this.#places.has(folder));
+    const target = place ? join(this.#places.get(place) as string, relative(place, real)) : real;
+    const excluding = this.#matching(this.#exclude, target, isFolder);
+    if (excluding) return { reason: `excluded by ${excluding.words}` };
+    if (this.#isEvaluationSet || chain.length === 1 || this.includes(path, isFolder)) return undefined;
+    if (place) return this.#markedSkip(this.#chainOf(target), isFolder);
+    const isOnPurpose =
+      !this.#named.has(chain.at(-1) as string) || !this.#withFiles.has(this.#ownerOf(chain));
+    return isOnPurpose ? undefined : { reason: 'a link that leads out of the given folders' };
+  }
+}
