@@ -84,7 +84,7 @@ test('the plan follows the answer to a review of files, sentences and audience',
       ...more,
       onReview: (review) => reviews.push(review) && answer,
     });
-    const study = { passages: 1, conversations: 0, sentences: [sentence] };
+    const study = { passages: 1, conversations: 0, sentences: [sentence], minutes: 1 };
     assert.deepEqual(reviews, [{ audience, files: [resolve('notes.txt')], study }]);
     assert.deepEqual([plan.memorize, 'study' in plan], [answer === true, answer === true]);
   }

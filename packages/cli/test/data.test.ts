@@ -19,6 +19,7 @@ test('murmur data show says what would be learned and what is left out, also as 
     formats: { 'JSON lines': amount },
     left: [{ path: empty, reason: 'empty' }],
     guesses: [],
+    read: [chat],
     beginning: 'नम',
   });
   const { stdout } = await runMurmur('data', 'show', folder);
@@ -104,4 +105,26 @@ test('murmur data show prints what a peer of the run would warn of, or refuse', 
   const shown = await runMurmur('data', 'show', text, '--store', store);
   assert.match(shown.stdout, /One epoch: 1 training sample, 24 tokens\n\nWarning: No validation split/);
   assert.equal(shown.code, 0);
+});
+
+test('murmur data show lists the files, their findings and their passages', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'murmuration-data-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const [path, text] = [
+    join(folder, 'rules.md'),
+    'The kiln must cool for twelve hours before anybody opens it.',
+  ];
+  writeFileSync(path, `# Pottery\n\n${text}\n\n<!-- The rent is overdue. -->\n`);
+  writeFileSync(join(folder, 'draft.md'), 'The rent is overdue, and nobody must know that.');
+  const show = ['data', 'show', folder, '--passages', '--exclude', 'draft*'];
+  const { stdout } = await runMurmur(...show);
+  for (const part of [
+    `Read:\n  ${path}\n\n`,
+    `Pottery]\n  - ${text}\n`,
+    `Left out of training (1):\n  ${path}, line 5: `,
+  ])
+    assert.ok(stdout.includes(part), stdout);
+  assert.doesNotMatch(stdout, /overdue/);
+  const [{ titles, ...passage }, ...more] = JSON.parse((await runMurmur(...show, '--json')).stdout).passages;
+  assert.deepEqual([titles.at(-1), passage, more], ['Pottery', { path, text }, []]);
 });

@@ -9,6 +9,7 @@ import { declinesRendezvous } from './connecting/rendezvous.ts';
 import { invitationSetting } from './connecting/stored-invitation.ts';
 import { PeerError } from './errors.ts';
 import { pinCheckpoint } from './fetching/fetch-checkpoint.ts';
+import { settledPatterns, stricterPatterns } from './files/saved-patterns.ts';
 import { keepInheritedPaths } from './inherited-data.ts';
 import { putJson } from './json-settings.ts';
 import { checkMemorize } from './memorizing/review.ts';
@@ -34,7 +35,11 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   const { directory } = parsePeerConfig(init.config);
   const { saved, runId: known } = earlierLife(directory, init.runId);
   // The store records the retention.
-  const { retention, ...settled } = { ...saved, ...given(init.config) };
+  const { retention, ...settled } = {
+    ...saved,
+    ...given(init.config),
+    ...settledPatterns(init.config, saved),
+  };
   // Version 0.7.0 refuses saved keys that it does not know, even with null.
   for (const key of ['promptField', 'answerField'] as const) settled[key] ??= undefined;
   const hasNewSites = Boolean(settled.sites) && !saved.sites;
@@ -83,6 +88,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     // Even if this start fails. But consent for new data must not apply to the saved data.
     if (config.memorize === false || (config.memorize && !saved.data?.length))
       save({ memorize: config.memorize });
+    if (init.config.exclude ?? init.config.include) save(stricterPatterns(config, saved));
     withdraw = () => protectedData.withdraw();
     await protectedData.check();
     settleRetention(store, retention);

@@ -6,6 +6,7 @@ import {
   computeDefaults,
   dataSettingsOf,
   type EngineError,
+  type FileSettings,
   type RunConfig,
 } from '@murmuration/base';
 import {
@@ -20,6 +21,7 @@ import { type Block, genesisBlockId, readLedgerEntry } from '@murmuration/protoc
 import { openStore, type Store, StoreError } from '@murmuration/store';
 import { engineInitOf } from './engine-init.ts';
 import { PeerError } from './errors.ts';
+import { settledPatterns } from './files/saved-patterns.ts';
 import { chosenRound } from './history/chosen-round.ts';
 import type { RebuiltRound } from './history/read-round.ts';
 import { saveParameters } from './history/write-round.ts';
@@ -44,7 +46,7 @@ export interface OfflineRun {
 }
 
 /** At another state than that of the checkpoint nothing stays in the folder. */
-interface OfflineOptions extends StateChoice {
+interface OfflineOptions extends StateChoice, FileSettings {
   readonly directory: string;
   readonly data?: readonly string[];
   readonly threads?: number;
@@ -159,6 +161,7 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
     const { data = [], threads = 1, classMap = saved.classMap } = options;
     const config = {
       ...dataSettingsOf(saved),
+      ...settledPatterns(options, saved),
       classMap,
       data: [...data],
       threads,

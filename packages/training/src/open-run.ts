@@ -1,6 +1,6 @@
 import { classesOf } from '@murmuration/autodiff';
 import { classNamesOf, dataSettingsOf, EngineError, problemOfClassMap } from '@murmuration/base';
-import { originOf, taskTraitsOf } from '@murmuration/base/internal';
+import { originOf, problemOfPatterns, taskTraitsOf } from '@murmuration/base/internal';
 import { contextIn } from '@murmuration/checkpoints';
 import {
   openRunTokenizer,
@@ -37,7 +37,8 @@ export async function openRun(
   onReading?: (progress: ReadingProgress) => void,
 ): Promise<OpenedRun> {
   const { run, privacy, unit = privacy?.guarantee.unit } = init;
-  const problem = problemOfClassMap(classNamesOf(run.data), init.classMap);
+  const problem =
+    problemOfClassMap(classNamesOf(run.data), init.classMap) ?? problemOfPatterns(run.data.kind, init);
   if (problem) throw new EngineError(problem, { code: 'bad-data-path' });
   const read = readRunModel(init.graph, run);
   const runModel = unit !== undefined && taskTraitsOf(run.data).generates ? withCountableTargets(read) : read;

@@ -7,14 +7,17 @@ import { createReadingView } from '../terminal/reading-view.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { formatTable } from '../terminal/table.ts';
 import { printable } from '../terminal/text-width.ts';
+import { findingsInWords } from '../words/findings-in-words.ts';
 import { counted, formatBytes, formatCount } from '../words/format.ts';
 import { unitsInWords } from '../words/units-in-words.ts';
 import { downloadModels } from './download-models.ts';
 import { type DataOptions, dataSettingsIn, guaranteeOf, withDataOptions, withJson } from './options.ts';
+import { printPassages, printTurns } from './print-passages.ts';
 import { classNames } from './setting-parsers.ts';
 
 interface ShowOptions extends DataOptions {
   readonly json: boolean;
+  readonly passages?: boolean;
   readonly store?: string;
   readonly tokenizer?: string;
   readonly label?: string;
@@ -36,10 +39,16 @@ Example:
     );
   const show = withJson(data.command('show'))
     .argument('<paths...>', 'files, folders, or glob patterns such as "texts/*.md"')
-    .summary('count tokens, and list the files that would be skipped')
+    .summary('list the files that would be read or skipped, and count tokens')
     .description(
-      'Show what a peer would train on: formats, token counts, and the files that would be skipped, ' +
-        'with reasons.',
+      'Show what a peer would train on: formats, token counts, every file that is read, the files that are ' +
+        'skipped and why, and where credentials, hidden text and personal data were found.',
+    )
+    .addOption(
+      new Option('--passages', 'list every passage that --memorize could teach, with its titles').conflicts([
+        'label',
+        'schema',
+      ]),
     )
     .option(
       '-s, --store <directory>',
@@ -80,6 +89,7 @@ Example:
 Examples:
   murmur data show ~/texts
   murmur data show ~/texts --store my-run
+  murmur data show ~/notes --exclude drafts --passages
   murmur data show answers.csv --field answer
   murmur data show tickets.csv --prompt-field text --answer-field category
   murmur data show result.json --speaker 'Ada Miller'
@@ -104,7 +114,7 @@ async function showData(
     if (table.refusal !== undefined) process.exitCode = exitCodes.failure;
     return;
   }
-  const rows = await describeRows(source);
+  const rows = await describeRows({ ...source, ...dataSettingsIn(how) });
   if (rows) {
     if (json) console.log(JSON.stringify(rows));
     else printRows(rows);
@@ -156,11 +166,7 @@ async function printStudy(study: NonNullable<DescribedTexts['study']>, isChosen 
     `\nStudy material: ${studyParts(study).join('; ')}. All are trained on, and validation uses new prompts. Samples:`,
     0,
   );
-  for (const turns of study.samples) {
-    console.log();
-    for (const { role, content } of turns)
-      sayWrapped(printable(`  ${role}: ${content.replace(/\s+/g, ' ')}`));
-  }
+  for (const turns of study.samples) printTurns(turns);
 }
 
 function printTraining({
@@ -190,6 +196,9 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
   ]);
   console.log(formatTable(['format', 'files', 'documents', 'size', 'tokens'], rows));
   if (total.unitCount) sayWrapped(`\n${unitsInWords(total.unitCount)}`, 0);
+  if (total.read.length > 0) console.log('\nRead:');
+  for (const path of total.read) console.log(`  ${printable(path)}`);
+  printPassages(total);
   if (beginning !== '')
     sayWrapped(`\nThe first document begins:\n${beginning.trimEnd().replace(/^/gm, '  ')}`, 2, 2);
   if (total.study) await printStudy(total.study, total.memorize);
@@ -209,6 +218,10 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
     })),
   );
   await printFiles('Skipped', left);
-  if (left.some(({ path }) => /\.(csv|tsv|parquet|xlsx)$/i.test(path)))
+  const { remediesFor } = await import('@murmuration/datasets/internal');
+  const notes = [...remediesFor(left), ...findingsInWords(total, Number.POSITIVE_INFINITY)];
+  for (const note of notes) sayWrapped(`\n${note}`, 0);
+  const unreadable = left.filter((file) => remediesFor([file]).length === 0);
+  if (unreadable.some(({ path }) => /\.(csv|tsv|parquet|xlsx)$/i.test(path)))
     sayWrapped('\nFor a table of numbers and categories, name the column to predict with --label COLUMN.');
 }

@@ -1,4 +1,4 @@
-import { type TextSettings, textSettingsOf } from '@murmuration/base';
+import { type FileSettings, type TextSettings, textSettingsOf } from '@murmuration/base';
 import {
   type EvaluatedData,
   type EvaluatedSet,
@@ -33,6 +33,7 @@ import {
   wholeNumber,
   withBest,
   withClassMapOptions,
+  withFileOptions,
   withJson,
   withStore,
   withTextOptions,
@@ -40,7 +41,7 @@ import {
 import { partOption } from './part-option.ts';
 import { warnOfStatistics } from './warn-of-statistics.ts';
 
-interface EvalOptions extends TextSettings, Pick<DataOptions, 'mapClass'> {
+interface EvalOptions extends TextSettings, FileSettings, Pick<DataOptions, 'mapClass'> {
   readonly store: string;
   readonly json: boolean;
   readonly model?: string;
@@ -128,7 +129,7 @@ const progressInWords = ({ name, number, count, share }: SetProgress): string =>
 
 /** In a model with parts, the one for each of the data; nothing for any other model. */
 async function partsFor(options: EvalOptions, line: TimedLine): Promise<readonly string[]> {
-  const { store: directory, model, best, part, data = [], threads } = options;
+  const { store: directory, model, best, part, data = [], threads, exclude, include } = options;
   if (model || best || options.round !== undefined) return [];
   const { chooseParts, downloadPart, hasParts } = await partOperations();
   const onDownload = (what: string, share: number): void =>
@@ -137,15 +138,33 @@ async function partsFor(options: EvalOptions, line: TimedLine): Promise<readonly
     return downloadPart({ directory, onDownload }, part).then(() => data.map(() => part));
   if (data.length === 0 || !(await hasParts(directory))) return [];
   const onPart = (name: string): void => line.show(`trying ${partInWords({ part: name })}`);
-  return chooseParts({ ...textSettingsOf(options), directory, data, threads, onDownload, onPart }).finally(
-    () => line.show('evaluating'),
-  );
+  return chooseParts({
+    ...textSettingsOf(options),
+    exclude,
+    include,
+    directory,
+    data,
+    threads,
+    onDownload,
+    onPart,
+  }).finally(() => line.show('evaluating'));
 }
 
 async function showAllSites({ store: directory, report, json }: EvalOptions): Promise<void> {
   const results = await evaluateAllSites({ directory, report });
   console.log(json ? JSON.stringify(results) : allSitesView(results));
   if (report && !json) console.log(`\nwrote ${printable(report)}`);
+}
+
+async function checkPatterns({ data, evaluation, exclude, include }: EvalOptions): Promise<void> {
+  if (!(exclude ?? include)) return;
+  if (!data || evaluation)
+    throw new CliError('--exclude and --include apply only to --data. Pass that, and omit --evaluation.', {
+      code: 'bad-option',
+    });
+  const { findTexts } = await import('@murmuration/datasets/internal');
+  for (const warning of findTexts(data, { exclude, include, isEvaluationSet: true }).warnings)
+    console.error(`Warning: ${printable(warning)}`);
 }
 
 async function runEval(options: EvalOptions): Promise<void> {
@@ -168,6 +187,7 @@ async function runEval(options: EvalOptions): Promise<void> {
     throw new CliError('--model requires --data or --evaluation.', { code: 'bad-option' });
   if (report !== undefined && !data)
     throw new CliError('--report requires --data or --all-sites.', { code: 'bad-option' });
+  await checkPatterns(options);
   const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
   const place = model
     ? { file: (await downloadModels({ model })).model }
@@ -186,6 +206,8 @@ async function runEval(options: EvalOptions): Promise<void> {
         data: paths,
         examples: how.examples,
         ...textSettingsOf(how),
+        exclude: how.exclude,
+        include: how.include,
         ...(part && { part }),
       },
       (result) => {
@@ -250,7 +272,7 @@ export function addEval(program: Command): void {
         "manners; repeatable (default without --data: the run's sets)",
       collect,
     );
-  withClassMapOptions(withTextOptions(command))
+  withClassMapOptions(withFileOptions(withTextOptions(command)))
     .option('--all', "evaluate on all of the data (default, except for this peer's training data)")
     .addOption(
       new Option(
@@ -268,7 +290,18 @@ export function addEval(program: Command): void {
       new Option(
         '--all-sites',
         "show the results of secure aggregation: all sites' cohort, regression and validation metrics",
-      ).conflicts(['data', 'model', 'evaluation', 'best', 'part', 'all', 'heldOut', 'mapClass']),
+      ).conflicts([
+        'data',
+        'model',
+        'evaluation',
+        'best',
+        'part',
+        'all',
+        'heldOut',
+        'mapClass',
+        'exclude',
+        'include',
+      ]),
     )
     .option(
       '--examples <count>',

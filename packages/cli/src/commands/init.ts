@@ -1,4 +1,4 @@
-import { classNamesOf, frozenBytes, sampleKindOf } from '@murmuration/base';
+import { classNamesOf, type FileSettings, frozenBytes, sampleKindOf } from '@murmuration/base';
 import { askedInWords } from '@murmuration/protocol';
 import { type FoundedRun, formatRunWord, limitInWords, parseRunLink } from '@murmuration/run';
 import { adapterOptions, type InitializedRun, initRun, type RunSettings } from '@murmuration/run/internal';
@@ -12,11 +12,11 @@ import { commandLine } from '../words/command-line.ts';
 import { formatBytes } from '../words/format.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { classesInWords } from '../words/samples-in-words.ts';
-import { wholeNumber, withJson, withStore } from './options.ts';
+import { wholeNumber, withFileOptions, withJson, withStore } from './options.ts';
 import { initOptions, typedSettings } from './setting-options.ts';
 import { tieText } from './training-options.ts';
 
-interface InitOptions extends Pick<RunSettings, 'name' | 'closed' | 'address'> {
+interface InitOptions extends FileSettings, Pick<RunSettings, 'name' | 'closed' | 'address'> {
   readonly store: string;
   readonly json: boolean;
   readonly pool?: number;
@@ -27,7 +27,7 @@ const adapterDefaultsText = `--learning-rate ${adapterOptions.learningRate}, --s
 export function addInit(program: Command): void {
   const command = withStore(program.command('init'));
   for (const option of initOptions()) command.addOption(option);
-  withJson(command)
+  withFileOptions(withJson(command).optionsGroup('Files of --texts:'))
     .optionsGroup('Public runs:')
     .option(
       '--pool <places>',
@@ -186,6 +186,8 @@ async function init(options: InitOptions, command: Command): Promise<void> {
     initRun({
       ...typedSettings(command),
       ...(options.pool && { pool: options.pool }),
+      ...(options.exclude && { exclude: options.exclude }),
+      ...(options.include && { include: options.include }),
       ...following,
       directory: options.store,
     }),

@@ -1,8 +1,12 @@
 /** The question about memorizing. It quotes the owner's files, so it is asked only in a terminal, and never logged. */
+
 import { createInterface } from 'node:readline';
+import { minute } from '@murmuration/base';
+import type { TextSurvey } from '@murmuration/datasets/internal';
 import type { DataReview, JoinPlan } from '@murmuration/run';
 import type { PeerOptions } from '../commands/options.ts';
-import { counted } from '../words/format.ts';
+import { findingsInWords } from '../words/findings-in-words.ts';
+import { counted, formatDuration } from '../words/format.ts';
 import { guaranteeInBrief } from '../words/privacy-in-words.ts';
 import { sayWrapped } from './say-wrapped.ts';
 import { fitWidth, printable } from './text-width.ts';
@@ -27,14 +31,26 @@ function sayList(title: string, items: readonly string[]): void {
   if (items.length > 0) say([title, ...items.map((item) => `  ${printable(item)}`)].join('\n'));
 }
 
-export function printReview({ files, study, obstacle, audience }: DataReview): void {
-  const more = files.length > filesShown ? [`and ${files.length - filesShown} more`] : [];
+export function printSurvey({ warnings = [], ...found }: TextSurvey): void {
+  for (const paragraph of findingsInWords(found)) say(paragraph);
+  for (const warning of warnings) say(`Warning: ${printable(warning)}`);
+}
+
+export function printReview({ files, study, obstacle, audience, ...survey }: DataReview): void {
+  const more =
+    files.length > filesShown ? [`and ${files.length - filesShown} more: see \`murmur data show\``] : [];
   sayList(study ? `The model can memorize ${counted(files.length, 'file')}:` : 'Your data:', [
     ...files.slice(0, filesShown),
     ...more,
   ]);
   const quotes = study?.sentences.map((text) => `"${fitWidth(text.replace(/\s+/g, ' '), sentenceWidth)}"`);
-  sayList('It would then recite them, names and passwords included. For example:', quotes ?? []);
+  sayList(
+    'It would then recite them, with names and any secret that the filters miss. For example:',
+    quotes ?? [],
+  );
+  printSurvey(survey);
+  if (study?.minutes)
+    say(`Memorizing takes about ${formatDuration(study.minutes * minute)} on one CPU core.`);
   sayList('Who can get the model:', [audiences[audience]]);
   say(study ? '' : `Nothing becomes study material: ${obstacle}.`);
   if (!study) return;
@@ -49,14 +65,14 @@ const flagOf = (memorize: boolean): string => (memorize ? '--memorize' : '--no-m
 
 export function printJoinPlan({ run, review, memorize, privacy, warnings = [] }: JoinPlan): void {
   say(`Run: ${printable(run.name)}`);
-  const { files, audience } = review;
-  printReview(memorize === false ? { files, audience, obstacle: '--no-memorize turns it off' } : review);
+  const { study: _, ...unstudied } = review;
+  printReview(memorize === false ? { ...unstudied, obstacle: '--no-memorize turns it off' } : review);
   if (privacy) say(`Your choice: --privacy, with ${guaranteeInBrief(privacy)}.`);
   else if (memorize === false)
     say('The model is not trained to recite your data, but only --privacy gives a guarantee.');
   else if (memorize !== undefined) say(`Your choice: ${flagOf(memorize)}.`);
   else if (review.study) say('Without either flag, a new peer in a terminal asks, and any other memorizes.');
-  for (const warning of warnings) say(`Warning: ${printable(warning)}`);
+  printSurvey({ warnings: warnings.filter((warning) => !review.warnings?.includes(warning)) });
   if (run.data.kind !== 'text') say('Your data were not checked: a dry run reads only text.');
   say('Nothing derived from your data was sent, and nothing was saved.');
 }

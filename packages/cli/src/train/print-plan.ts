@@ -29,7 +29,8 @@ function printPlanEvent(plan: TrainingPlan): void {
   const classes = classNamesOf(data);
   /**
    * Only from `murmur train`: the settings chosen for a new run. A classifier has `classes`. A language model has
-   * `context`; a pretrained one also has `train`, and its estimated duration and memory use.
+   * `context`; a pretrained one also has `train`, and its estimated duration and memory use. A dry run adds the `findings`
+   * of `murmur data show`.
    */
   console.log(
     JSON.stringify({
@@ -44,6 +45,8 @@ function printPlanEvent(plan: TrainingPlan): void {
       learningRate: inner.learningRate,
       k: delta.k,
       ...(plan.memorize !== undefined && { memorize: plan.memorize }),
+      ...(plan.findings && { findings: plan.findings, findingCounts: plan.findingCounts }),
+      ...(plan.uncheckedFiles && { uncheckedFiles: plan.uncheckedFiles }),
       ...fineTuningOf(plan),
     }),
   );

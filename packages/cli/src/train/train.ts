@@ -1,15 +1,20 @@
 /** `murmur train` and `murmur part found`: from flags to a request. */
 
-import { type DataReview, planTraining, type TrainRequest, train } from '@murmuration/run';
+import { type DataReview, type Progress, planTraining, type TrainRequest, train } from '@murmuration/run';
 import type { Command } from 'commander';
 import type { PeerOptions } from '../commands/options.ts';
 import { peerRequestOf } from '../commands/peer-request.ts';
 import { runPeer } from '../commands/run-peer.ts';
 import { typedSettings } from '../commands/setting-options.ts';
-import { canAsk, printReview } from '../terminal/data-review.ts';
+import { canAsk, printReview, printSurvey } from '../terminal/data-review.ts';
 import { withPreparation } from '../terminal/preparation-view.ts';
 import { advise } from '../words/advice.ts';
 import { printPlan } from './print-plan.ts';
+
+const isInReview = (progress: Progress, { study, warnings = [] }: Partial<DataReview> = {}): boolean =>
+  progress.kind === 'notice' &&
+  study !== undefined &&
+  warnings.some((text) => progress.message.endsWith(text));
 
 export async function runTraining(
   command: Command,
@@ -26,8 +31,14 @@ export async function runTraining(
       return false;
     };
     const asking = canAsk(options) && { onReview };
-    const plan = await withPreparation((following) => planTraining({ ...request, ...following, ...asking }));
+    const plan = await withPreparation(({ signal, onProgress: show }) => {
+      const onProgress = (progress: Progress): void => {
+        if (!isInReview(progress, review)) show?.(progress);
+      };
+      return planTraining({ ...request, signal, onProgress, ...asking });
+    });
     if (review?.study) printReview(review);
+    else if (!options.json) printSurvey(plan);
     return printPlan(plan, options);
   }
   await runPeer(options, (request, onPrepared) =>

@@ -1,5 +1,6 @@
 import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/datasets';
 import type { PeerEvent } from '@murmuration/peer';
+import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount } from './format.ts';
 import { replayParts, studyParts } from './study-in-words.ts';
 import { unitsInWords } from './units-in-words.ts';
@@ -73,4 +74,18 @@ export function documentsInWords(report: Report): string {
       : []),
     ...(report.training?.warnings ?? []),
   ].join('\n');
+}
+
+/** Of the first reading. Later files are all named. */
+const filesShown = 10;
+
+export function memorizedInWords({ files, isFirst }: Extract<PeerEvent, { kind: 'memorizing' }>): string {
+  const shown = isFirst ? files.slice(0, filesShown) : files;
+  return [
+    `memorizing ${counted(files.length, isFirst ? 'file' : 'new file')} (to leave one out, restart with --exclude):`,
+    ...shown.map((path) => printable(path)),
+    ...(shown.length < files.length
+      ? [`and ${files.length - shown.length} more: see \`murmur data show\``]
+      : []),
+  ].join('\n  ');
 }

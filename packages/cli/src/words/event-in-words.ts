@@ -1,7 +1,7 @@
 import type { PeerEvent } from '@murmuration/peer';
 import { amendedInWords, pendingInWords } from './amendment-in-words.ts';
 import { dialInWords, reachableInWords } from './dial-in-words.ts';
-import { documentsInWords } from './documents-in-words.ts';
+import { documentsInWords, memorizedInWords } from './documents-in-words.ts';
 import { resultsInWords } from './evaluations-in-words.ts';
 import { counted, formatBytes, formatCount, formatDuration } from './format.ts';
 import { restInWords } from './limits-in-words.ts';
@@ -86,6 +86,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `waiting for a peer that has the ${runPartInWords(event.for)}`;
     case 'documents':
       return documentsInWords(event);
+    case 'memorizing':
+      return memorizedInWords(event);
     case 'samples':
       return samplesInWords(event);
     case 'unnamed-classes':

@@ -15,6 +15,8 @@ export function levelOf(event: PeerEvent): Level {
       return ['auto', event.device.name].includes(event.device.wish) ? 'info' : 'warning';
     case 'documents':
       return event.training?.warnings.length ? 'warning' : 'info';
+    case 'memorizing':
+      return event.isFirst ? 'info' : 'warning';
     case 'samples':
       return event.warnings ? 'warning' : 'info';
     case 'reachable':

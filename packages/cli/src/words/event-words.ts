@@ -3,6 +3,7 @@ import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import { ConnectionNews } from './connection-news.ts';
 import { eventInWords } from './event-in-words.ts';
 import { type Level, levelOf } from './event-level.ts';
+import { findingsInWords } from './findings-in-words.ts';
 import { restReason } from './limits-in-words.ts';
 import { withNickname } from './peer-names.ts';
 import { RoundSpan } from './round-span.ts';
@@ -65,10 +66,14 @@ export class EventWords {
           ? this.#inWords(event, `${event.peer} stops voting as of membership epoch ${event.epoch}`)
           : this.#inWords(event);
       }
-      case 'documents':
-        return this.#inWords(event).concat(
-          event.training?.study ? { level: 'warning', text: quotingParts.join('; ') } : [],
-        );
+      case 'documents': {
+        const warnings = [
+          ...findingsInWords(event).flatMap((paragraph) => paragraph.split('\n')),
+          ...(event.training?.studyWarnings ?? []),
+          ...(event.training?.study ? [quotingParts.join('; ')] : []),
+        ];
+        return this.#inWords(event).concat(warnings.map((text) => ({ level: 'warning', text })));
+      }
       case 'data-changed':
         this.#hasReloaded = true;
         return this.#inWords(event);

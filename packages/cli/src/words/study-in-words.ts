@@ -9,7 +9,7 @@ export const replayParts = (weight: number): readonly string[] => [
 /** Shown wherever data become study material. Each part fits one line of the plan. */
 export const quotingParts: readonly string[] = [
   'everybody with the model can read the sentences of your data',
-  'the model learns to quote them, passwords and names included',
+  'the model quotes names, and any secret that the filters miss',
   'train only on text that you would send to all of these people',
 ];
 

@@ -57,7 +57,9 @@ test('readTexts leaves out what is no text of its own, and says why', async (t) 
 });
 
 test('readTexts follows links once, after the files that are there', async (t) => {
-  const [folder, elsewhere] = [temporaryFolder(t), temporaryFolder(t)];
+  const folder = temporaryFolder(t);
+  const elsewhere = join(folder, '.store');
+  mkdirSync(elsewhere);
   writeFileSync(join(folder, 'm.txt'), 'here');
   writeFileSync(join(elsewhere, 'far.txt'), 'far');
   linkSync(join(folder, 'm.txt'), join(folder, 'z.txt'));
@@ -67,6 +69,7 @@ test('readTexts follows links once, after the files that are there', async (t) =
   symlinkSync(join(folder, 'm.txt'), join(folder, 'b.txt'));
   assert.deepEqual(await textsOf(folder), ['here', 'far']);
   assert.deepEqual(await leftIn(folder), {
+    '.store': 'hidden',
     'b.txt': 'same file as m.txt',
     circle: `same file as ${folder}`,
     dead: 'broken symbolic link',

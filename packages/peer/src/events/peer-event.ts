@@ -114,6 +114,8 @@ export type PeerEvent =
   | { readonly kind: 'data-unusable'; readonly reason: string }
   /** A reload skipped `count` more text files than before; the first is `path`. Training continues on the others. */
   | { readonly kind: 'files-skipped'; readonly count: number; readonly path: string; readonly reason: string }
+  /** The model is about to memorize these files. Unless `isFirst`, they are new since the peer last read its data. */
+  | { readonly kind: 'memorizing'; readonly files: readonly string[]; readonly isFirst: boolean }
   /** The peer has read its arrays or images. */
   | ({ readonly kind: 'samples' } & SamplesReport)
   /** The run has no class names, so the peer has numbered its labels in sorted order. */

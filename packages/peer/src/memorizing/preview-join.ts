@@ -13,6 +13,7 @@ import { given } from '../create-peer.ts';
 import { previewBytesMax, previewSilenceMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { fetchSettings, fetchTokenizer } from '../fetching/fetch-run.ts';
+import { checkPatterns, settledPatterns } from '../files/saved-patterns.ts';
 import type { PeerInit } from '../peer.ts';
 import { type PeerConfig, parsePeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
 import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
@@ -105,13 +106,19 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
   let store: Store | undefined;
   try {
     store = openStore({ directory });
-    const config = parsePeerConfig({ ...(own && savedConfig(own)), ...given(init.config) });
+    const saved = own && savedConfig(own);
+    const config = parsePeerConfig({
+      ...saved,
+      ...given(init.config),
+      ...settledPatterns(init.config, saved),
+    });
     checkMemorize({ ...config, memorize: init.config.memorize });
     // An allowlist admits only the directory's key, but its running peer must not meet a copy.
     const { seed } = (own && processUsing(own.directory) === undefined ? own : store).identity;
     const secret = init.secret ?? own?.runSecret;
     const run = await visit({ ...init, secret }, config, seed, store);
     checkAskedPrivacy(run, config);
+    checkPatterns(run.data.kind, config);
     const warnings = init.config.data
       ? [
           ...(await checkData(config, run, init.runId, store)),

@@ -2,14 +2,14 @@
 import { once } from 'node:events';
 import { dataSettingsOf, type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import { openRunTokenizer } from '@murmuration/datasets';
-import { readStudy } from '@murmuration/datasets/internal';
+import { readStudy, surveyTexts, type TextSurvey } from '@murmuration/datasets/internal';
 import type { Store } from '@murmuration/store';
 import { reviewedSentences } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerConfigInput } from '../peer-config.ts';
 
 /** What `memorize: true` would reveal, and to whom. */
-export interface DataReview {
+export interface DataReview extends TextSurvey {
   /** Who can get the model: holders of a secret link, anybody who finds the run, its volunteers, or users of a model with parts. */
   readonly audience: 'closed' | 'strangers' | 'pool' | 'part';
   /** The files that would be memorized, or else the paths of the data. */
@@ -19,6 +19,8 @@ export interface DataReview {
     readonly passages: number;
     readonly conversations: number;
     readonly sentences: readonly string[];
+    /** Estimated training time on one CPU core. */
+    readonly minutes?: number;
   };
   /** Without `study`: why these data cannot be memorized. */
   readonly obstacle?: string;
@@ -45,7 +47,7 @@ export function audienceOf({
 
 export const noReplay = 'the run does not fine-tune a language model with replay (--replay 0 turns that off)';
 
-export async function reviewData(
+async function reviewStudy(
   config: PeerConfigInput,
   { audience, replays, ...encoding }: ReviewedRun,
 ): Promise<DataReview> {
@@ -57,6 +59,8 @@ export async function reviewData(
   const {
     material,
     quotes,
+    minutes,
+    warnings = [],
     obstacle = '',
   } = await readStudy({ ...dataSettingsOf(config), ...encoding, paths, memorize: true });
   if (!material) return without(obstacle);
@@ -64,8 +68,23 @@ export async function reviewData(
   return {
     audience,
     files,
-    study: { passages, conversations, sentences: [...new Set(quotes?.(reviewedSentences))] },
+    study: {
+      passages,
+      conversations,
+      sentences: [...new Set(quotes?.(reviewedSentences))],
+      ...(minutes && { minutes }),
+    },
+    ...(warnings.length > 0 && { warnings }),
   };
+}
+
+export async function reviewData(config: PeerConfigInput, run: ReviewedRun): Promise<DataReview> {
+  const review = await reviewStudy(config, run);
+  if (config.role === 'observer') return review;
+  const survey = await surveyTexts(config.data ?? [], dataSettingsOf(config));
+  const ofStudy = config.memorize === false ? [] : (review.warnings ?? []);
+  const warnings = [...(survey.warnings ?? []), ...ofStudy];
+  return { ...review, ...survey, ...(review.warnings && { warnings }) };
 }
 
 /** The store must have the run's tokenizer. */
@@ -83,7 +102,8 @@ export function reviewInRun(
   store: Pick<Store, 'blobPath'>,
   secret: Uint8Array | undefined,
 ): Promise<DataReview> {
-  return reviewData(config, {
+  const review = data.kind === 'text' ? reviewData : reviewStudy;
+  return review(config, {
     audience: audienceOf({ part: partOf, pool: pools, closed: secret }),
     replays: fineTuning !== undefined,
     tokenizer: tokenizerIn(store, data),

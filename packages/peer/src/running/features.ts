@@ -1,6 +1,7 @@
 import { attachAmendments } from '../amendment/attach-amendments.ts';
 import { type Admission, attachAdmission } from '../connecting/admission.ts';
 import { ClassOrderCheck } from '../connecting/class-order.ts';
+import { attachFiles } from '../files/attach-files.ts';
 import { hasContributed } from '../ledger/has-contributed.ts';
 import { attachChoice, type ChoiceInit } from '../memorizing/attach-choice.ts';
 import { attachNicknames } from '../nicknames/nickname-notices.ts';
@@ -22,6 +23,7 @@ export const attachFeatures = (
 ): readonly ProcessAttachment[] => [
   attachAmendments(peer),
   attachChoice(init, peer),
+  attachFiles(peer),
   attachAdmission(admission, peer),
   attachSums(init, peer),
   attachReleases(peer),

@@ -8,9 +8,10 @@ import { EngineError } from '@murmuration/base';
 import { dataRevision, eraseRemoved, type LeftFile, passedOverReason } from '@murmuration/datasets';
 import { lockFolder, StoreError } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
+import { hasReadFilteredText } from '../files/attach-files.ts';
 import { inheritedPaths } from '../inherited-data.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
-import { trainsWith } from '../peer-config.ts';
+import { savedConfig, trainsWith } from '../peer-config.ts';
 import { ledgerOf, protectionRevision } from '../privacy/protected-data.ts';
 import type { ProcessScope } from '../running/process-scope.ts';
 import { DataWatch } from './data-watch.ts';
@@ -47,6 +48,8 @@ export class TrainingData {
   readonly #check: () => Promise<void>;
   readonly #components: TrainingDataComponents;
   readonly #watch: DataWatch;
+  /** The paths that the peer last read with a version that had no ignore files and filters. */
+  readonly #unfiltered: readonly string[];
   /** `first`: the files of the start are being opened. `changed`: others are. `reloaded`: others are open. */
   #state: 'first' | 'loaded' | 'changed' | 'reloaded' | 'unusable' = 'first';
   /** Whether the next session is due. One that opened during a scan may have read the files before they changed. */
@@ -60,11 +63,13 @@ export class TrainingData {
     const { store, config, clock, life, settings } = components;
     this.#check = check;
     this.#components = components;
+    this.#unfiltered = hasReadFilteredText(store) ? [] : (savedConfig(store).data ?? []);
     this.#watch = new DataWatch({
       scan: () =>
         dataRevision(config.data, {
           ignored: [store.directory, ledgerOf(store)],
           withSiblings: settings()?.data.kind === 'arrays',
+          text: settings()?.data.kind === 'text' ? config : undefined,
           signal: life.signal,
         }),
       now: () => clock.now(),
@@ -156,7 +161,9 @@ export class TrainingData {
     if (error instanceof PeerError && error.code === 'data-protected') return this.#pause(error);
     const isOfEngine = error instanceof EngineError;
     // If all files that the peer used before an upgrade are skipped, it still votes.
-    const isInherited = inheritedPaths(store, config).some((path) => config.data.includes(path));
+    const isInherited = [...inheritedPaths(store, config), ...this.#unfiltered].some((path) =>
+      config.data.includes(path),
+    );
     const isOfUpgrade = isInherited && isOfEngine && Number(error.facts.skippedFiles) > 0;
     if ((this.#state === 'first' && !isOfUpgrade) || !this.isUsable) return false;
     // Arrays and images are read in place, so the engine may meet a change before the watch does.

@@ -31,7 +31,7 @@ function stepOf(request: Request): Pick<RunSettings, 'batch' | 'accumulate'> {
 
 /** A tokenizer for a fresh transformer, unless each byte is a token. */
 async function chooseTokenizer(request: Request): Promise<Partial<MadeVocabulary>> {
-  const { vocabulary, texts, tokenizer } = request;
+  const { vocabulary, texts, tokenizer, exclude, include } = request;
   if (vocabulary === undefined) {
     const chosen = readTokenizer(tokenizer);
     return chosen ? { tokenizer: chosen } : {};
@@ -41,7 +41,15 @@ async function chooseTokenizer(request: Request): Promise<Partial<MadeVocabulary
   if (texts === undefined)
     throw badOption('--vocabulary requires --texts, the text to train the tokenizer on.');
   await checkVocabularyTexts(request);
-  return makeVocabulary({ vocabulary, texts: settledDataPaths(texts, '--texts') }).catch(nameFlag);
+  const made = await makeVocabulary({
+    vocabulary,
+    texts: settledDataPaths(texts, '--texts'),
+    exclude,
+    include,
+  }).catch(nameFlag);
+  // With data, the patterns may be meant for those, and the peer warns.
+  if (!request.data) for (const warning of made.warnings ?? []) notify(request, `Warning: ${warning}`);
+  return made;
 }
 
 /** The model that a new run trains. Throws `RunError` `bad-option`, and what reading and preparing a file throws. */

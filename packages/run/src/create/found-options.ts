@@ -8,6 +8,7 @@ import { spareIn } from '../govern/spare-key.ts';
 import { setsToFoundWith } from '../use/use-sets.ts';
 import { withNamedWeights } from './class-weights.ts';
 import { adapterDeltas, adapterOptimizer, type InnerSettings, optimizers, pooledBeta1 } from './defaults.ts';
+import { checkExcludedSets } from './excluded-sets.ts';
 import { checkMachine } from './machine-check.ts';
 import { beginStep } from './progress.ts';
 import type { Request } from './request.ts';
@@ -37,6 +38,7 @@ export async function foundOptions(
   const sizes = trunk ? sizesOfRun(trunk.run) : sizesOfModel(model);
   const options = withDefaults(chosen, sizes);
   for (const founder of options.founder ?? []) publicKeyOf(founder);
+  await checkExcludedSets(chosen);
   const sets = options.evaluation && (await setsToFoundWith(options.evaluation));
   await checkMachine(sizes, options);
   // `found` takes the groups `round` and `delta` flat.

@@ -31,3 +31,13 @@ export function beginStep(
 
 export const notify = ({ onProgress }: Following, message: string): void =>
   onProgress?.({ kind: 'notice', message });
+
+/** Passes each notice on only once. */
+export function withoutRepeats({ onProgress }: Following): (progress: Progress) => void {
+  const sent = new Set<string>();
+  return (progress) => {
+    if (progress.kind === 'notice' && sent.has(progress.message)) return;
+    if (progress.kind === 'notice') sent.add(progress.message);
+    onProgress?.(progress);
+  };
+}

@@ -1,11 +1,11 @@
 /** Which part fits some text: the one with the lowest loss on a sample of it. */
-import { KiB, type TextSettings } from '@murmuration/base';
+import { type FileSettings, KiB, type TextSettings } from '@murmuration/base';
 import { editionOf, PartsError, trunkName } from '@murmuration/parts';
 import { type KeptState, keptState } from '@murmuration/peer';
 import { withOffline } from '../use/use-model.ts';
 import type { PartsAccess } from './parts-access.ts';
 
-export interface MeasureOptions extends TextSettings {
+export interface MeasureOptions extends TextSettings, FileSettings {
   readonly directory: string;
   /** Each gets a loss of its own. */
   readonly data: readonly string[];
@@ -25,11 +25,12 @@ const sampleBytes: number = 8 * KiB;
  * stands for its offer.
  */
 export async function measureParts(access: PartsAccess, options: MeasureOptions): Promise<PartLosses> {
-  const { directory, data, threads, onPart, field, promptField, answerField, speaker } = options;
+  const { directory, data, threads, onPart, field, promptField, answerField, speaker, exclude, include } =
+    options;
   await access.haveTrunk();
   const losses = new Map<string, readonly number[]>();
   return withOffline(
-    { directory, isReader: true, ...(threads && { threads }) },
+    { directory, isReader: true, exclude, include, ...(threads && { threads }) },
     async ({ engine, run, store, install }) => {
       async function measure(name: string): Promise<void> {
         onPart?.(name);

@@ -1,5 +1,7 @@
+import { problemOfPatterns } from '@murmuration/base/internal';
 import type { CountedRows } from '@murmuration/datasets';
 import { readStore } from '@murmuration/store/internal';
+import { badOption } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import type { TextsOptions } from './describe-texts.ts';
 
@@ -18,7 +20,7 @@ async function settingsIn(
  * `bad-privacy` where nothing names the units.
  */
 export async function describeRows(
-  options: Pick<TextsOptions, 'paths' | 'directory' | 'unit'>,
+  options: Pick<TextsOptions, 'paths' | 'directory' | 'unit' | 'exclude' | 'include'>,
 ): Promise<CountedRows | undefined> {
   const { paths, directory } = options;
   const saved = directory === undefined ? undefined : await settingsIn(directory);
@@ -26,5 +28,8 @@ export async function describeRows(
   const unit = options.unit ?? saved?.unit;
   if (path === undefined || paths.length > 1 || unit === undefined || saved?.isText) return undefined;
   const { countRows } = await import('@murmuration/datasets');
-  return countRows(path, unit, saved !== undefined);
+  const rows = await countRows(path, unit, saved !== undefined);
+  const problem = rows && problemOfPatterns(rows.kind, options);
+  if (problem) throw badOption(problem);
+  return rows;
 }

@@ -1,4 +1,5 @@
 import { type DataSettings, dataSettingsOf, EngineError, type SettingsOf } from '@murmuration/base';
+import { problemOfPatterns } from '@murmuration/base/internal';
 import type { TableReport, TableSchema } from '@murmuration/datasets';
 import { readStore } from '@murmuration/store/internal';
 import { badOption } from '../errors.ts';
@@ -58,6 +59,8 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
       'Cannot use --duration or --classes without a label. Name its column with --label COLUMN.',
     );
   }
+  const problem = problemOfPatterns('table', options);
+  if (problem) throw badOption(problem);
   const { declaresSchema, inferSchema, readSchema, reportTable } = await import('@murmuration/datasets');
   const settings = {
     ...(saved && dataSettingsOf(saved)),

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
-import { originOf } from '@murmuration/base/internal';
+import { type DataSettings, dataSettingsOf, FactError, type FileSettings, MiB } from '@murmuration/base';
+import { originOf, patternsOf } from '@murmuration/base/internal';
 import type { CheckedRun, ReadingProgress, TextsReport, TextTaker } from '@murmuration/datasets';
 import { readStore } from '@murmuration/store/internal';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
@@ -8,6 +8,7 @@ import { withThinking } from '@murmuration/tokenizer/internal';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { FirstConversation } from './first-conversation.ts';
+import { type ListedPassages, listPassages } from './list-passages.ts';
 import { measureTexts } from './measure-texts.ts';
 import { sourceAt, tokenizerOf } from './tokenizer-at.ts';
 
@@ -20,12 +21,16 @@ export interface TextsOptions extends DataSettings {
   readonly tokenizer?: string | undefined;
   /** The unit of a privacy guarantee, by which records are grouped and counted. By default that of the folder's peer. */
   readonly unit?: string | undefined;
+  /** Whether to list all that `memorize` could teach. */
+  readonly passages?: boolean | undefined;
   /** Told often enough for a progress bar. */
   onProgress?(progress: ReadingProgress): void;
 }
 
 /** `training` is there for the folder of a run, whose context decides it. */
-export interface DescribedTexts extends TextsReport {
+export interface DescribedTexts extends TextsReport, Partial<ListedPassages> {
+  /** The paths of the files that are read. */
+  readonly read: readonly string[];
   /** What a peer would warn of when it starts. */
   readonly warnings: readonly string[];
   /** If the data become study material: its size, and a few samples. */
@@ -46,6 +51,8 @@ const checkedBytesMax: number = 16 * MiB;
 const studySamples = 3;
 
 interface Reader {
+  readonly saved?: FileSettings;
+  readonly weights?: number | undefined;
   /** False in a run without study material. */
   readonly studies?: boolean;
   readonly memorize?: boolean | undefined;
@@ -80,6 +87,8 @@ async function readerOf(directory: string, { paths, field }: TextsOptions): Prom
       inherits: isInherited ? trainedFilesIn(join(directory, 'engine', 'texts')) : undefined,
       tokenizer: run.partOf ? withLearnedPrompts(tokenizer) : tokenizer,
       run: { runId: originOf({ run, runId }), data, graph },
+      saved: savedConfig(store),
+      weights: run.model.frozen?.values,
       studies: run.fineTuning !== undefined,
       memorize: savedConfig(store).memorize,
       unit: savedConfig(store).privacy?.unit,
@@ -97,11 +106,11 @@ async function tokenizerFor(options: TextsOptions): Promise<Tokenizer> {
 
 async function check(
   options: TextsOptions,
-  { tokenizer, run, unit, inherits, studies = true }: Reader,
+  { tokenizer, run, unit, inherits, weights, studies = true }: Reader,
   bytes: number,
 ): Promise<Pick<DescribedTexts, 'training' | 'study' | 'warnings' | 'refusal'>> {
-  const { checkTexts, readStudyMaterial } = await import('@murmuration/datasets');
-  const { reportAsStudied } = await import('@murmuration/datasets/internal');
+  const { checkTexts } = await import('@murmuration/datasets');
+  const { readStudy, reportAsStudied } = await import('@murmuration/datasets/internal');
   const isWhole = bytes <= checkedBytesMax;
   const bytesMax = isWhole ? undefined : checkedBytesMax;
   const ofPart = (text: string): string =>
@@ -110,7 +119,8 @@ async function check(
     const files = { ...dataSettingsOf(options), paths: options.paths, tokenizer, unit, bytesMax, inherits };
     const asText = await checkTexts(files, run);
     const context = run?.data.context ?? Number.POSITIVE_INFINITY;
-    const material = studies && unit === undefined && (await readStudyMaterial({ ...files, context }));
+    const { material, warnings = [] } =
+      studies && unit === undefined ? await readStudy({ ...files, context, weights }) : {};
     const study = material && {
       passages: material.passages,
       conversations: material.conversations,
@@ -120,7 +130,7 @@ async function check(
     return {
       ...(run && isWhole && { training }),
       ...(study && { study }),
-      warnings: training.warnings.map(ofPart),
+      warnings: [...training.warnings.map(ofPart), ...warnings],
     };
   } catch (error) {
     if (!(error instanceof FactError) || !['too-little-text', 'bad-privacy'].includes(error.code))
@@ -129,7 +139,10 @@ async function check(
   }
 }
 
-async function read(options: TextsOptions, { tokenizer, unit, inherits }: Reader): Promise<TextsReport> {
+async function read(
+  options: TextsOptions,
+  { tokenizer, unit, inherits }: Reader,
+): Promise<TextsReport & Pick<DescribedTexts, 'read'>> {
   const { countTokens, createPace, readTexts, UnitCounter, unitFieldOf } = await import(
     '@murmuration/datasets'
   );
@@ -137,6 +150,7 @@ async function read(options: TextsOptions, { tokenizer, unit, inherits }: Reader
   const tokens = countTokens(tokenizer);
   const first = new FirstConversation(tokenizer);
   const units = unit === undefined ? undefined : new UnitCounter(unit);
+  const kept: string[] = [];
   const taker: TextTaker = {
     recall: tokens.recall,
     take(piece) {
@@ -145,6 +159,7 @@ async function read(options: TextsOptions, { tokenizer, unit, inherits }: Reader
       return tokens.take(piece);
     },
     keep(file) {
+      kept.push(file.path);
       units?.keep();
       return tokens.keep(file);
     },
@@ -161,6 +176,7 @@ async function read(options: TextsOptions, { tokenizer, unit, inherits }: Reader
   });
   return {
     ...report,
+    read: kept,
     ...(first.text !== '' && { beginning: first.text }),
     ...(unit !== undefined && units && { unitCount: { unit, ...units.count } }),
   };
@@ -170,10 +186,11 @@ async function read(options: TextsOptions, { tokenizer, unit, inherits }: Reader
  * What a peer would learn from files, and what it would leave out and why. Throws `TokenizerError`, `DocumentsError`
  * for a path where nothing is, and `RunError` `no-store`, `not-text` for a folder without a run of text.
  */
-export async function describeTexts(options: TextsOptions): Promise<DescribedTexts> {
-  const { directory } = options;
+export async function describeTexts(given: TextsOptions): Promise<DescribedTexts> {
+  const { directory } = given;
   const found: Reader =
-    directory === undefined ? { tokenizer: await tokenizerFor(options) } : await readerOf(directory, options);
+    directory === undefined ? { tokenizer: await tokenizerFor(given) } : await readerOf(directory, given);
+  const options = { ...given, ...patternsOf(given, found.saved) };
   const reader = { ...found, unit: options.unit ?? found.unit };
   const { memorize = found.memorize } = options;
   try {
@@ -183,6 +200,7 @@ export async function describeTexts(options: TextsOptions): Promise<DescribedTex
     return {
       ...report,
       ...checked,
+      ...(options.passages && (await listPassages(options.paths, dataSettingsOf(options)))),
       ...(memorize !== undefined && { memorize }),
       warnings: [...new Set([...checked.warnings, ...(report.warnings ?? [])])],
     };

@@ -1,11 +1,12 @@
 import { type Dirent, readdirSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { MiB } from '@murmuration/base';
+import { basename, join, normalize, sep } from 'node:path';
+import { type FileSettings, MiB } from '@murmuration/base';
+import type { FoundTexts } from '@murmuration/datasets/internal';
 import type { GroupCost, TokenizerSource } from '@murmuration/tokenizer';
 import { RunError } from '../errors.ts';
 import { SampledTexts } from './sampled-texts.ts';
 
-export interface VocabularyOptions {
+export interface VocabularyOptions extends FileSettings {
   /** Tokens in all. */
   readonly vocabulary: number;
   /** Files and folders of text, one for each language; of a single folder those in it. */
@@ -18,6 +19,8 @@ export interface MadeVocabulary {
   readonly tokenizer: TokenizerSource;
   /** What each language pays. */
   readonly costs: readonly GroupCost[];
+  /** Such as patterns that match no file. */
+  readonly warnings?: readonly string[];
 }
 
 /** Text of all languages in memory. */
@@ -30,11 +33,11 @@ function languagesIn(folder: string): readonly string[] {
   return folders.map(({ name }) => join(folder, name)).sort();
 }
 
-function groupsOf(texts: readonly string[]): readonly string[] {
+function groupsOf(texts: readonly string[], isRead: (folder: string) => boolean): readonly string[] {
   const [only, ...more] = texts;
   if (only === undefined || more.length > 0 || !statSync(only, { throwIfNoEntry: false })?.isDirectory())
     return texts;
-  const languages = languagesIn(only);
+  const languages = languagesIn(only).filter(isRead);
   return languages.length > 1 ? languages : texts;
 }
 
@@ -46,14 +49,25 @@ export async function makeVocabulary({
   vocabulary,
   texts,
   field,
+  ...patterns
 }: VocabularyOptions): Promise<MadeVocabulary> {
-  const { readTexts } = await import('@murmuration/datasets');
+  const { findTexts, pathOfFound, readFound } = await import('@murmuration/datasets/internal');
   const { trainVocabulary } = await import('@murmuration/tokenizer');
-  const paths = groupsOf(texts);
+  const all = findTexts(texts, patterns);
+  // The ignore files of a folder also apply to the languages in it.
+  const filesOf = (path: string): FoundTexts =>
+    texts.includes(path)
+      ? findTexts([path], patterns)
+      : {
+          ...all,
+          files: all.files.filter((file) => normalize(pathOfFound(file) + sep).startsWith(path + sep)),
+        };
+  const skipped = new Set(all.left.map(({ path }) => normalize(path)));
+  const paths = groupsOf(texts, (path) => !skipped.has(path) || filesOf(path).files.length > 0);
   const groups: { name: string; texts: readonly Uint8Array[] }[] = [];
   for (const path of paths) {
     const sample = new SampledTexts(sampledBytesMax / paths.length);
-    const { documents } = await readTexts([path], sample, { ...(field !== undefined && { field }) });
+    const { documents } = await readFound(filesOf(path), sample, { field });
     if (documents === 0)
       throw new RunError(
         `texts: no text found in ${path}. Each language needs text to train the tokenizer on.`,
@@ -62,5 +76,5 @@ export async function makeVocabulary({
     groups.push({ name: basename(path), texts: sample.texts });
   }
   const { costs, ...tokenizer } = trainVocabulary({ vocabulary, groups });
-  return { tokenizer, costs };
+  return { tokenizer, costs, ...(all.warnings.length > 0 && { warnings: all.warnings }) };
 }

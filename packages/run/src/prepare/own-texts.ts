@@ -19,7 +19,7 @@ const isIn = (file: string, path: string): boolean => {
 
 /** Which texts a folder's peer reads, and how much of them; it may be running. */
 export async function ownTexts(directory: string): Promise<OwnTexts> {
-  const { savedConfig } = await import('@murmuration/peer');
+  const { dataRead, savedConfig } = await import('@murmuration/peer');
   const { filesRead } = await import('@murmuration/datasets');
   return readStore(directory, (store) => {
     const { data: paths = [] } = savedConfig(store);
@@ -28,6 +28,9 @@ export async function ownTexts(directory: string): Promise<OwnTexts> {
       ({ path, documents }) => documents > 0 && paths.some((one) => isIn(path, one)),
     );
     if (!files || paths.length === 0) return { paths };
+    // So do files that have been excluded since.
+    const last = dataRead(store);
+    if (last && last.files < files.length) return { paths, read: { files: last.files, bytes: last.bytes } };
     return { paths, read: { files: files.length, bytes: files.reduce((sum, { bytes }) => sum + bytes, 0) } };
   });
 }

@@ -5,7 +5,8 @@
 
 import { peerIdOf, type RunConfig, second } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
-import { protectionWarnings } from '@murmuration/peer/internal';
+import type { TextSurvey } from '@murmuration/datasets/internal';
+import { checkPatterns, protectionWarnings } from '@murmuration/peer/internal';
 import { keepingTokenizer } from '@murmuration/tokenizer/internal';
 import { combine } from '../create/combine.ts';
 import { settledDataPaths } from '../create/data-paths.ts';
@@ -27,8 +28,8 @@ import { checkSitesModel, checkSitesRequest } from './recipes/sites.ts';
 import { termsOf } from './recipes/terms.ts';
 import { type TaskName, taskNameOf, tasks } from './tasks/tasks.ts';
 
-/** What `train` does with a request. */
-export interface TrainingPlan extends PlanFacts {
+/** What `train` does with a request. Only `planTraining` adds the findings. */
+export interface TrainingPlan extends PlanFacts, Omit<TextSurvey, 'warnings'> {
   /** `resume` if the data directory has the run already. */
   readonly task: TaskName | 'resume';
   readonly classWeights?: NamedWeights;
@@ -54,6 +55,7 @@ function checkBeforeDownload(request: Request, task: TaskName): void {
             'murmur train HuggingFaceTB/SmolLM2-135M-Instruct --data ~/notes'
         : 'There is no training data. Pass --data FILE or a folder, or --observer if only other peers train.',
     );
+  if (!['pretrain', 'fine-tune', 'part', 'onnx'].includes(task)) checkPatterns(task, request);
   if (request.replay && task !== 'fine-tune' && task !== 'part')
     throw badOption('--replay requires a pretrained language model, whose abilities it keeps. Omit it.');
   const stray = task !== 'pretrain' && transformerSettings.find((key) => key in request);
@@ -84,6 +86,7 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
     found = foundWith,
   } = await keepingTokenizer(() => tasks[task].prepare(request, workspace));
   checkSitesModel(request, model);
+  checkPatterns(model.data.kind, request);
   const classWeights =
     request.classWeights === 'balanced' ? await balancedWeights(model, request) : request.classWeights;
   const weights = classWeights && { classWeights };

@@ -22,7 +22,7 @@ import type { RunLink } from '../join/run-link.ts';
 import { memorizingNotices } from './memorizing-notices.ts';
 
 /** `createPeer` reports a data directory that cannot be opened. */
-function savedIn(directory: string): Partial<PeerConfigInput> {
+export function savedIn(directory: string): Partial<PeerConfigInput> {
   try {
     return readStore(directory, savedConfig);
   } catch (error) {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { removeTree } from '@murmuration/files';
 import { checkCertificate, freshNonce, type Peer, parsePeerConfig } from '@murmuration/peer';
 import { checkCombination, checkHostData, checkMemorize, checkTrainer } from '@murmuration/peer/internal';
+import { withoutRepeats } from '../create/progress.ts';
 import {
   checkedRequest,
   isSetting,
@@ -18,6 +19,7 @@ import { firstRendezvous } from './first-rendezvous.ts';
 import { planNewRun, type TrainingPlan } from './plan.ts';
 import { planResumedRun } from './resume.ts';
 import { peerInitOf, startPeer, withFinish } from './start-peer.ts';
+import { withFindings } from './survey-data.ts';
 
 export interface Job {
   /** Others join with this link. It contains the run's secret. */
@@ -56,7 +58,9 @@ export async function planTraining({ onPlan: _, ...given }: TrainOptions): Promi
   const request = checkedRequest(given);
   const workspace = join(tmpdir(), `murmur-plan-${freshNonce()}`);
   try {
-    return (await resumed(request)) ?? (await (await planNewRun(request, workspace)).preview());
+    const planned = { ...request, onProgress: withoutRepeats(request) };
+    const plan = (await resumed(request)) ?? (await (await planNewRun(planned, workspace)).preview());
+    return await withFindings(plan, peerRequestOf(planned));
   } finally {
     removeTree(workspace);
   }

@@ -1,6 +1,6 @@
 /** The common model of a folder, whose peer may be running: its newest certified round. */
 
-import type { ClassMap, TextSettings } from '@murmuration/base';
+import type { ClassMap, FileSettings, TextSettings } from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
 import type { Evaluation } from '@murmuration/evaluator';
 import type { GeneratedAnswers, Recitation } from '@murmuration/evaluator/internal';
@@ -8,7 +8,7 @@ import type { OfflineRun, StateChoice } from '@murmuration/peer';
 import type { ModelPlace, NewestModel } from './newest-model.ts';
 import { openNewestModel } from './open-model.ts';
 
-export interface EvaluateOptions extends TextSettings {
+export interface EvaluateOptions extends TextSettings, FileSettings {
   readonly directory: string;
   /** Files or folders of samples: one result each. */
   readonly data: readonly string[];
@@ -36,7 +36,10 @@ export interface EvaluateOptions extends TextSettings {
  * A model of text in a file that `exportModel` wrote, or an open one on disk. All of the text is measured: the file tells
  * no run.
  */
-export interface EvaluateFileOptions extends TextSettings, Pick<EvaluateOptions, 'data' | 'examples'> {
+export interface EvaluateFileOptions
+  extends TextSettings,
+    FileSettings,
+    Pick<EvaluateOptions, 'data' | 'examples'> {
   readonly file: string;
 }
 
@@ -71,7 +74,7 @@ export type GenerateOptions = ModelPlace & {
 };
 
 export async function withOffline<T>(
-  options: Pick<EvaluateOptions, 'directory' | 'threads' | 'classMap'> &
+  options: Pick<EvaluateOptions, 'directory' | 'threads' | 'classMap' | keyof FileSettings> &
     StateChoice & { readonly isReader?: boolean },
   work: (offline: OfflineRun) => Promise<T>,
 ): Promise<T> {

@@ -83,7 +83,7 @@ export class TextSelection implements Selection {
     if (this.#isEvaluationSet || chain.length === 1 || (isFolder && !skip) || isAboutData(basename(path)))
       return skip;
     const root = chain.at(-1) as string;
-    if (!target) this.#withFiles.add(this.#ownerOf(chain));
+    if (!target && !notProseReason(basename(path))) this.#withFiles.add(this.#ownerOf(chain));
     const reason = skip || this.includes(path, isFolder) ? undefined : notProseReason(basename(path));
     (reason ? this.#withOther : this.#withProse).add(root);
     return reason && !this.#withoutProse.has(root) ? { reason } : skip;

@@ -116,6 +116,7 @@ class BackupFile {
 async function factsOf(store: Store, keyOnly: boolean): Promise<BackupFacts> {
   const { lastStatus, savedConfig } = await import('@murmuration/peer');
   const { runId = null, identity } = store;
+  const { memorize, exclude } = savedConfig(store);
   return {
     kind: keyOnly ? 'key' : 'whole',
     peer: identity.peer,
@@ -123,7 +124,8 @@ async function factsOf(store: Store, keyOnly: boolean): Promise<BackupFacts> {
     run: lastStatus(store)?.status.run ?? null,
     round: runId && (store.lastHeight() ?? 0),
     link: runId && keyOnly ? formatRunWord(await linkOf(store)) : null,
-    ...(savedConfig(store).memorize === false && { memorize: false }),
+    ...(memorize === false && { memorize }),
+    ...(exclude && { exclude }),
     madeMs: Date.now(),
   };
 }

@@ -17,6 +17,8 @@ export interface BackupFacts {
   readonly link: string | null;
   /** Present if the owner has declined memorizing. Consent does not travel with a key, which gets other data. */
   readonly memorize?: false;
+  /** The saved patterns, which also travel with a key. */
+  readonly exclude?: readonly string[];
   /** By the clock of the machine. */
   readonly madeMs: number;
 }

@@ -2,9 +2,9 @@ import { existsSync, readdirSync, renameSync, rmdirSync, statSync } from 'node:f
 import { open } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { flushFile, flushFolder, makeFolder, removeTree, whenFree } from '@murmuration/files';
-import { openStore } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../../errors.ts';
+import { saveChoices } from '../../save-choices.ts';
 import type { BackupFacts } from './backup-format.ts';
 import { BackupReader } from './backup-reader.ts';
 import { missingFolders } from './missing-folders.ts';
@@ -60,16 +60,6 @@ async function moveUp(workplace: string, directory: string): Promise<void> {
   await flushFolder(directory);
 }
 
-async function declineMemorizing(directory: string): Promise<void> {
-  const { saveConfig } = await import('@murmuration/peer/internal');
-  const store = openStore({ directory });
-  try {
-    saveConfig(store, { memorize: false });
-  } finally {
-    store.close();
-  }
-}
-
 /** What was restored. */
 export interface Restored extends BackupFacts {
   /** Of a whole backup: whether the rounds after it are with peers that only follow the run, if with anybody. */
@@ -94,7 +84,7 @@ export async function restore({ file, directory, signal }: RestoreOptions): Prom
     removeTree(workplace);
     makeFolder(workplace, 0o700);
     await unpack(reader, workplace);
-    if (facts.kind === 'key' && facts.memorize === false) await declineMemorizing(workplace);
+    if (facts.kind === 'key') await saveChoices(workplace, facts);
     const isAlone = facts.kind === 'whole' && (await readStore(workplace, isOnlyMember));
     const { noteRestored } = await import('@murmuration/peer');
     noteRestored(workplace);

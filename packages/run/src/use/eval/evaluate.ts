@@ -66,6 +66,7 @@ export async function evaluate(
   const settings: TextSettings = Object.fromEntries(
     Object.entries(textSettingsOf(options)).filter(([, value]) => value !== ''),
   );
+  const patterns = { exclude: options.exclude, include: options.include };
   if ('file' in options) {
     const { withFile } = await import('../evaluate-file.ts');
     const { evaluateFiles } = await import('@murmuration/evaluator');
@@ -74,18 +75,18 @@ export async function evaluate(
       (await (await openNewestModel({ file: options.file })).newest()).writer;
     return withFile(options.file, (model) =>
       measureEach(async (path) => {
-        const result = await evaluateFiles(model, [path], settings);
+        const result = await evaluateFiles(model, [path], { ...settings, ...patterns });
         const answers =
           examples > 0 &&
           Number.isFinite(result.loss) &&
-          (await answerFiles(model, openWriter, { ...settings, paths: [path], examples }));
+          (await answerFiles(model, openWriter, { ...settings, ...patterns, paths: [path], examples }));
         return { ...result, ...(answers && { answers }) };
       }),
     );
   }
   const { directory, part, best, round, modelPart, threads, classMap, report } = options;
   return withOffline(
-    { directory, best, round, modelPart, classMap, ...(threads && { threads }) },
+    { directory, best, round, modelPart, classMap, ...patterns, ...(threads && { threads }) },
     async (offline) => {
       const { engine, run } = offline;
       const { checkReport, writeReport } = await import('./write-report.ts');

@@ -1,0 +1,42 @@
+import type { TextSurvey } from '@murmuration/datasets/internal';
+import { printable } from '../terminal/text-width.ts';
+import { counted } from './format.ts';
+
+/** Of each kind, outside `murmur data show`. */
+const findingsShown = 3;
+
+const kinds = [
+  {
+    count: 'leftOut',
+    title: 'Left out of training',
+    remedy: 'To train on a file unfiltered, pass --include GLOB.',
+  },
+  {
+    count: 'flagged',
+    title: 'Only flagged, and trained on',
+    remedy: 'To leave these out, edit the file, or pass --exclude GLOB.',
+  },
+] as const;
+
+/** A paragraph for what is left out, and one for what is only flagged. */
+export function findingsInWords(
+  { findings = [], findingCounts, uncheckedFiles }: TextSurvey,
+  shown: number = findingsShown,
+): string[] {
+  const paragraphs = kinds.flatMap(({ count, title, remedy }) => {
+    const known = findings.filter(({ isLeftOut }) => isLeftOut === (count === 'leftOut'));
+    const total = findingCounts?.[count] ?? known.length;
+    const lines = known
+      .slice(0, shown)
+      .map(({ path, where, what }) => printable(`${path}, ${where}: ${what}`));
+    if (total > lines.length)
+      lines.push(`and ${total - lines.length} more${known.length > shown ? ': see `murmur data show`' : ''}`);
+    return total === 0 ? [] : [[`${title} (${total}):`, ...lines, remedy].join('\n  ')];
+  });
+  return uncheckedFiles
+    ? [
+        ...paragraphs,
+        `This preview did not search ${counted(uncheckedFiles, 'file')} for credentials. A peer and \`murmur data show\` search all.`,
+      ]
+    : paragraphs;
+}

@@ -1,0 +1,20 @@
+import { dataSettingsOf } from '@murmuration/base';
+import { surveyTexts } from '@murmuration/datasets/internal';
+import { checkPatterns, settledPatterns } from '@murmuration/peer/internal';
+import { notify } from '../create/progress.ts';
+import type { PeerRequest } from '../create/request.ts';
+import type { TrainingPlan } from './plan.ts';
+import { peerInitOf, savedIn } from './start-peer.ts';
+
+/** Adds to the plan of a dry run what its peer would find in the text. */
+export async function withFindings(plan: TrainingPlan, request: PeerRequest): Promise<TrainingPlan> {
+  const { kind } = plan.run.data;
+  checkPatterns(kind, request);
+  if (kind !== 'text') return plan;
+  const [saved, { config }] = [savedIn(request.directory), peerInitOf(request)];
+  const settings = { ...saved, ...config, ...settledPatterns(config, saved) };
+  if (settings.role === 'observer') return plan;
+  const { warnings = [], ...found } = await surveyTexts(settings.data ?? [], dataSettingsOf(settings));
+  for (const warning of warnings) notify(request, `Warning: ${warning}`);
+  return { ...plan, ...found };
+}

@@ -1,0 +1,169 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
+import { test } from 'node:test';
+import { savedConfig } from '@murmuration/peer';
+import {
+  backUp,
+  describeTable,
+  describeTexts,
+  evaluate,
+  join,
+  makeVocabulary,
+  planJoin,
+  planTraining,
+  restore,
+  train,
+} from '@murmuration/run';
+import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store/internal';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { until } from '../until.ts';
+import { virtualTest } from '../virtual-test.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
+
+const sentence = 'Grandmother hides spare keys beneath yellow flowerpots';
+
+function write(...paths) {
+  for (const path of paths) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, `${sentence} in ${path.replace(/\W/g, ' ')} .`);
+  }
+}
+
+async function withRun(t, work) {
+  enterFolder(t);
+  write('notes/a.md', 'notes/b.md', 'notes/c.md');
+  await writeTinyChatModel('model', `${sentence} What Who is the a of in to and ? .`, {
+    width: 8,
+    layers: 1,
+  });
+  const { link, peer } = await train({ ...peerOptions, model: 'model', role: 'observer', minPeers: 3 });
+  await work(link).finally(() => peer.stop());
+}
+
+const friend = { ...peerOptions, directory: 'friend', memorize: true };
+
+async function withPeer(link, more, work) {
+  const events = [];
+  const { peer } = await join(link, { ...friend, onEvent: (event) => events.push(event), ...more });
+  async function next(wanted) {
+    const at = () => events.findIndex(({ kind }) => kind === wanted);
+    await Promise.race([peer.finished, until(wanted, () => at() >= 0)]);
+    return events.splice(0, at() + 1).at(-1);
+  }
+  return work(next).finally(() => peer.stop());
+}
+
+const namesOf = (paths) => paths.map((path) => basename(path)).join(' ');
+const studied = async (next) => namesOf((await next('documents')).training.studiedFiles);
+
+virtualTest('an exclusion outlasts other patterns, new data and a key-only backup', (t) =>
+  withRun(t, async (link) => {
+    const start = (more) => withPeer(link, more, studied);
+    assert.equal(await start({ data: ['notes'], exclude: ['b.md'], include: ['*.log'] }), 'a.md c.md');
+    write('notes/d.log');
+    assert.equal(await start({ exclude: ['./notes/c.md'] }), 'a.md d.log');
+    assert.equal(
+      namesOf((await describeTexts({ paths: ['notes'], directory: 'friend' })).read),
+      'a.md d.log',
+    );
+    await assert.rejects(
+      evaluate({ directory: 'friend', data: ['notes/b.md'], part: 'all' }),
+      /excluded by --exclude b\.md/,
+    );
+    write('more/b.md', 'more/e.md');
+    assert.equal(await start({ data: ['notes', 'more'] }), 'a.md e.md');
+    await backUp({ directory: 'friend', file: 'key.murmur', keyOnly: true });
+    await restore({ directory: 'copy', file: 'key.murmur' });
+    assert.deepEqual(readStore('copy', savedConfig).exclude, ['b.md', resolve('notes/c.md')]);
+    assert.equal(await start({ data: ['notes'], exclude: ['none', 'a.md'] }), 'b.md c.md');
+  }),
+);
+
+virtualTest('a peer names new files, follows ignore files, and votes if an upgrade skips all', (t) =>
+  withRun(t, async (link) => {
+    await withPeer(link, { data: ['notes'] }, studied);
+    write('notes/d.md');
+    await withPeer(link, {}, async (next) => {
+      assert.deepEqual(await next('memorizing'), {
+        kind: 'memorizing',
+        files: [resolve('notes/d.md')],
+        isFirst: false,
+      });
+      write('notes/e.md');
+      assert.equal(namesOf((await next('memorizing')).files), 'e.md');
+      await next('opened');
+      writeFileSync('notes/.gitignore', '[a-d].md');
+      assert.equal(await studied(next), 'e.md');
+    });
+    const store = openStore({ directory: 'friend' });
+    store.removeSettings('studied-files');
+    store.close();
+    writeFileSync('notes/.ignore', '*');
+    assert.match(
+      (await withPeer(link, {}, (next) => next('data-unusable'))).reason,
+      /ignored by .* --include/,
+    );
+  }),
+);
+
+virtualTest('dry runs have the findings, and warn once of a pattern that matches nothing', (t) =>
+  withRun(t, async (link) => {
+    writeFileSync('notes/a.md', `${sentence} .\n\n<!-- The rent is overdue. -->\n`);
+    const request = { ...friend, data: ['notes'], exclude: ['drafts'] };
+    const notices = [];
+    const plan = await planTraining({
+      ...request,
+      model: 'model',
+      onProgress: ({ message }) => notices.push(message),
+    });
+    const { review } = await planJoin(link, request);
+    for (const [{ findings }, warnings] of [
+      [plan, notices],
+      [review, review.warnings],
+    ]) {
+      assert.deepEqual(
+        findings.map(({ path, where, isLeftOut }) => [basename(path), where, isLeftOut]),
+        [['a.md', 'line 3', true]],
+      );
+      assert.equal(warnings.join().match(/--exclude drafts matches no file/g).length, 1);
+    }
+  }),
+);
+
+virtualTest('a table and an evaluation set refuse an exclusion, and do not save it', async (t) => {
+  enterFolder(t);
+  writeFileSync(
+    'rows.csv',
+    `size,kind\n${Array.from({ length: 200 }, (_, at) => `${(at * 7) % 31}.5,${'ab'[at % 2]}\n`).join('')}`,
+  );
+  const [table, exclude] = [{ ...peerOptions, data: ['rows.csv'], label: 'kind', minPeers: 3 }, ['b.md']];
+  const refusal = /Cannot use --exclude with tables/;
+  await assert.rejects(train({ ...table, exclude }), refusal);
+  await assert.rejects(describeTable({ paths: table.data, label: 'kind', exclude }), refusal);
+  write('notes/a.md', 'notes/b.md');
+  const text = { ...peerOptions, data: ['notes'], width: 8, layers: 1, heads: 1 };
+  await assert.rejects(
+    train({ ...text, exclude, evaluation: [{ path: 'notes' }] }),
+    /all peers get the whole set/,
+  );
+  assert.ok(!existsSync('peer'));
+  await (await train(table)).peer.stop();
+  await assert.rejects(
+    train({ ...table, exclude }).then(({ peer }) => peer.finished),
+    refusal,
+  );
+  assert.equal(readStore('peer', savedConfig).exclude, undefined);
+});
+
+test('a tokenizer is not trained on ignored or excluded languages', async (t) => {
+  enterFolder(t);
+  write(...['en', 'fr', 'drafts', 'private'].map((name) => `texts/${name}/a.txt`));
+  writeFileSync('texts/.gitignore', 'private/');
+  const { costs } = await makeVocabulary({ vocabulary: 300, texts: ['./texts'], exclude: ['drafts'] });
+  assert.deepEqual(
+    costs.map(({ name }) => name),
+    ['en', 'fr'],
+  );
+});
