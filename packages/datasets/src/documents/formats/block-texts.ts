@@ -1,6 +1,6 @@
 /** Blocks as the texts of a file. Under privacy they carry the released text as their identity. */
 import type { Parser } from 'htmlparser2';
-import { markupBytesMax } from '../../defaults.ts';
+import { batchBytes, markupBytesMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import { type Block, textOfBlocks } from '../blocks.ts';
 import { type ReleasedParser, ReleasedText } from '../released/released-text.ts';
@@ -46,6 +46,7 @@ export async function* streamedText(
   { findings, units }: FormatOptions,
   parserOf: (builder: BlockBuilder) => Parser,
   releasedParser: ReleasedParser,
+  revised = (blocks: readonly Block[]) => blocks,
 ): AsyncGenerator<Texts> {
   const lines = new LineCounter();
   const builder = new BlockBuilder(findings, () => `line ${lines.lineAt(parser.startIndex)}`);
@@ -61,14 +62,17 @@ export async function* streamedText(
   }
   let identity = released && '';
   for await (const chunk of text.chunks()) {
-    yield* partOf(builder.take(), identity);
     const markup = decoder.decode(chunk, { stream: true });
     lines.add(markup);
     parser.write(markup);
     if (lines.length - parser.endIndex > markupBytesMax) throw new LeftOut('an unclosed tag or comment');
-    identity = released?.write(markup);
+    if (released) identity += released.write(markup);
+    // A page of ordinary size is revised as a whole.
+    if (lines.length < batchBytes) continue;
+    yield* partOf(revised(builder.take()), identity);
+    identity = released && '';
   }
   parser.end();
-  yield* partOf(builder.end(), released && identity + released.end());
+  yield* partOf(revised(builder.end()), released && identity + released.end());
   if (!last) throw new LeftOut('a page without text');
 }

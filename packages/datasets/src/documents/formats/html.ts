@@ -1,5 +1,6 @@
 import { LeftOut } from '../../errors.ts';
 import { releasedPageParser } from '../released/html.ts';
+import { withBoilerplateAside } from '../structure/boilerplate.ts';
 import { htmlParser } from '../structure/html-parser.ts';
 import { streamedText } from './block-texts.ts';
 import type { Format } from './format.ts';
@@ -20,6 +21,7 @@ export const html: Format = {
       options,
       (builder) => htmlParser(builder, { isTitled: true }),
       releasedPageParser,
+      withBoilerplateAside,
     );
   },
 };

@@ -209,11 +209,12 @@ export class BlockBuilder {
   #kindOf(text: string, { isLink, isBold }: Line): Scope['kind'] {
     const { kind, region, table } = this.#scope;
     if (kind === 'heading' || kind === 'code' || kind === 'aside') return kind;
+    const isEntry = isLink && kind !== 'term' && !this.#followsLeadIn && !this.#term && !/[:：]$/.test(text);
+    if (isEntry && (!isSentence(text) || (kind === 'item' && /[?!]$/.test(text)))) return 'aside';
     if (isSentence(text)) return kind === 'term' ? 'paragraph' : kind;
     if (region === 'margin' && !this.#followsLeadIn && !/[:：]/.test(text)) return 'aside';
-    if (isLink && kind !== 'term' && !this.#followsLeadIn && !this.#term) return 'aside';
     const isAlone = kind === 'paragraph' && !table && !this.#term && !this.#followsLeadIn;
-    return isAlone && isBold && isTitle(text) ? 'heading' : kind;
+    return isAlone && isBold && !isLink && isTitle(text) ? 'heading' : kind;
   }
 
   #endTerm(): void {

@@ -18,3 +18,7 @@ export const styleRulesMax = { names: 20_000, ofName: 32 } as const;
 export const sourceCharactersMax: number = 8 * MiB;
 /** Styles that are based on each other, perhaps in a circle. */
 export const styleDepthMax = 16;
+/** Text between two asides is boilerplate if it is shorter, and so many asides are within reach on both sides together. */
+export const boilerplate = { contentBytesMin: 300, reach: 10, asidesMin: 8 } as const;
+/** From this share of linked text on, a line without a full stop is a menu entry or a teaser. */
+export const linkShareMin = 0.8;

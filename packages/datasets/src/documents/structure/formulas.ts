@@ -24,7 +24,7 @@ export const subscript: Role = { rewrite: shifted('₀₁₂₃₄₅₆₇₈�
 export const superscript: Role = {
   rewrite(text) {
     if (/^\[.{1,30}\]$/.test(text)) return '';
-    return /^([\p{L}\p{M}]{2,}.*|[aeoºª®™©*†‡,.])$/u.test(text) ? text : raised(text);
+    return /^([\p{L}\p{M}]{2,}.*|[aeoºª]|[^\p{L}\p{N}+−–()=-]+)$/u.test(text) ? text : raised(text);
   },
 };
 

@@ -24,7 +24,7 @@ const byTag = rolesByName({
   br: { sign: '\n' },
   mtd: { sign: ' ' },
   'b strong': { isBold: true },
-  'button label': { isLink: true, rewrite: (text) => `${text} ` },
+  'button label': { rewrite: (text) => `${text} ` },
   q: { rewrite: (text) => `“${text}”` },
   'del s strike': deleted,
   sup: superscript,
@@ -52,7 +52,7 @@ const named = (words: string): RegExp =>
 
 const furniture = named(
   'nav|navigation|nav(header|footer)|breadcrumbs?|pagination|(print)?footer|toc|table-of-contents|list-of-(tables|figures|examples)|' +
-    'catlinks|reflist|bibliography|sphinxsidebar|advert(isement)?|ads|' +
+    'catlinks|ambox|comments?[-_]?(list|area|section)|disqus_thread|reflist|bibliography|sphinxsidebar|advert(isement)?|ads|' +
     '(cookies?|consent|gdpr)[-_]?(banner|bar|notice|consent|popup|dialog|modal|message|law-info)|onetrust-consent-sdk|cybotcookiebotdialog|cc-window',
 );
 const margins = named('sidebar|masthead|share|sharing|social|related|newsletter|widget');

@@ -1,4 +1,4 @@
-import { inlineCharactersMax } from './defaults.ts';
+import { inlineCharactersMax, linkShareMin } from './defaults.ts';
 import type { Role } from './role.ts';
 
 /** The text of the block that is being read. */
@@ -7,8 +7,13 @@ export class Line {
   isLeftOut = false;
   /** Whether all of its words are. */
   isBold = true;
-  isLink = true;
+  #linked = 0;
+  #unlinked = 0;
   #pieces: string[] = [];
+
+  get isLink(): boolean {
+    return this.#linked >= linkShareMin * (this.#linked + this.#unlinked);
+  }
 
   get end(): string {
     return this.#pieces.at(-1)?.at(-1) ?? '\n';
@@ -22,8 +27,10 @@ export class Line {
     if (text === '') return;
     this.#pieces.push(text);
     this.length += text.length;
-    if (this.isBold && !isBold) this.isBold = !/[\p{L}\p{N}]/u.test(text);
-    if (this.isLink && !isLink) this.isLink = !/[\p{L}\p{N}]/u.test(text);
+    if (!/[\p{L}\p{N}]/u.test(text)) return;
+    this.isBold &&= isBold;
+    if (isLink) this.#linked += text.length;
+    else this.#unlinked += text.length;
   }
 
   /** Returns a function that rewrites what is added until it is called. */

@@ -18,7 +18,7 @@ const sender = /^\*?(from|von|de|da|van|från|fra|od|от|发件人|差出人|�
 const subjectField =
   /^\*?(subject|betreff|objet|asunto|assunto|oggetto|onderwerp|ämne|emne|temat|тема|主题|件名|제목)\s?[:：]/i;
 const isAttribution = (line: string): boolean =>
-  line.length < 300 && /[:：]$/.test(line) && /\S@\S|\d:\d\d|wrote|writes|schrieb|écrit|escribió/.test(line);
+  line.length < 300 && /[:：]$/.test(line) && /\d:\d\d|wrote|writes|schrieb|écrit|escribió/.test(line);
 
 function roleOf(tag: string, { type, class: classes = '' }: Attributes): Role | undefined {
   if (tag === 'blockquote' && type === 'cite') return { hidden: quoted };
@@ -79,14 +79,12 @@ const paragraphsOf = (text: string): Block[] =>
     .replace(/\r\n?/g, '\n')
     .split(/^-- $/m)
     .flatMap((part, at) =>
-      part
-        .split(/\n\s*\n/)
-        .map(
-          (lines): Block => ({
-            kind: at > 0 ? 'aside' : 'paragraph',
-            text: lines.replace(/^ *\n/, '').trimEnd(),
-          }),
-        ),
+      part.split(/\n\s*\n/).map(
+        (lines): Block => ({
+          kind: at > 0 ? 'aside' : 'paragraph',
+          text: lines.replace(/^ *\n/, '').trimEnd(),
+        }),
+      ),
     );
 
 /** HTML is preferred, since its plain alternative shows neither tables nor what is struck out. */

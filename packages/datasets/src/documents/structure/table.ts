@@ -147,7 +147,9 @@ export class Table {
   #isLayout(row: Row): boolean {
     if (this.#headers.length > 0 && row.length > 1) return false;
     if (row.some(isColumn)) return true;
-    const isMenuBeside = row.some((cell) => cell.blocks.length > 1 && isMenu(cell));
+    const isMenuBeside = (row.every(isShort) ? row.slice(0, 1) : row).some(
+      (cell) => cell.blocks.length > 1 && isMenu(cell),
+    );
     return (
       this.#headers.length === 0 &&
       (row.length === 1 || row.every(isMenu) || isMenuBeside || !row.some(isShort))

@@ -129,6 +129,11 @@ test('mail keeps answers below quotations, joins wrapped lines and finds lists',
   ]);
 });
 
+test('mail keeps a lead-in with an address', async () => {
+  const { blocks } = await outlineOf('a.eml', mailOf('Send to <b@example.org>:\n- keys'));
+  assert.deepEqual(blocks, ['heading0 Hire', 'Send to <b@example.org>:', 'item1 keys']);
+});
+
 test('MediaWiki gives the last revision of content pages, without markup', async () => {
   const text = `{{Infobox building|floor_count=<s>2</s>3|owner=[[Town|the town]]}}[[File:A.png|thumb|A [[mill]]]]
 It is {{convert|12|m}} high.{{citation needed}} See [https://example.org the map] or <nowiki>[[this]]</nowiki>。

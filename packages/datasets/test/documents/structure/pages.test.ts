@@ -7,6 +7,10 @@ import { htmlParser } from '../../../src/documents/structure/html-parser.ts';
 import { readFiles } from '../setting.ts';
 import { outlineOf } from './outline.ts';
 
+const menu = '<p><a href="/">Home</a>'.repeat(5);
+const entries = Array<string>(5).fill('aside Home');
+const article = 'The pool opens at seven in the morning. '.repeat(9).trim();
+
 const pages: Readonly<Record<string, readonly [html: string, ...blocks: string[]]>> = {
   'sets menus, banners and footers aside': [
     `<nav>Up</nav><header><ul><li><a href="/">Home</a></ul></header><div id="cookie-banner">We use cookies.</div>
@@ -26,6 +30,25 @@ const pages: Readonly<Record<string, readonly [html: string, ...blocks: string[]
     'Mind the step.',
     'Buy from:',
     'item1 Clay Ltd',
+  ],
+  'sets short text amid menus aside, beside an article': [
+    `${menu}<p>Most read${menu}<p>${article}<p>Closed today${menu}`,
+    ...entries,
+    'aside Most read',
+    ...entries,
+    article,
+    'Closed today',
+    ...entries,
+  ],
+  'keeps short text amid menus where there is no other': [
+    `${menu}<p>Closed today${menu}`,
+    ...entries,
+    'Closed today',
+    ...entries,
+  ],
+  'keeps a row of links beside its label': [
+    '<table><tr><th>Clay<td><p><a href="a">Red</a><p><a href="b">or white</a></table>',
+    'row Clay: Red or white',
   ],
   'follows the cascade of simple rules': [
     `<style>.tab, #b {display:none} .tab.on {display:block} @media print {.c {display:none}} nav .c {display:none}</style>

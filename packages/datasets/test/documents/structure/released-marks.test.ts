@@ -20,7 +20,7 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'book.xml': ['2394b01eddb958ae'],
   'declared-wiki.xml': ['aeab0422fdcd33da'],
   inbox: ['f66f51c0290fa0db', 'b7a62f71509938c2'],
-  'long.html': ['3f7e387bb38d5550'],
+  'long.html': ['2772255dec93532d'],
 };
 
 for (const [name, content] of Object.entries({ ...samples, ...otherSamples }))

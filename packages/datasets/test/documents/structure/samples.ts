@@ -131,6 +131,6 @@ export const otherSamples: Readonly<Record<string, string>> = {
   inbox: ['Yes.\n\n> Friday?', 'No.\n>From here on']
     .map((body) => `From a Mon Dec 21 15:30:00 2026\n${mailOf(body)}\n`)
     .join(''),
-  // The first part, of 64 KiB, is all hidden and ends between a letter and its accent.
-  'long.html': `<html><p hidden>  ${'e\u0301'.repeat(30_000)}</p><p>Shown.</p>`,
+  // The first part is all hidden and ends between a letter and its accent.
+  'long.html': `<html><p hidden> ${'e\u0301'.repeat(750_000)}</p><p>Shown.</p>`,
 };
