@@ -42,6 +42,12 @@ export const documents: Files = {
   'a.docx': zipOf({
     'word/document.xml': `<w:document><w:body><w:p><w:r><w:t>${textOf('Word')}</w:t></w:r></w:p></w:body></w:document>`,
   }),
+  'a.pptx': zipOf({
+    'ppt/presentation.xml': '<p:sldId r:id="a"/>',
+    'ppt/_rels/presentation.xml.rels': '<Relationship Id="a" Target="slides/a.xml"/>',
+    'ppt/slides/a.xml': `<p:sld><a:p><a:r><a:t>${textOf('PowerPoint')}</a:t></a:r></a:p></p:sld>`,
+  }),
+  'wiki.xml': `<mediawiki><page><title>Mill</title><text>${textOf('MediaWiki')}</text></page></mediawiki>`,
   'a.odt': zipOf({
     mimetype: 'application/vnd.oasis.opendocument.text',
     'content.xml': `<office:body><office:text><text:p>${textOf('ODT')}</text:p></office:text></office:body>`,
