@@ -40,8 +40,12 @@ export class WithoutUnit extends Error {}
 /** Whoever takes the texts failed, by `cause`: no file is to blame, and none can be read. */
 export class TakerFailed extends Error {}
 
-/** What parsers say of what they found, which may have line ends. */
-export const inOneLine = (message: string): string => message.replace(/\s+/g, ' ').slice(0, 100);
+/** What parsers say of what they found, without the excerpt in V8's message, which may have a credential. */
+export const inOneLine = (message: string): string =>
+  message
+    .replace(/, (\.{3})?".*"(\.{3})? is not valid JSON$/s, '')
+    .replace(/\s+/g, ' ')
+    .slice(0, 100);
 
 /** What people are told of a file that could not be read. */
 export function reasonOf(error: unknown): string {

@@ -123,7 +123,7 @@ class Texts implements TextTaker {
 
 async function textSet(path: string): Promise<EvaluationSet> {
   const texts = new Texts(path);
-  const { left } = await readTexts([path], texts, { isEvaluationSet: true });
+  const { left } = await readTexts([path], texts, { isEvaluationSet: true, isAsReleased: true });
   const items = texts.kept.filter((text) => text.trim() !== '').map((text) => ({ text }));
   if (items.length === 0) throw noText([path], left);
   return { kind: 'text', items };

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { heldOutShare, measuredBytesMax, unitFormatVersion } from '../defaults.ts';
 import { DataError } from '../errors.ts';
@@ -131,7 +130,7 @@ export async function recallUnitCorpus<Report>(
   init: UnitCorpusInit,
   read: ReadInto<Report>,
 ): Promise<UnitCorpus<Report> | undefined> {
-  if (!existsSync(folderOf(init))) return undefined;
+  if (!TokenStore.isMadeBy(folderOf(init), makingOf(init))) return undefined;
   const store = TokenStore.open(folderOf(init), makingOf(init), unitColumns);
   try {
     const taker = takeUnits(store, init);

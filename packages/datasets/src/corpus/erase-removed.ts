@@ -6,7 +6,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeFile, removeTree, writeWholeFile } from '@murmuration/files';
-import { writtenPieceBytes } from '../defaults.ts';
+import { formatVersion, writtenPieceBytes } from '../defaults.ts';
 import { slackFolderAt } from '../documents/source/slack-folder.ts';
 import type { FileMark } from '../documents/text-taker.ts';
 import { diskError } from '../errors.ts';
@@ -77,12 +77,13 @@ async function eraseIn(store: string): Promise<void> {
     keepFilesRead(store);
     return removeTree(store);
   }
+  // An earlier version has cached what today's filters leave out.
+  const isOutdated = !found.first.startsWith(`{"version":${formatVersion},`);
+  const isCurrent = (mark: FileMark): boolean => !isOutdated && isUnchanged(mark);
   const newest = [...new Map(found.lines.map((line) => [line.file.path, line])).values()];
-  const lines = newest.map((line) =>
-    isErased(line.file) || isUnchanged(line.file) ? line : erasedLine(line),
-  );
+  const lines = newest.map((line) => (isErased(line.file) || isCurrent(line.file) ? line : erasedLine(line)));
   const half = readHalfRead<string>(store);
-  const keptHalf = half && isUnchanged(half.mark) ? half : undefined;
+  const keptHalf = half && isCurrent(half.mark) ? half : undefined;
   const isSame = lines.length === found.lines.length && lines.every((line, at) => line === newest[at]);
   if (isSame && half === keptHalf && !existsSync(unfinished)) return;
   // The index changes first, so that no crash leaves it pointing at zeros.

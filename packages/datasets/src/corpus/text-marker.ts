@@ -27,8 +27,10 @@ export class TextMarker {
     const content = this.#digest(piece);
     if (!content) return undefined;
     this.reset();
-    const { unit, sharesIdentity, bytes } = piece;
-    const own = sharesIdentity ? hash('sha256', lettersOf(this.#decoder.decode(bytes)), 'buffer') : content;
+    const { unit, sharesIdentity, ownIdentity, bytes } = piece;
+    const own = sharesIdentity
+      ? hash('sha256', lettersOf(ownIdentity ?? this.#decoder.decode(bytes)), 'buffer')
+      : content;
     return {
       content,
       unit: unit === undefined ? own : hash('sha256', `${this.#unitField}=${unit}`, 'buffer'),

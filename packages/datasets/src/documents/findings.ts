@@ -1,10 +1,11 @@
 /** What a file contains that its owner may not want to teach. A finding never has the text itself. */
 import { findingsMax } from '../defaults.ts';
+import { LeftOut } from '../errors.ts';
 
 export interface Finding {
   /** In words: `password`, `hidden text`, `phone number`. */
   readonly what: string;
-  /** `line 3`; in a file without lines `paragraph 3`, `page 3`, `slide 3` or `record 3`. */
+  /** `line 3`; in a file without lines `paragraph 3`, `page 3`, `slide 3` or `record 3`; or `whole file`. */
   readonly where: string;
   /** Otherwise it is only flagged, and trained on. */
   readonly isLeftOut: boolean;
@@ -44,5 +45,17 @@ export class Findings {
 
   #note(finding: Finding): void {
     if (++this.counts[countOf(finding)] <= findingsMax.file) this.listed.push(finding);
+  }
+}
+
+/** A file of which the filters leave nothing. */
+export class Withheld extends LeftOut {
+  readonly findings: readonly Finding[];
+  readonly findingCounts: FindingCounts;
+
+  constructor(what: string, { listed, counts }: Findings) {
+    super(`${what}: pass \`--include\` to train on it`);
+    this.findings = listed;
+    this.findingCounts = counts;
   }
 }

@@ -1,15 +1,18 @@
 import { createHash } from 'node:crypto';
 import { beginningCharacters, packedRatioMax, probeBytes, unpackedBytesMaxOf } from '../defaults.ts';
 import { LeftOut, TakerFailed, WithoutUnit } from '../errors.ts';
+import { asReleased } from './as-released.ts';
 import { isChatLog, isChatMarkup } from './chats/other-chats.ts';
 import { slackIn } from './chats/slack.ts';
 import { otherChat } from './conversations/senders.ts';
 import { reasonUnread } from './encodings/unread.ts';
+import { Withheld } from './findings.ts';
 import { slack, textsOfChats } from './formats/chat-exports.ts';
 import type { Format, FormatOptions } from './formats/format.ts';
 import { formats } from './formats/formats.ts';
 import { type ReadingOptions, requiredFieldOf } from './formats/reading.ts';
 import type { Texts } from './formats/texts.ts';
+import { withoutSecrets } from './secrets/filter.ts';
 import { readSlackFolder, type SlackFolder } from './source/slack-folder.ts';
 import type { SourceFile } from './source/source-file.ts';
 import type { FileMark, ReadFile, TextPiece, TextTaker } from './text-taker.ts';
@@ -62,12 +65,10 @@ export async function readFile(
 ): Promise<ReadFile> {
   if (file.head.length === 0) throw new LeftOut('empty');
   const format = await formatOf(file, options);
-  const read = await takeTexts(
-    textsIn(file, format, options),
-    { ...mark, format: format.name },
-    taker,
-    options,
-  );
+  const texts = options.isAsReleased
+    ? asReleased((how) => textsIn(file, format, how), format, options)
+    : withoutSecrets(textsIn(file, format, options), options, file);
+  const read = await takeTexts(texts, { ...mark, format: format.name }, taker, options);
   const guess = file.text?.guess;
   return guess === undefined ? read : { ...read, guess };
 }
@@ -80,7 +81,13 @@ export async function readFolder(
   options: FileOptions,
 ): Promise<ReadFile> {
   const chats = slackIn(await readSlackFolder(folder, options.signal));
-  return await takeTexts(textsOfChats(chats, options), { ...mark, format: slack.name }, taker, options);
+  const texts = textsOfChats(chats, options);
+  return await takeTexts(
+    options.isAsReleased ? texts : withoutSecrets(texts, options),
+    { ...mark, format: slack.name },
+    taker,
+    options,
+  );
 }
 
 async function takeTexts(
@@ -119,6 +126,8 @@ async function takeTexts(
     options.signal?.throwIfAborted();
   }
   await handOn(cutter.end(), taker);
+  if (bytes === 0 && options.findings.counts.leftOut > 0)
+    throw new Withheld('only credentials or hidden text', options.findings);
   if (bytes === 0) throw new LeftOut('contains no text');
   const skipped = options.rows.end();
   const { dropped, unread, keptField } = options.rows;

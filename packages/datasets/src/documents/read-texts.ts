@@ -3,7 +3,7 @@ import { textSettingsOf } from '@murmuration/base';
 import { problemOfFields } from '@murmuration/base/internal';
 import { DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
 import { type FilePath, isFilePath, pathOfFound } from './find-files.ts';
-import { Findings } from './findings.ts';
+import { Findings, Withheld } from './findings.ts';
 import type { ReadingOptions } from './formats/reading.ts';
 import { isTooMany, RowCheck } from './formats/row-check.ts';
 import { Progress } from './progress.ts';
@@ -41,7 +41,8 @@ async function recallOrRead(
     signal,
     isInherited: inherits?.(name),
     rows: new RowCheck(badRowsMax),
-    findings: new Findings(mark.isIncluded),
+    isAsReleased: settings.isAsReleased,
+    findings: new Findings(mark.isIncluded ?? settings.isAsReleased),
   };
   if (!(file instanceof DiskFile)) return await readFolder(file, mark, taker, options);
   const source = await sourceOf({
@@ -88,6 +89,7 @@ class Reading {
       this.#taker.drop();
       signal?.throwIfAborted();
       this.report.leave(name, reasonOf(error));
+      if (error instanceof Withheld) this.report.addFindings(name, error);
     } finally {
       if (file instanceof DiskFile) await file.close();
     }

@@ -18,6 +18,8 @@ export interface TextPiece {
   readonly identity?: string;
   /** `identity` lacks a part of the prompt, so another person's record may have the same. */
   readonly sharesIdentity?: boolean;
+  /** What tells it from those, where that is not `bytes`. */
+  readonly ownIdentity?: string;
   /** Whose it is, where people named a field for that: texts with the same value belong together. */
   readonly unit?: string;
 }

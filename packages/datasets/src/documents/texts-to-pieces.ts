@@ -60,7 +60,8 @@ export class PieceCutter {
     const held = this.#held;
     this.#held = undefined;
     let rest = part;
-    if (held && isBare(held) && isBare(part)) rest = { bytes: Buffer.concat([held.bytes, part.bytes]) };
+    if (held && held.bytes.at(-1) !== lineFeed && isBare(held) && isBare(part))
+      rest = { bytes: Buffer.concat([held.bytes, part.bytes]) };
     else if (held) yield { ...held, isContinued: true };
     while ((goesOn && isBare(rest)) || rest.bytes.length > textPieceBytes) {
       const cut = cutIn(rest.bytes);

@@ -45,7 +45,7 @@ export async function sketchDocuments(
   await readBeginning(
     [file],
     { take, recall: () => undefined, keep: () => 0, drop() {} },
-    { ...options, units: {} },
+    { ...options, units: {}, isAsReleased: true },
   );
   sketch.add('samples', file, long);
   sketch.add('records', file, short);

@@ -10,6 +10,8 @@ export interface FormatOptions extends TextSettings {
   readonly units?: UnitOptions | undefined;
   /** Whether the peer trained on the file before an upgrade. */
   readonly isInherited?: boolean | undefined;
+  /** As in `ReadingOptions`. */
+  readonly isAsReleased?: boolean | undefined;
   /** Is told of broken rows. */
   readonly rows: RowCheck;
   readonly findings: Findings;

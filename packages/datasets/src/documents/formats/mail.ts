@@ -53,7 +53,7 @@ async function* textsInMbox(chunks: AsyncIterable<Buffer>, options: FormatOption
       options.rows.good();
       if (blocks.length === 0) continue;
       const text = wholeText(blocks, options, () => unescaped(releasedMail(email)));
-      yield { ...text, ends: [text.bytes.length] };
+      yield { ...text, ends: [text.bytes.length], numbers: [number] };
     } catch (error) {
       options.rows.bad(`${where}: ${inOneLine((error as Error).message)}`);
     }

@@ -23,6 +23,8 @@ export interface ReadingOptions extends DataSettings, SelectionOptions {
   readonly units?: UnitOptions | undefined;
   /** Whether the peer trained on a file before an upgrade: then it is not skipped as ambiguous. */
   readonly inherits?: ((path: string) => boolean) | undefined;
+  /** Gives the unfiltered texts of earlier releases, whose hashes must stay. Not for training. */
+  readonly isAsReleased?: boolean | undefined;
   /** Told often enough for a progress bar. */
   onProgress?(progress: ReadingProgress): void;
   /** Ends the reading, which then rejects with the signal's reason. */

@@ -22,6 +22,7 @@ import { isMessages } from '../conversations/messages.ts';
 import { isClassField, pairIn, pairRemedy } from '../conversations/named-pair.ts';
 import { isPreferenceField, isRejectedField, preferenceIn } from '../conversations/preferences.ts';
 import type { Conversation, Dropped } from '../conversations/turns.ts';
+import { isPasswordColumn } from '../secrets/passwords.ts';
 import { type FormatOptions, learnedFields } from './format.ts';
 import { requiredFieldOf } from './reading.ts';
 import { nameLike, RecordOwners } from './record-owners.ts';
@@ -58,7 +59,9 @@ export function textFieldsOf(records: readonly FileRecord[]): readonly string[] 
       rank: rankOf(name),
       letters: records.reduce((sum, record) => sum + lettersIn(record[name]), 0) / records.length,
     }))
-    .filter(({ name, letters }) => letters > 0 && !name.split('.').some(isRejectedField));
+    .filter(
+      ({ name, letters }) => letters > 0 && !isPasswordColumn(name) && !name.split('.').some(isRejectedField),
+    );
   const [named] = fields.filter(({ rank }) => rank >= 0).sort((left, right) => left.rank - right.rank);
   if (named) return [named.name];
   const wordy = fields
@@ -293,7 +296,7 @@ export async function* textsOfRecords(
       if (found.hasBadAnswer) rows.drop('bad answers in otherwise usable conversations');
       if (!found.turns && named.length === 0)
         rows.noteUnread(classFieldsIn(record, found.text).filter(isOther));
-      batch.add(found.text, { ...found, ...owner });
+      batch.add(found.text, { ...found, ...owner, number: count });
     }
   };
   /** Why the file is left out, if no record turns out to have a text. */

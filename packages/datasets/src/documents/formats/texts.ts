@@ -3,7 +3,7 @@ import { batchBytes } from '../../defaults.ts';
 import type { Block } from '../blocks.ts';
 import type { ChatSpeakers, TextPiece } from '../text-taker.ts';
 
-type Conversed = Pick<TextPiece, 'turns' | 'identity' | 'sharesIdentity'>;
+export type Described = Omit<TextPiece, 'bytes' | 'isContinued' | 'unit'>;
 
 /** Texts of a file, one after another in one piece of memory. */
 export interface Texts {
@@ -13,10 +13,12 @@ export interface Texts {
   readonly ends?: readonly number[];
   /** The last one goes on with the next bytes. */
   readonly isContinued?: boolean;
-  /** Who says what, for each text that is a conversation. */
-  readonly turns?: ReadonlyMap<number, Conversed>;
+  /** Who says what, for each text that is a conversation; and the identity of each that was changed. */
+  readonly turns?: ReadonlyMap<number, Described>;
   /** Whose each text is, where people named a field for that. */
   readonly units?: readonly (string | undefined)[];
+  /** Which record of the file each text is, from 1. */
+  readonly numbers?: readonly number[];
   /** Only with a single text, or a part of one: `bytes` is their `textOfBlocks`. */
   readonly blocks?: readonly Block[];
   /** Only with a single text, or a part of one: as `TextPiece.identity`. */
@@ -36,8 +38,9 @@ export class TextBatch {
   /** The next batch will be as long. */
   #lastSize = 0;
   #ends: number[] = [];
-  #turns = new Map<number, Conversed>();
+  #turns = new Map<number, Described>();
   #units: (string | undefined)[] = [];
+  #numbers: number[] = [];
 
   /** Text without anything but white space is none. */
   add(
@@ -47,11 +50,13 @@ export class TextBatch {
       identity,
       sharesIdentity,
       unit,
+      number,
     }: {
       readonly turns?: readonly Turn[] | undefined;
       readonly identity?: string | undefined;
       readonly sharesIdentity?: boolean;
       readonly unit?: string;
+      readonly number?: number;
     } = {},
   ): void {
     if (!/\S/.test(text)) return;
@@ -66,6 +71,7 @@ export class TextBatch {
         identity === undefined ? { turns } : { turns, identity, ...(sharesIdentity && { sharesIdentity }) },
       );
     if (unit !== undefined) this.#units[this.#ends.length] = unit;
+    if (number !== undefined) this.#numbers.push(number);
     this.#ends.push(this.#size);
   }
 
@@ -83,6 +89,7 @@ export class TextBatch {
       bytes: this.#bytes.subarray(0, this.#size),
       ends: this.#ends,
       turns: this.#turns,
+      numbers: this.#numbers,
       ...(this.#units.length > 0 && { units: this.#units }),
     };
     this.#lastSize = this.#size;
@@ -91,6 +98,7 @@ export class TextBatch {
     this.#ends = [];
     this.#turns = new Map();
     this.#units = [];
+    this.#numbers = [];
     return texts;
   }
 

@@ -2,12 +2,9 @@ import { batchBytes } from '../../defaults.ts';
 
 const lineFeed = 10;
 const carriageReturn = 13;
-const isWhite = (byte: number | undefined): boolean => byte === 32 || byte === 9 || byte === lineFeed;
-
-/** Spaces before a line's end, each run looked at once. */
-const trailing = /(?<![ \t])[ \t]+\n/g;
-const inMarkdown = (spaces: string, at: number, text: string): string =>
-  spaces.startsWith('  ') && text[at - 1] !== '\n' ? '  \n' : '\n';
+const space = 32;
+const isSpace = (byte: number | undefined): boolean => byte === space || byte === 9;
+const isWhite = (byte: number | undefined): boolean => isSpace(byte) || byte === lineFeed;
 
 /** Old Macs ended lines so. In a text of several programs, they stand among others. */
 const withLineFeeds = (bytes: Buffer): Buffer =>
@@ -16,12 +13,18 @@ const withLineFeeds = (bytes: Buffer): Buffer =>
     : bytes;
 
 function withoutTrailing(bytes: Buffer, isMarkdown: boolean): Buffer {
-  if (!bytes.includes(' \n') && !bytes.includes('\t\n')) return bytes;
-  const text = bytes.toString('latin1');
-  return Buffer.from(
-    isMarkdown ? text.replace(trailing, inMarkdown) : text.replace(trailing, '\n'),
-    'latin1',
-  );
+  const parts: Buffer[] = [];
+  let from = 0;
+  for (let end = bytes.indexOf(lineFeed); end >= 0; end = bytes.indexOf(lineFeed, end + 1)) {
+    let start = end;
+    while (start > 0 && isSpace(bytes[start - 1])) start--;
+    if (start === end) continue;
+    const isBreak =
+      isMarkdown && bytes[start] === space && bytes[start + 1] === space && bytes[start - 1] !== lineFeed;
+    parts.push(bytes.subarray(from, isBreak ? start + 2 : start));
+    from = end;
+  }
+  return from === 0 ? bytes : Buffer.concat([...parts, bytes.subarray(from)]);
 }
 
 /**

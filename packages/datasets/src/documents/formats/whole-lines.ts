@@ -8,7 +8,9 @@ export async function* wholeLines(chunks: AsyncIterable<Buffer>): AsyncGenerator
   for await (const chunk of chunks) {
     const end = chunk.lastIndexOf('\n') + 1;
     if (end > 0) {
-      yield open.length === 0 ? chunk.subarray(0, end) : Buffer.concat([...open, chunk.subarray(0, end)]);
+      const second = chunk.indexOf('\n') + 1;
+      yield Buffer.concat([...open, chunk.subarray(0, second)]);
+      yield chunk.subarray(second, end);
       open = [];
       openBytes = 0;
     }
