@@ -39,6 +39,7 @@ async function recallOrRead(
     ...text,
     units,
     signal,
+    isStudied: settings.isStudied,
     isInherited: inherits?.(name),
     rows: new RowCheck(badRowsMax),
     isAsReleased: settings.isAsReleased,

@@ -51,7 +51,11 @@ export async function readStudyTexts(
     },
     drop: () => void texts.splice(0),
   };
-  const report = await readBeginning(init.paths, taker, { ...dataSettingsOf(init), bytesMax });
+  const report = await readBeginning(init.paths, taker, {
+    ...dataSettingsOf(init),
+    bytesMax,
+    isStudied: true,
+  });
   return { files, unread: report ? [] : filesFrom(path, init) };
 }
 

@@ -12,6 +12,7 @@ export interface FormatOptions extends TextSettings {
   readonly isInherited?: boolean | undefined;
   /** As in `ReadingOptions`. */
   readonly isAsReleased?: boolean | undefined;
+  readonly isStudied?: boolean | undefined;
   /** Is told of broken rows. */
   readonly rows: RowCheck;
   readonly findings: Findings;

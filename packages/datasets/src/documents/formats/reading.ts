@@ -25,6 +25,8 @@ export interface ReadingOptions extends DataSettings, SelectionOptions {
   readonly inherits?: ((path: string) => boolean) | undefined;
   /** Gives the unfiltered texts of earlier releases, whose hashes must stay. Not for training. */
   readonly isAsReleased?: boolean | undefined;
+  /** For study material, in which a table's notes begin with the name of their row. */
+  readonly isStudied?: boolean | undefined;
   /** Told often enough for a progress bar. */
   onProgress?(progress: ReadingProgress): void;
   /** Ends the reading, which then rejects with the signal's reason. */

@@ -23,6 +23,7 @@ import { isClassField, pairIn, pairRemedy } from '../conversations/named-pair.ts
 import { isPreferenceField, isRejectedField, preferenceIn } from '../conversations/preferences.ts';
 import type { Conversation, Dropped } from '../conversations/turns.ts';
 import { isPasswordColumn } from '../secrets/passwords.ts';
+import { isSubjectField, translatedPairIn } from './field-names.ts';
 import { type FormatOptions, learnedFields } from './format.ts';
 import { requiredFieldOf } from './reading.ts';
 import { nameLike, RecordOwners } from './record-owners.ts';
@@ -198,8 +199,10 @@ function namedText(fields: readonly string[]): TextOf {
 }
 
 /** Finds out by the first records where the text is. Throws `LeftOut` where that is not clear. */
-function chooseText(first: readonly FileRecord[], { isInherited, rows }: FormatOptions): TextOf {
+function chooseText(first: readonly FileRecord[], { isInherited, isAsReleased, rows }: FormatOptions): TextOf {
   const names = namesIn(first);
+  const pair = isInherited || isAsReleased ? undefined : translatedPairIn(names);
+  if (pair) return namedText(pair);
   const isChat = names.some(isConversationField);
   const fields = textFieldsOf(first);
   const found = fields[0] ?? (names.some(isConversationColumn) ? undefined : nestedTextFieldOf(first));
@@ -231,6 +234,24 @@ function chooseText(first: readonly FileRecord[], { isInherited, rows }: FormatO
     );
   return text;
 }
+
+/** The first field, if it names what a table's notes are about. A data set with a field such as "text" has none. */
+function subjectFieldOf(first: readonly FileRecord[], { findings }: FormatOptions): string | undefined {
+  const names = namesIn(first);
+  const [subject = ''] = names;
+  const notes = isSubjectField(subject) && !names.some(isConversationField) && textFieldOf(first);
+  if (!notes || notes === subject || isTextName(notes)) return undefined;
+  findings.warnings.add(
+    `${JSON.stringify(subject)} is trained on only in study material, where it precedes the text. Name the text with --field to leave it out.`,
+  );
+  return subject;
+}
+
+/** As one list item, whose sentences stay together. */
+const withSubject = (subject: unknown, text: string): string =>
+  typeof subject === 'string' && isGiven(subject) && isGiven(text)
+    ? `- ${subject}: ${text.replace(/\n+/g, '\n  ')}`
+    : text;
 
 /** In any language: most of its values end with a question mark. */
 const isQuestions = (records: readonly FileRecord[], field: string): boolean =>
@@ -267,7 +288,8 @@ export async function* textsOfRecords(
 ): AsyncGenerator<Texts> {
   const { answerField = '', units, rows, isInherited } = options;
   const named = learnedFields(options);
-  const isOther = (name: string): boolean => name !== units?.field;
+  let subject: string | undefined;
+  const isOther = (name: string): boolean => name !== units?.field && name !== subject;
   const owners = new RecordOwners(units, rows);
   const batch = new TextBatch();
   const first: FileRecord[] = [];
@@ -296,7 +318,11 @@ export async function* textsOfRecords(
       if (found.hasBadAnswer) rows.drop('bad answers in otherwise usable conversations');
       if (!found.turns && named.length === 0)
         rows.noteUnread(classFieldsIn(record, found.text).filter(isOther));
-      batch.add(found.text, { ...found, ...owner, number: count });
+      batch.add(subject && options.isStudied ? withSubject(record[subject], found.text) : found.text, {
+        ...found,
+        ...owner,
+        number: count,
+      });
     }
   };
   /** Why the file is left out, if no record turns out to have a text. */
@@ -316,6 +342,7 @@ export async function* textsOfRecords(
     if (maybeText !== undefined) whyEmpty = textMaybeIn(maybeText);
     if (named.length > 0) textOf = namedText(named);
     else textOf = isOwn ? ownText : chooseText(first, options);
+    if (!units && named.length === 0) subject = subjectFieldOf(first, options);
     // With differential privacy no record may decide about another: each shows its own scale.
     hasLowGrade = units ? (record) => lowGradeAmong([record])(record) : lowGradeAmong(first);
     for (const record of first.splice(0)) add(record);

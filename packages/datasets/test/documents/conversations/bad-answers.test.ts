@@ -272,7 +272,10 @@ test('a file whose shape is not understood is left out with the reason', async (
     [{ prompt: ask, responses: [good, bad], chosen: '2' }, /several answers/],
     [{ messages: [user, answer(bad, { mask: 1 })] }, /"mask" of 0 or 1/],
     [{ messages: `[{'role': 'assistant', 'content': '${bad}', 'weight': 0}]` }, /Python literals/],
-    [{ Frage: 'Wie heisst das Boot von uns allen?', Antwort: 'Marzipan' }, /"Frage" contains questions/],
+    [
+      { Frage: 'Wie heisst das Boot von uns allen?', Antwort: 'Marzipan', Richtig: 'nein' },
+      /"Frage" contains questions/,
+    ],
     [{ segments: [{ label: false, text: bad }] }, /labelled "segments"/],
     [{ frage: ask, gut: good, schlecht: bad }, /^several text fields: schlecht, gut, frage\. Choose one/],
   ];
