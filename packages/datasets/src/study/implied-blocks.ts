@@ -3,7 +3,7 @@ import type { Block } from '../documents/blocks.ts';
 import { listMarker } from '../documents/markdown/wrapped-lines.ts';
 import { headingLengthMax } from './defaults.ts';
 import { wordsOf } from './languages.ts';
-import { hasColon, hasStop, isQuestion } from './sentences.ts';
+import { hasColon, hasStop, isQuestion, isShort } from './sentences.ts';
 
 /** Below every marked heading. */
 const levels = { label: 7, question: 8 } as const;
@@ -46,7 +46,7 @@ function blocksOfLines(paragraph: string, next: string, blocks: Block[]): void {
   }
 }
 
-/** A few words before a sentence title it. They may also be a note of their own, so they stay, unless they are capitalized. */
+/** A few words before a sentence title it. They may also be a note of their own, so they stay, unless they are a mere name. */
 function withLabel(block: Block, at: number, blocks: readonly Block[]): Block[] {
   const [{ kind, text }, before, next] = [block, blocks[at - 1], blocks[at + 1]];
   if (kind !== 'paragraph' || next?.kind !== 'paragraph' || !hasStop(next.text)) return [block];
@@ -60,7 +60,8 @@ function withLabel(block: Block, at: number, blocks: readonly Block[]): Block[] 
   const words = wordsOf(text);
   if (words.length > labelWordsMax) return [block];
   const heading: Block = { kind: 'heading', text, level: at === 0 ? 0 : levels.label };
-  return words.every((word) => /^\p{Lu}\p{Ll}+$/u.test(word)) ? [heading] : [heading, block];
+  const isName = words.length === 1 ? !/\d/.test(text) : words.every((word) => /^\p{Lu}\p{Ll}+$/u.test(word));
+  return isName ? [heading] : [heading, block];
 }
 
 const isProse = (text: string): boolean =>
@@ -72,12 +73,13 @@ function kindOf({ kind, text }: Block): Block['kind'] {
   return kind === 'heading' && (isSentence || text.length > questionLengthMax) ? 'paragraph' : kind;
 }
 
-/** What a colon announces, or the rest of a sentence that a command interrupts. */
+/** What a colon announces, or the rest of a sentence that a command or a page break interrupts. */
 function completes({ kind, text }: Block, last: Block, before?: Block): boolean {
   if (last.kind !== 'paragraph' && last.kind !== 'item') return false;
   if (kind === 'code') return command.test(text) && !hasStop(last.text);
   if (kind !== 'paragraph') return false;
-  return hasColon(last.text) || (before?.kind === 'code' && /^\p{Ll}/u.test(text));
+  const isCut = last.kind === 'paragraph' && !hasStop(last.text) && !isShort(last.text) && hasStop(text);
+  return hasColon(last.text) || (/^\p{Ll}/u.test(text) && (before?.kind === 'code' || isCut));
 }
 
 export function impliedBlocks(marked: readonly Block[]): Block[] {

@@ -88,10 +88,8 @@ function takeAnswer(statements: Statement[], question: string, lengthMax: number
   let [answer, said] = ['', ''];
   while (statements[0]) {
     const { lead, body } = statements[0];
-    const longer =
-      lead && lead === said
-        ? listed(answer, body)
-        : `${answer} ${lead.replace(asLead(question), '')}${body}`.trim();
+    const unsaid = `${answer} `.endsWith(lead) ? '' : lead.replace(asLead(question), '');
+    const longer = lead && lead === said ? listed(answer, body) : `${answer} ${unsaid}${body}`.trim();
     if (answer && longer.length > lengthMax) break;
     [answer, said] = [longer, lead];
     statements.shift();
@@ -105,7 +103,9 @@ function cutSection(
   lengthMax: number,
 ): Omit<Passage, 'openings'>[] {
   const isNote =
-    blocks.length === 0 && (next?.level ?? 0) <= level && (!next || !isShort(heading) || /\d/.test(heading));
+    blocks.length === 0 &&
+    (next?.level ?? 0) <= level &&
+    (!next || !isShort(heading) || / .* \d|: /.test(heading));
   const question = isQuestion(heading) && !isNote ? heading : undefined;
   const statements = statementsOf(
     isNote ? [{ kind: 'paragraph', text: heading }] : blocks,

@@ -9,12 +9,15 @@ const indentOf = (line: string): number => line.search(/\S/);
 const withoutRoles = (text: string): string =>
   text
     .replace(/(?::[a-z:]{1,20}:)?``?[~!]?([^`<']{1,200}?)(?: <[^`>]{1,300}>)?``?_{0,2}/g, '$1')
-    .replace(/::$/, ':');
+    .replace(/::$/, ':')
+    .replace(/^\^\[\d+\] | ?\^ ?\[\d+\]/g, '');
 
-/** By `## ` or `2.1. `. */
+/** By `## `, `Chapter 2. ` or `2.1. `. */
 function headingOf(line: string): Block | undefined {
-  const [, hashes, number = '', text] = /^(?:(#{1,6})|((?:\d{1,2}\.){2,6})) (.+)/.exec(line) ?? [];
+  const [, hashes, number = '', text] =
+    /^(?:(#{1,6})|([\dA-Z]\d?\.(?:\d{1,2}\.){1,5}|(?:Chapter|Appendix) \w{1,2}\.)) (.+)/.exec(line) ?? [];
   if (!text || (number && text.endsWith('.'))) return undefined;
+  if (/^# [a-z]/.test(line)) return { kind: 'code', text: line };
   return { kind: 'heading', text, level: hashes?.length ?? number.split('.').length - 1 };
 }
 
@@ -26,12 +29,12 @@ export function blocksOfPlainText(document: string): Block[] {
 
   function addLine(line: string, continues: boolean): void {
     const [text, indent, heading] = [withoutRoles(line.trim()), indentOf(line), headingOf(line)];
-    const last = continues ? blocks.at(-1) : undefined;
+    const last = blocks.at(-1);
     itemIndents = itemIndents.filter((outer) => outer < indent);
     if (heading) blocks.push(heading);
     else if (listMarker.test(text))
       blocks.push({ kind: 'item', text: text.replace(listMarker, ''), level: itemIndents.push(indent) });
-    else if (last?.kind === 'paragraph' || (last?.kind === 'item' && itemIndents.length > 0))
+    else if ((last?.kind === 'paragraph' && continues) || (last?.kind === 'item' && itemIndents.length > 0))
       blocks.splice(-1, 1, { ...last, text: `${last.text}\n${text}` });
     else if (text) blocks.push({ kind: 'paragraph', text });
   }

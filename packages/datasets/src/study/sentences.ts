@@ -7,7 +7,7 @@ const ordinal = String.raw`(?:^|\b(?:[aAiI]m|vom|zum|de[mnr]) )\d{1,2}`;
 const beforeNumber = String.raw`(?<= (?:núm|no|nr|approx|ca|pp?|pág|tel))\. \d`;
 const sentenceEnd = new RegExp(
   [
-    String.raw`(?=[.!]${closers} )(?<!${abbreviation}|${ordinal})(?!${beforeNumber}).${closers} (?=\P{Ll}|\p{sc=Georgian})`,
+    String.raw`(?=[.!]${closers} )(?<!\([^()]{0,150}(?=[^()]{0,200}\))|${abbreviation}|${ordinal})(?!${beforeNumber}).${closers} (?=\P{Ll}|\p{sc=Georgian})`,
     String.raw`(?![.!?？؟፧၊]|．\p{N})[\p{STerm}។།]+(?![」』）])${closers} ?`,
     '\n',
   ].join('|'),

@@ -55,12 +55,13 @@ export function statementsOf(blocks: readonly Block[], heading: string, lengthMa
   const statements: Statement[] = [];
   /** By depth: the lead-in, then the open items. */
   const leads = [asLead(heading)];
+  const isWholeAnswer = heading && blocks.length === 1 && /^http\S+$/.test(blocks[0]?.text ?? '');
   let tableLead = '';
   let isOpen = false;
 
   /** Short items of one list share a statement. */
   function add(some: readonly Statement[], mayJoin: boolean): void {
-    for (const next of some.filter(({ body }) => !isJunk(body))) {
+    for (const next of some.filter(({ body }) => isWholeAnswer || !isJunk(body))) {
       const last = statements.at(-1);
       const isJoinable = mayJoin && isShort(next.body);
       const body = isOpen && isJoinable && last?.lead === next.lead && listed(last.body, next.body);
@@ -82,7 +83,7 @@ export function statementsOf(blocks: readonly Block[], heading: string, lengthMa
     const last = sentences.at(-1) ?? '';
     leads.length = depth;
     const outer = leads.join('');
-    leads.push(isJunk(last) ? '' : asLead(last));
+    leads.push(asLead(last));
     tableLead = hasColon(last) && next?.kind === 'row' ? asLead(last) : '';
     const isOnlyLead =
       (depthOf(next) > depth || tableLead) && (hasColon(last) || (isShort(last) && !hasStop(last)));

@@ -103,6 +103,8 @@ test('passagesOf keeps a whole question with its whole answer', async () => {
       ['Gas: How hot?', '1300'],
       ['Wood: How hot?', '900'],
     ],
+    ['## Who?\nWe have two.\n- Chair\n- Warden', ['Who?', 'We have two. Chair; Warden']],
+    ['Where do I book?\nhttps://example.org/a', ['Where do I book?', 'https://example.org/a']],
     ['The gate is red. Why?', [undefined, 'The gate is red. Why?']],
   ];
   for (const path of paths)
@@ -237,6 +239,12 @@ test('passagesOf leaves out what states nothing', async () => {
     ),
     [first],
   );
+});
+
+test('passagesOf keeps facts that resemble a table of contents', async () => {
+  assert.deepEqual(await textsOf('Coffee ........ 3 euros'), ['Coffee: 3 euros']);
+  const page = `Never lend:\n- Keys\n- Tools\n# Keys\n${first}\n# Tools\n${second}`;
+  assert.deepEqual(await textsOf(page), ['Never lend: Keys; Tools', first, second]);
 });
 
 test('passagesOf cuts at the full stops of each script, and long sentences at clauses', async () => {

@@ -1,43 +1,52 @@
-import type { MarkdownIt, Token } from 'markdown-it';
-import { type Block, rowOf } from '../blocks.ts';
+/** Markdown may contain HTML, so it is rendered, and read as a page. */
+import type { MarkdownIt } from 'markdown-it';
+import { LeftOut } from '../../errors.ts';
+import type { Block } from '../blocks.ts';
+import { Findings } from '../findings.ts';
+import { BlockBuilder } from '../structure/block-builder.ts';
+import { htmlParser } from '../structure/html-parser.ts';
 import { withoutNoteSyntax } from './note-syntax.ts';
 import { unwrapped } from './wrapped-lines.ts';
 
-let parser: Promise<MarkdownIt> | undefined;
+/** Any other within a line is a placeholder, as in `cd <folder>`. */
+const inlineTag =
+  /^<(?:!|\/|[^>]*[=/]|(?:[abipqsu]|abbr|big|br|center|cite|code|del|details|div|em|h\d|ins|kbd|li|mark|[ou]l|samp|small|span|strike|strong|su[bp]|summary|table|t[dhrt]|var|wbr)[\s>]|\w+ hidden)/i;
 
-function textOf({ children }: Token): string {
-  let struck = 0;
-  const pieces = (children ?? []).map(({ type, tag, nesting, content }) => {
-    if (tag === 's') struck += nesting;
-    if (struck > 0 || type === 'image' || type === 'html_inline') return '';
-    return { softbreak: '\n', hardbreak: '\n' }[type] ?? content;
+async function createRenderer(): Promise<MarkdownIt> {
+  const markdown = (await import('markdown-it')).default({ breaks: true });
+  markdown.core.ruler.before('inline', 'unwrap', ({ tokens }) => {
+    for (const token of tokens)
+      if (token.type === 'inline')
+        token.content = token.content
+          .split(/(?: {2}|\\)\n/)
+          .map(unwrapped)
+          .join('\n');
   });
-  return unwrapped(pieces.join('')).replace(/ +/g, ' ').trim();
+  markdown.core.ruler.push('text', ({ tokens }) => {
+    for (const token of tokens.flatMap(({ children }) => children ?? [])) {
+      if (token.type === 'html_inline' && !inlineTag.test(token.content)) token.type = 'text';
+      // In a note, a bold line is a warning as often as a heading.
+      if (token.tag === 'strong') token.tag = 'span';
+    }
+  });
+  return markdown;
 }
 
+let loading: Promise<MarkdownIt> | undefined;
+
+/** Without struck-out and hidden text. HTML that is nested too deeply is read as text. */
 export async function blocksOfMarkdown(markdown: string): Promise<Block[]> {
-  parser ??= import('markdown-it').then(({ default: create }) =>
-    create({ html: true }).disable('html_block'),
-  );
-  const tokens = (await parser).parse(withoutNoteSyntax(markdown), {});
-  const blocks: Block[] = [];
-  const headers: string[] = [];
-  const cells: string[] = [];
-  let depth = 0;
-  for (const [at, token] of tokens.entries()) {
-    if (token.tag === 'li') depth += token.nesting;
-    else if (token.tag === 'table') headers.length = 0;
-    else if (token.type === 'tr_close') blocks.push(...rowOf(headers, cells.splice(0)));
-    else if (token.tag === 'code') blocks.push({ kind: 'code', text: token.content.trimEnd() });
-    else if (token.type === 'inline') {
-      const [text, tag = '', outer] = [textOf(token), tokens[at - 1]?.tag, tokens[at - 2]];
-      const number = outer?.tag === 'li' && outer.info ? `${outer.info}. ` : '';
-      if (tag === 'th') headers.push(text);
-      else if (tag === 'td') cells.push(text);
-      else if (tag !== 'p') blocks.push({ kind: 'heading', text, level: Number(tag[1]) });
-      else if (depth > 0) blocks.push({ kind: 'item', text: number + text, level: depth });
-      else blocks.push({ kind: 'paragraph', text });
-    }
+  loading ??= createRenderer();
+  const renderer = await loading;
+  const read = (html: boolean): Block[] => {
+    const builder = new BlockBuilder(new Findings());
+    htmlParser(builder).end(renderer.set({ html }).render(withoutNoteSyntax(markdown)));
+    return builder.end();
+  };
+  try {
+    return read(true);
+  } catch (error) {
+    if (error instanceof LeftOut) return read(false);
+    throw error;
   }
-  return blocks.filter(({ text }) => text);
 }

@@ -11,7 +11,7 @@ export const listMarker: RegExp = /^(?:[-*+•◦▪‣●○–] +|・|(?=(?:\d
 function isWrapped(line: string, next: string): boolean {
   if (listMarker.test(next) || /^\p{Lu}[\p{L}-]{0,15} ?: /u.test(next)) return false;
   const width = line.length + (line.match(wide)?.length ?? 0);
-  if (/^\p{Ll}/u.test(next) && width > fullWidth / 2 && !line.endsWith(':')) return true;
+  if (/^[\p{Ll}(]/u.test(next) && width > fullWidth / 2 && !line.endsWith(':')) return true;
   return /[,，、]$/.test(line) || (width > fullWidth && !/[\p{STerm}:：]$/u.test(line));
 }
 
@@ -23,7 +23,9 @@ export function unwrapped(paragraph: string): string {
       const [before, text] = [lines[at - 1]?.trim(), line.trim()];
       if (before === undefined) return line.trimEnd();
       if (!isWrapped(before, text)) return `\n${line.trimEnd()}`;
-      return unspacedPair.test(`${before.at(-1)}${text[0]}`) || /\p{L}-$/u.test(before) ? text : ` ${text}`;
+      return unspacedPair.test(`${before.at(-1)}${text[0]}`) || /\p{L}-$|\S\/$/u.test(before)
+        ? text
+        : ` ${text}`;
     })
     .join('');
 }
