@@ -8,7 +8,7 @@ const citation =
   /^\[\d{1,3}\] (?=.{0,40}(?:\p{Lu}\.|et al|, \p{Lu})).{0,400}\b(?:19|20)\d\d\b|^[↑^] |^.{0,300}\b(?:doi|arXiv): ?\d\S*$/u;
 const pointers = [
   /^\(?See (?:also )?(?:Section|Chapter|Table|Figure) [\d.]+(?:, “[^”]*”\.?)?\)?$/,
-  /^.{0,70}\b(?:as follows|like (?:this|so)|example|the following(?: \w+)?):$/,
+  /^.{0,40}\b(?:as follows|like (?:this|so)|example|the following(?: \w+)?):$/,
   /^(?:Copyright (?:©|\([cC]\))|©) ?\d/,
 ];
 const countOf = (pattern: RegExp, text: string): number => text.match(pattern)?.length ?? 0;

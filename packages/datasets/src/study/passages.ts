@@ -6,6 +6,7 @@ import { headingLengthMax, passageLength } from './defaults.ts';
 import { impliedBlocks } from './implied-blocks.ts';
 import { withoutJunk, withoutNumber } from './junk.ts';
 import { questionOpeningsOf } from './languages.ts';
+import { withoutPageLabels } from './page-labels.ts';
 import { blocksOfPlainText } from './plain-blocks.ts';
 import { isQuestion, isShort } from './sentences.ts';
 import { asLead, listed, type Statement, statementsOf } from './statements.ts';
@@ -39,7 +40,7 @@ const markdownSyntax = /^```\w*$|^\|[ :]*---[ :|-]*$|\]\(https?:|^\*\*\w[^*\n]*\
 const similarLength = 20;
 
 async function blocksOf(document: string | readonly Block[], path: string): Promise<readonly Block[]> {
-  if (typeof document !== 'string') return document;
+  if (typeof document !== 'string') return /\.x?html?$/i.test(path) ? withoutPageLabels(document) : document;
   const text = document.replace(/\p{Zs}/gu, ' ');
   return markdownName.test(path) || markdownSyntax.test(text)
     ? await blocksOfMarkdown(text)
@@ -105,7 +106,7 @@ function cutSection(
   const isNote =
     blocks.length === 0 &&
     (next?.level ?? 0) <= level &&
-    (!next || !isShort(heading) || / .* \d|: /.test(heading));
+    ((!next && titles.length === 1) || !isShort(heading) || / .* \d|: /.test(heading));
   const question = isQuestion(heading) && !isNote ? heading : undefined;
   const statements = statementsOf(
     isNote ? [{ kind: 'paragraph', text: heading }] : blocks,

@@ -17,7 +17,7 @@ function headingOf(line: string): Block | undefined {
   const [, hashes, number = '', text] =
     /^(?:(#{1,6})|([\dA-Z]\d?\.(?:\d{1,2}\.){1,5}|(?:Chapter|Appendix) \w{1,2}\.)) (.+)/.exec(line) ?? [];
   if (!text || (number && text.endsWith('.'))) return undefined;
-  if (/^# [a-z]/.test(line)) return { kind: 'code', text: line };
+  if (/^# [a-z].*[-/=_.]\w/.test(line)) return { kind: 'code', text: line };
   return { kind: 'heading', text, level: hashes?.length ?? number.split('.').length - 1 };
 }
 

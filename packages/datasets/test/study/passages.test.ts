@@ -247,6 +247,15 @@ test('passagesOf keeps facts that resemble a table of contents', async () => {
   assert.deepEqual(await textsOf(page), ['Never lend: Keys; Tools', first, second]);
 });
 
+test('passagesOf leaves out labels only in a page that is largely menus', async () => {
+  const texts = [first, 'Share this', 'Open 9 to 17', 'Loading...'];
+  const page = texts.map((text): Block => ({ kind: 'paragraph', text }));
+  const teaser: Block = { kind: 'heading', text: 'Ten more cabins that you should see this summer' };
+  const menu = Array<Block>(20).fill({ kind: 'aside', text: 'Home' });
+  assert.deepEqual(await textsOf([...page, teaser, ...menu], 'a.html'), [first, 'Open 9 to 17']);
+  assert.deepEqual(await textsOf(page, 'a.html'), texts);
+});
+
 test('passagesOf cuts at the full stops of each script, and long sentences at clauses', async () => {
   for (const sentence of [
     'ہماری لائبریری ہر روز صبح نو بجے کھلتی ہے۔',

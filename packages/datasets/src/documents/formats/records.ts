@@ -199,7 +199,10 @@ function namedText(fields: readonly string[]): TextOf {
 }
 
 /** Finds out by the first records where the text is. Throws `LeftOut` where that is not clear. */
-function chooseText(first: readonly FileRecord[], { isInherited, isAsReleased, rows }: FormatOptions): TextOf {
+function chooseText(
+  first: readonly FileRecord[],
+  { isInherited, isAsReleased, rows }: FormatOptions,
+): TextOf {
   const names = namesIn(first);
   const pair = isInherited || isAsReleased ? undefined : translatedPairIn(names);
   if (pair) return namedText(pair);
