@@ -38,8 +38,12 @@ async function* textsIn(file: SourceFile, format: Format, options: FormatOptions
   }
 }
 
-const beginningOf = ({ bytes, ends }: Texts): string =>
-  Array.from(bytes.toString('utf8', 0, Math.min(ends?.[0] ?? bytes.length, 4 * beginningCharacters)))
+/** Plain text has no line feed at the end of its preview. */
+const firstEndOf = ({ bytes, ends, blocks, isContinued }: Texts): number =>
+  ends?.[0] ?? bytes.length - (isContinued && !blocks && bytes.at(-1) === 10 ? 1 : 0);
+
+const beginningOf = (texts: Texts): string =>
+  Array.from(texts.bytes.toString('utf8', 0, Math.min(firstEndOf(texts), 4 * beginningCharacters)))
     .slice(0, beginningCharacters)
     .join('');
 

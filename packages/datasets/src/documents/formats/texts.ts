@@ -35,7 +35,7 @@ const unitBytesMax = 3;
 export class TextBatch {
   #bytes = Buffer.alloc(0);
   #size = 0;
-  /** The next batch will be as long. */
+  /** The next batch will need as much room. */
   #lastSize = 0;
   #ends: number[] = [];
   #turns = new Map<number, Described>();
@@ -92,7 +92,7 @@ export class TextBatch {
       numbers: this.#numbers,
       ...(this.#units.length > 0 && { units: this.#units }),
     };
-    this.#lastSize = this.#size;
+    this.#lastSize = Math.min(this.#bytes.length, 2 * this.#size);
     this.#bytes = Buffer.alloc(0);
     this.#size = 0;
     this.#ends = [];

@@ -24,7 +24,9 @@ for (let pair = 0; pair < pairs.length; pair++)
 
 const slotBits = 18;
 const slotOf = (fourClasses: number): number => Math.imul(fourClasses, 0x1e3779b1) >>> (32 - slotBits);
-const isUsed = new Uint8Array(2 ** slotBits);
+/** For each slot: whether a cue may end with its bytes, or with the next one. */
+const [endsHere, endsNext] = [1, 2];
+const endings = new Uint8Array(2 ** slotBits);
 
 /** Of the last four bytes; of three, with any before them. */
 function slotsOf(bytes: Buffer): readonly number[] {
@@ -45,7 +47,7 @@ function nextCandidate(from: number, last: number): number {
   let index = from | 0;
   for (let four = pairAt(index - 1); index <= last; index++) {
     four = (four << 16) | pairAt(index);
-    if (isUsed[slotOf(four)] !== 0) break;
+    if (endings[slotOf(four)] !== 0) break;
   }
   return index;
 }
@@ -56,7 +58,6 @@ const spellingsOf = (cue: string): readonly Buffer[] =>
   );
 
 function endsAt(bytes: Buffer, last: number, cue: Buffer): boolean {
-  if (last >= bytes.length) return false;
   for (let at = 0, from = last + 1 - cue.length; at < cue.length; at++, from++)
     if ((from < 0 ? space : folded[bytes[from] as number]) !== cue[at]) return false;
   return true;
@@ -72,24 +73,25 @@ export function createCueSearch<Owner extends { readonly cues: readonly string[]
       .filter((cue) => cue !== '@')
       .flatMap(spellingsOf)
       .filter((cue, at, cues) => !cues[at - 1]?.equals(cue))
-      .flatMap((cue) =>
-        [0, 1].flatMap((ahead) =>
-          slotsOf(cue.subarray(0, cue.length - ahead)).map((slot) => ({ owner, cue, ahead, slot })),
-        ),
-      ),
+      .map((cue) => ({ owner, cue })),
   );
-  const slots = Map.groupBy(all, ({ slot }) => slot);
-  for (const slot of slots.keys()) isUsed[slot] = 1;
+  const slots = Map.groupBy(all, ({ cue }) => slotsOf(cue)[0] as number);
+  for (const { cue } of all) for (const slot of slotsOf(cue.subarray(0, -1))) endings[slot] ||= endsNext;
+  for (const slot of slots.keys()) endings[slot] = endsHere;
   return (bytes) => {
     const found = [];
     for (let start = 0; start < bytes.length; start += partBytes) {
       part[0] = start === 0 ? 0 : bytes.readUInt16LE(start - 2);
       const last = bytes.copy(bytesOfPart, 2, start) >> 1;
       for (let index = nextCandidate(1, last); index <= last; index = nextCandidate(index + 1, last)) {
-        const at = start + 2 * index - 1;
-        for (const { owner, cue, ahead } of slots.get(slotOf((pairAt(index - 1) << 16) | pairAt(index))) ??
-          [])
-          if (endsAt(bytes, at + ahead, cue)) found.push({ owner, at: at + ahead - 1 });
+        const next = start + 2 * index;
+        let four = (pairAt(index - 1) << 16) | pairAt(index);
+        for (let at = next - 1; at <= next && at < bytes.length; at++) {
+          if (at === next) four = (four << 8) | (classes[bytes[at] as number] as number);
+          if (endings[slotOf(four)] !== endsHere) continue;
+          for (const { owner, cue } of slots.get(slotOf(four)) ?? [])
+            if (endsAt(bytes, at, cue)) found.push({ owner, at: at - 1 });
+        }
       }
     }
     for (let at = bytes.indexOf(atSign, 1); at > 0; at = bytes.indexOf(atSign, at + 1))

@@ -23,7 +23,7 @@ export async function loadSecretlint(): Promise<Detector> {
     what: 'key or token',
     cues: (
       'ghp_|gho_|ghu_|ghs_|ghr_|github_pat_|glpat|npm_|x-oauth| xox|xapp-|hooks.slack|T3BlbkFJ|sk-ant|gsk_| hf_|lin_api_|' +
-      'ntn_| SG.| shp|glc_|glsa_|ops_ey|hvs.|hvb.|hvr.|vcp_|vci_|vca_|vcr_|vck_|dapi|dckr_pat_|figd_|accesskey|access_key'
+      'ntn_| SG.| shp|glc_|glsa_|ops_ey|hvs.|hvb.|hvr.|vcp_|vci_|vca_|vcr_|vck_| dapi|dckr_pat_|figd_'
     ).split('|'),
     find(content) {
       for (const { file } of scanners) void file?.({ content } as Parameters<NonNullable<typeof file>>[0]);
@@ -93,7 +93,7 @@ export const keys: readonly Detector[] = [
       '|',
     ),
     find: matching(
-      /(secret|token|(?:api|access|secret|private|account|license|app|auth|master|signing|encryption)[ _-]?key(?:_base)?)[\\"'*]{0,2}( {0,20}[:=]\*{0,2} {0,20}|(?: for(?: [\w-]{1,20}){1,3})?(?: is:?|:)\s)\\?["'`]?([^\s"'`,;\\]{6,})/gi,
+      /(secret|token|(?:api|access|secret|private|account|license|app|auth|master|signing|encryption)[ _-]?key(?:_base)?)[\\"'*]{0,2}( {0,20}[:=]>?\*{0,2} {0,20}|(?: for(?: [\w-]{1,20}){1,3})?(?: is:?|:)\s)\\?["'`]?([^\s"'`,;\\]{6,})/gi,
       ([, name = '', link, value = '']) =>
         link === '=' && name === name.toUpperCase()
           ? isLiteral(value) && !isDescription(value)

@@ -48,7 +48,7 @@ export const personal: readonly Detector[] = [
       names
         .replaceAll('\\.', '')
         .split('|')
-        .map((name) => (place === 'endings' ? `${name} ` : ` ${name} `)),
+        .map((name) => (place === 'endings' ? `${name}${name === 'str' ? ' ' : ''} 0` : ` ${name} `)),
     ),
     find: matching(
       new RegExp(
