@@ -69,8 +69,8 @@ export type { Split } from './corpus/take-split.ts';
 export { UnitCounter } from './corpus/unit-counter.ts';
 export { evaluationContextMax, heldOutShare, npyHeaderBytesMax, smallBytesMax } from './defaults.ts';
 export { speakersInWords } from './documents/chats/speakers.ts';
+export type { Finding, FindingCounts } from './documents/content/findings.ts';
 export { dataRevision } from './documents/data-revision.ts';
-export type { Finding, FindingCounts } from './documents/findings.ts';
 export type {
   ReadingOptions,
   ReadingProgress as DocumentsProgress,

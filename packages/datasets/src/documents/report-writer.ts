@@ -1,6 +1,6 @@
 import { fileWarningsMax, findingsMax, unreadFieldsMax } from '../defaults.ts';
+import { countOf, type Finding } from './content/findings.ts';
 import { isClassField, pairRemedy } from './conversations/named-pair.ts';
-import { countOf, type Finding } from './findings.ts';
 import { droppedInWords, skippedInWords } from './formats/row-check.ts';
 import type { Amount, DocumentsReport, LeftFile } from './report.ts';
 import type { ChatSpeakers, ReadFile } from './text-taker.ts';

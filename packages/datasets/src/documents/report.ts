@@ -1,5 +1,5 @@
 /** What was read, what was left out and why: for people, and for programs as JSON. */
-import type { Finding, FindingCounts } from './findings.ts';
+import type { Finding, FindingCounts } from './content/findings.ts';
 import type { ChatSpeakers } from './text-taker.ts';
 
 /** A file that nothing is learned from, or rows of one. */

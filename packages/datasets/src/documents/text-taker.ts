@@ -1,8 +1,8 @@
 /** How texts get from people's files, which `readTexts` reads, to whoever makes tokens of them. */
 import type { TextSettings } from '@murmuration/base';
 import type { Turn } from '@murmuration/tokenizer';
-import type { Block } from './blocks.ts';
-import type { Finding, FindingCounts } from './findings.ts';
+import type { Block } from './content/blocks.ts';
+import type { Finding, FindingCounts } from './content/findings.ts';
 
 /** A text, or a piece of a long one. */
 export interface TextPiece {

@@ -1,5 +1,5 @@
 /** Structure that authors type instead of marking it up, in any format: questions, lists and headings. */
-import type { Block } from '../documents/blocks.ts';
+import type { Block } from '../documents/content/blocks.ts';
 import { listMarker } from '../documents/markdown/wrapped-lines.ts';
 import { headingLengthMax } from './defaults.ts';
 import { wordsOf } from './languages.ts';

@@ -1,5 +1,5 @@
 /** In a web page that is largely menus, a few words that are no sentence and have no value label a button or a link. */
-import type { Block } from '../documents/blocks.ts';
+import type { Block } from '../documents/content/blocks.ts';
 import { hasStop, isQuestion } from './sentences.ts';
 
 const menus = { blocksMin: 20, shareMin: 1 / 3 } as const;

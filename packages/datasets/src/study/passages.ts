@@ -1,6 +1,6 @@
 /** Cuts a document into the sentences that answer questions, each with what a question may refer to. */
 import { parse } from 'node:path';
-import type { Block } from '../documents/blocks.ts';
+import type { Block } from '../documents/content/blocks.ts';
 import { blocksOfMarkdown } from '../documents/markdown/markdown-blocks.ts';
 import { headingLengthMax, passageLength } from './defaults.ts';
 import { impliedBlocks } from './implied-blocks.ts';

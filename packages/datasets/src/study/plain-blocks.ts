@@ -1,5 +1,5 @@
 /** The blocks of plain text, with the conventions that reStructuredText shares. */
-import type { Block } from '../documents/blocks.ts';
+import type { Block } from '../documents/content/blocks.ts';
 import { listMarker, unwrapped } from '../documents/markdown/wrapped-lines.ts';
 import { headingLengthMax } from './defaults.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { fc } from '../../../../test/properties.ts';
-import type { Block } from '../../src/documents/blocks.ts';
+import type { Block } from '../../src/documents/content/blocks.ts';
 import { passagesOf } from '../../src/study/passages.ts';
 import { clozeOf, reworded } from '../../src/study/questions.ts';
 

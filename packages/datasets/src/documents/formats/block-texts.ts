@@ -2,7 +2,7 @@
 import type { Parser } from 'htmlparser2';
 import { batchBytes, markupBytesMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
-import { type Block, textOfBlocks } from '../blocks.ts';
+import { type Block, textOfBlocks } from '../content/blocks.ts';
 import { type ReleasedParser, ReleasedText } from '../released/released-text.ts';
 import type { TextContent } from '../source/source-file.ts';
 import { BlockBuilder } from '../structure/block-builder.ts';

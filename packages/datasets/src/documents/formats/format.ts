@@ -1,5 +1,5 @@
 import type { TextSettings } from '@murmuration/base';
-import type { Findings } from '../findings.ts';
+import type { Findings } from '../content/findings.ts';
 import type { SourceFile } from '../source/source-file.ts';
 import { requiredFieldOf, type UnitOptions } from './reading.ts';
 import type { RowCheck } from './row-check.ts';

@@ -1,6 +1,6 @@
 import { documentBytesMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
-import { textOfBlocks } from '../blocks.ts';
+import { textOfBlocks } from '../content/blocks.ts';
 import { PdfThread } from '../pdf/pdf-thread.ts';
 import type { Format } from './format.ts';
 

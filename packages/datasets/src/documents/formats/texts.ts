@@ -1,6 +1,6 @@
 import type { Turn } from '@murmuration/tokenizer';
 import { batchBytes } from '../../defaults.ts';
-import type { Block } from '../blocks.ts';
+import type { Block } from '../content/blocks.ts';
 import type { ChatSpeakers, TextPiece } from '../text-taker.ts';
 
 export type Described = Omit<TextPiece, 'bytes' | 'isContinued' | 'unit'>;

@@ -1,8 +1,8 @@
 /** Markdown may contain HTML, so it is rendered, and read as a page. */
 import type { MarkdownIt } from 'markdown-it';
 import { LeftOut } from '../../errors.ts';
-import type { Block } from '../blocks.ts';
-import { Findings } from '../findings.ts';
+import type { Block } from '../content/blocks.ts';
+import { Findings } from '../content/findings.ts';
 import { BlockBuilder } from '../structure/block-builder.ts';
 import { htmlParser } from '../structure/html-parser.ts';
 import { withoutNoteSyntax } from './note-syntax.ts';

@@ -1,5 +1,5 @@
 /** The kind of each paragraph, judged by how its type differs from the body's. */
-import type { Block } from '../blocks.ts';
+import type { Block } from '../content/blocks.ts';
 import { bullet, dotLeader, type Line, numbering } from './lines.ts';
 import { runningLinesOf, splitFootnotes } from './margins.ts';
 import { type PlacedLine, paragraphsOf, placed } from './paragraphs.ts';

@@ -1,5 +1,5 @@
 /** Runs to lines. A table's row counts as one line. Distances are in font sizes. */
-import { rowOf } from '../blocks.ts';
+import { rowOf } from '../content/blocks.ts';
 import type { Span } from './canvas.ts';
 import { chunksOf, gapBetween, merged, shareBaseline } from './runs.ts';
 import { unwrapped } from './unwrap.ts';

@@ -2,7 +2,7 @@
  * A PDF has no paragraphs, only glyphs at places. pdf.js decodes a page, and `drawPage` records its glyphs and shapes.
  * The visible glyphs form runs, and those form lines and table rows. The lines of all pages form the blocks.
  */
-import type { Block } from '../blocks.ts';
+import type { Block } from '../content/blocks.ts';
 import { withActualText } from './actual-text.ts';
 import { blocksOfPages } from './blocks-of-pages.ts';
 import { drawPage } from './draw-page.ts';

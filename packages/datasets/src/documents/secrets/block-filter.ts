@@ -1,4 +1,4 @@
-import { type Block, textOfBlocks } from '../blocks.ts';
+import { type Block, textOfBlocks } from '../content/blocks.ts';
 import type { Texts } from '../formats/texts.ts';
 import { overlapBytes } from './defaults.ts';
 import { type Filtering, filterParagraphs } from './filtering.ts';

@@ -4,7 +4,7 @@
  * text, blocks and records, and note them in the file's `Findings`.
  */
 import { probeBytes } from '../../defaults.ts';
-import { Withheld } from '../findings.ts';
+import { Withheld } from '../content/findings.ts';
 import type { FormatOptions } from '../formats/format.ts';
 import type { Texts } from '../formats/texts.ts';
 import type { SourceFile } from '../source/source-file.ts';

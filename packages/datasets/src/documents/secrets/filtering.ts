@@ -1,4 +1,4 @@
-import type { Findings } from '../findings.ts';
+import type { Findings } from '../content/findings.ts';
 import { without } from './cuts.ts';
 import { isLeftOut, type Scan } from './scanner.ts';
 

@@ -1,4 +1,4 @@
-import type { Findings } from '../findings.ts';
+import type { Findings } from '../content/findings.ts';
 import { createCueSearch } from './cues.ts';
 import { type Cut, sentenceAround } from './cuts.ts';
 import type { Detector } from './detector.ts';

@@ -3,8 +3,8 @@
  * element has a scope, which it inherits. Text gathers in a line until an element with a kind begins or ends. The line
  * then goes as a block to its scope's sink: the document, the waiting notes, or a table.
  */
-import type { Block } from '../blocks.ts';
-import type { Findings } from '../findings.ts';
+import type { Block } from '../content/blocks.ts';
+import type { Findings } from '../content/findings.ts';
 import { blockCharactersMax, labelCharactersMax, listDepthMax } from './defaults.ts';
 import { Line } from './line.ts';
 import type { Role } from './role.ts';

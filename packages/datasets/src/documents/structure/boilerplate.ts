@@ -1,5 +1,5 @@
 /** Short text amid menus is boilerplate too, as in jusText (Pomikálek 2011): teasers, labels, dates, legal notices. */
-import type { Block } from '../blocks.ts';
+import type { Block } from '../content/blocks.ts';
 import { boilerplate } from './defaults.ts';
 
 const isAside = ({ kind }: Block): boolean => kind === 'aside';

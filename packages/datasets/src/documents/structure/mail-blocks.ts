@@ -1,7 +1,7 @@
 /** What the sender of an email wrote, under its subject. */
 import type { Email } from 'postal-mime';
-import type { Block } from '../blocks.ts';
-import type { Findings } from '../findings.ts';
+import type { Block } from '../content/blocks.ts';
+import type { Findings } from '../content/findings.ts';
 import type { Attributes } from '../formats/markup-parser.ts';
 import { BlockBuilder } from './block-builder.ts';
 import { listDepthMax } from './defaults.ts';

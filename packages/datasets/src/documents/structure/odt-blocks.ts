@@ -1,5 +1,5 @@
-import type { Block } from '../blocks.ts';
-import type { Findings } from '../findings.ts';
+import type { Block } from '../content/blocks.ts';
+import type { Findings } from '../content/findings.ts';
 import { type Attributes, parseXml } from '../formats/markup-parser.ts';
 import { BlockBuilder } from './block-builder.ts';
 import { repeatsMax, styleDepthMax } from './defaults.ts';

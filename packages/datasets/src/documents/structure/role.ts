@@ -1,4 +1,4 @@
-import type { Block } from '../blocks.ts';
+import type { Block } from '../content/blocks.ts';
 
 /** What an element means, in any format. One without a `kind` stands within a line. */
 export interface Role {

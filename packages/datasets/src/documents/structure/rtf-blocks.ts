@@ -1,6 +1,6 @@
 /** RTF has no nested elements: a paragraph, cell or row is known only at its end, so its content waits until then. */
-import type { Block } from '../blocks.ts';
-import type { Findings } from '../findings.ts';
+import type { Block } from '../content/blocks.ts';
+import type { Findings } from '../content/findings.ts';
 import { BlockBuilder } from './block-builder.ts';
 import { subscript, superscript } from './formulas.ts';
 import { comment, deleted, hiddenText, paragraph, type Role, roleOfStyle, rolesByName } from './role.ts';

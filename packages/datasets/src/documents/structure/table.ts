@@ -1,5 +1,5 @@
 /** Makes rows that name their columns, one at a time. Cells that only lay out a page pass their blocks on. */
-import { type Block, rowOf } from '../blocks.ts';
+import { type Block, rowOf } from '../content/blocks.ts';
 import { dataRowCharactersMax, labelCharactersMax, repeatsMax } from './defaults.ts';
 import type { Role } from './role.ts';
 

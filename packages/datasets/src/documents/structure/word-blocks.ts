@@ -1,5 +1,5 @@
-import type { Block } from '../blocks.ts';
-import type { Findings } from '../findings.ts';
+import type { Block } from '../content/blocks.ts';
+import type { Findings } from '../content/findings.ts';
 import { BlockBuilder } from './block-builder.ts';
 import { roleInEquation } from './formulas.ts';
 import { isOn, type OfficeElement, parseOffice } from './office-parser.ts';

@@ -1,5 +1,5 @@
+import { Findings } from '../../../src/documents/content/findings.ts';
 import { once } from '../../../src/documents/encodings/chunk-reader.ts';
-import { Findings } from '../../../src/documents/findings.ts';
 import { formats } from '../../../src/documents/formats/formats.ts';
 import { RowCheck } from '../../../src/documents/formats/row-check.ts';
 import type { Texts } from '../../../src/documents/formats/texts.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Findings } from '../../../src/documents/findings.ts';
+import { Findings } from '../../../src/documents/content/findings.ts';
 import { BlockBuilder } from '../../../src/documents/structure/block-builder.ts';
 import { blockCharactersMax } from '../../../src/documents/structure/defaults.ts';
 import { htmlParser } from '../../../src/documents/structure/html-parser.ts';

@@ -1,6 +1,6 @@
 /** What a file contains that its owner may not want to teach. A finding never has the text itself. */
-import { findingsMax } from '../defaults.ts';
-import { LeftOut } from '../errors.ts';
+import { findingsMax } from '../../defaults.ts';
+import { LeftOut } from '../../errors.ts';
 
 export interface Finding {
   /** In words: `password`, `hidden text`, `phone number`. */
