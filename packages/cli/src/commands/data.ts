@@ -221,7 +221,9 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
   const { remediesFor } = await import('@murmuration/datasets/internal');
   const notes = [...remediesFor(left), ...findingsInWords(total, Number.POSITIVE_INFINITY)];
   for (const note of notes) sayWrapped(`\n${note}`, 0);
-  const unreadable = left.filter((file) => remediesFor([file]).length === 0);
+  const unreadable = left.filter(
+    (file) => remediesFor([file]).length === 0 && !file.reason.includes('--include'),
+  );
   if (unreadable.some(({ path }) => /\.(csv|tsv|parquet|xlsx)$/i.test(path)))
-    sayWrapped('\nFor a table of numbers and categories, name the column to predict with --label COLUMN.');
+    sayWrapped('\nFor a table of numbers and categories, name the column to predict with --label COLUMN.', 0);
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { documentsInWords } from '../../src/words/documents-in-words.ts';
+import { findingsInWords } from '../../src/words/findings-in-words.ts';
 
 const amount = { files: 1, documents: 1, bytes: 2_000, tokens: 500 };
 
@@ -34,4 +35,14 @@ test('documentsInWords counts what was left out by reasons, and leads to the nam
     'guessed the encoding of 1 file',
     'run `murmur data show` with the same paths to list these files',
   ]);
+});
+
+test('findingsInWords names the first findings on a line each, and counts all', () => {
+  const finding = { path: 'a\nb.md', where: 'line 3', what: 'password', isLeftOut: true };
+  assert.deepEqual(
+    findingsInWords({ findings: [finding, finding], findingCounts: { leftOut: 9, flagged: 0 } }, 1),
+    [
+      'Left out of training (9):\n  a b.md, line 3: password\n  and 8 more: see `murmur data show`\n  To train on a file unfiltered, pass --include GLOB.',
+    ],
+  );
 });
