@@ -52,6 +52,7 @@ const rules: Readonly<Record<string, Rule>> = {
       'node:os',
       'node:stream',
       'node:timers',
+      'node:vm',
       'node:worker_threads',
     ],
   },

@@ -1,6 +1,7 @@
 /** Errors and warnings on stderr: wrapped at spaces in a terminal, whole lines in a pipe. */
-import { printableLines } from './terminal/text-width.ts';
+
 import { wrapLine } from './terminal/wrap-line.ts';
+import { printableLines } from './words/text-width.ts';
 
 /** Stands for a space at which a line must not break. Printable text has none. */
 const glue = '\0';

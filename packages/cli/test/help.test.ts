@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Command } from 'commander';
 import { createProgram } from '../src/program.ts';
-import { textWidth } from '../src/terminal/text-width.ts';
+import { textWidth } from '../src/words/text-width.ts';
 
 const columns = 80;
 const program = await createProgram();

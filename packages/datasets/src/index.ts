@@ -76,12 +76,12 @@ export type {
   ReadingProgress as DocumentsProgress,
   UnitOptions,
 } from './documents/formats/reading.ts';
-export { passedOverReason } from './documents/passed-over.ts';
 export type { FileRecords, PlacedRecord } from './documents/read-records.ts';
 export { readRecords } from './documents/read-records.ts';
 export { readTexts } from './documents/read-texts.ts';
 export { countReasons, noText } from './documents/reasons.ts';
 export type { Amount, DocumentsReport, LeftFile } from './documents/report.ts';
+export { passedOverReason } from './documents/selection/passed-over.ts';
 export type {
   ChatSpeakers,
   DroppedRows,

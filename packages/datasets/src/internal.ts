@@ -3,11 +3,11 @@
 export { examplesOf, type TextExamples } from './batches/text/text-examples.ts';
 export { reportAsStudied } from './batches/text/text-report.ts';
 export { notableClippedShare } from './defaults.ts';
-export { pathOfFound } from './documents/find-files.ts';
 export { readFound } from './documents/read-texts.ts';
 export { remediesFor } from './documents/reasons.ts';
+export { pathOfFound } from './documents/selection/find-files.ts';
 export { type FoundTexts, findTexts } from './documents/selection/find-texts.ts';
-export { surveyTexts, type TextSurvey } from './documents/selection/survey-texts.ts';
+export { surveyTexts, type TextSurvey } from './documents/survey-texts.ts';
 export { splitByLabels } from './sampling/rows.ts';
 export { readItems } from './study/read-items.ts';
 export { readStudy } from './study/study-material.ts';

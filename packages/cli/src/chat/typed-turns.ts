@@ -4,7 +4,7 @@
  */
 import { createInterface, type Key } from 'node:readline';
 import { Writable } from 'node:stream';
-import { printableLines } from '../terminal/text-width.ts';
+import { printableLines } from '../words/text-width.ts';
 import type { Turns } from './turns.ts';
 
 interface Terminal {

@@ -1,7 +1,7 @@
 import { openChat } from '@murmuration/run';
 import { type Command, InvalidArgumentError } from 'commander';
-import { printable } from '../terminal/text-width.ts';
 import { wrapLine } from '../terminal/wrap-line.ts';
+import { printable } from '../words/text-width.ts';
 import { type NewestModelOptions, openWith, withNewestModel } from './newest-model.ts';
 import { decimalNumber } from './options.ts';
 

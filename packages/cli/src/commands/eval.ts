@@ -17,13 +17,13 @@ import { CliError } from '../errors.ts';
 import { allSitesView } from '../terminal/all-sites-view.ts';
 import { metricsParagraphs } from '../terminal/metrics-view.ts';
 import { formatTable } from '../terminal/table.ts';
-import { printable } from '../terminal/text-width.ts';
 import { createTimedLine, type TimedLine } from '../terminal/timed-line.ts';
 import { wrapLine } from '../terminal/wrap-line.ts';
 import { counted } from '../words/format.ts';
 import { type Figures, ownOutcomeRows } from '../words/own-outcome-in-words.ts';
 import { partInWords } from '../words/part-in-words.ts';
 import { remarksInWords } from '../words/samples-in-words.ts';
+import { printable } from '../words/text-width.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
 import { downloadModels } from './download-models.ts';
 import {

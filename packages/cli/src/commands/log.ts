@@ -5,7 +5,6 @@ import { type Command, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
 import { formatTable } from '../terminal/table.ts';
-import { printable } from '../terminal/text-width.ts';
 import { planInWords } from '../words/amendment-in-words.ts';
 import { releaseInWords, resultsInWords } from '../words/evaluations-in-words.ts';
 import { formatBytes, formatCount } from '../words/format.ts';
@@ -13,6 +12,7 @@ import { lossInWords } from '../words/loss-in-words.ts';
 import { openingInWords } from '../words/opening-in-words.ts';
 import { shortName } from '../words/peer-names.ts';
 import { guaranteeInBrief } from '../words/privacy-in-words.ts';
+import { printable } from '../words/text-width.ts';
 import { printVolunteers } from './log-volunteers.ts';
 import { wholeNumber, withJson, withStore } from './options.ts';
 

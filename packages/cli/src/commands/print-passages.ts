@@ -1,7 +1,7 @@
 import type { DescribedTexts } from '@murmuration/run';
 import type { Turn } from '@murmuration/tokenizer';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
-import { printable } from '../terminal/text-width.ts';
+import { printable } from '../words/text-width.ts';
 
 const sayIndented = (text: string): void => sayWrapped(`  ${printable(text.replace(/\s+/g, ' '))}`);
 

@@ -2,9 +2,9 @@ import { formatSchema } from '@murmuration/datasets';
 import type { DescribedTable } from '@murmuration/run';
 import { printError } from '../print-error.ts';
 import { formatTable } from '../terminal/table.ts';
-import { printable } from '../terminal/text-width.ts';
 import { counted } from '../words/format.ts';
 import { remarksInWords } from '../words/samples-in-words.ts';
+import { printable } from '../words/text-width.ts';
 import { unitsInWords } from '../words/units-in-words.ts';
 
 const short = (value: number): string => String(Number(value.toPrecision(6)));

@@ -5,7 +5,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
 import { createLogLines } from '../terminal/log-lines.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
-import { printable } from '../terminal/text-width.ts';
+import { printable } from '../words/text-width.ts';
 import { type Listening, parseListening } from './listening.ts';
 import { type NewestModelOptions, openModel, withNewestModel } from './newest-model.ts';
 import { collect, withJson } from './options.ts';

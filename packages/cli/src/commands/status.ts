@@ -15,7 +15,6 @@ import {
 import type { Command } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
-import { printable } from '../terminal/text-width.ts';
 import { advise } from '../words/advice.ts';
 import { planInWords } from '../words/amendment-in-words.ts';
 import { reachableInWords } from '../words/dial-in-words.ts';
@@ -33,6 +32,7 @@ import { privacyInWords } from '../words/privacy-in-words.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { stallInWords } from '../words/stall-in-words.ts';
 import { roleInWords, secureParts } from '../words/status-rows.ts';
+import { printable } from '../words/text-width.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
 import { withJson, withStore } from './options.ts';
 

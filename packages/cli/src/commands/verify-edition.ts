@@ -1,8 +1,8 @@
 import type { CheckedEdition } from '@murmuration/protocol';
 import { CliError } from '../errors.ts';
 import { formatTable } from '../terminal/table.ts';
-import { printable } from '../terminal/text-width.ts';
 import { counted, formatCount } from '../words/format.ts';
+import { printable } from '../words/text-width.ts';
 
 /** Prints an edition that has passed its checks. `expected` is the trunk's id in a link. */
 export function tellEdition(

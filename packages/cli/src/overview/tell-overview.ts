@@ -2,9 +2,9 @@
 import { relative } from 'node:path';
 import { layRows } from '../terminal/lay-rows.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
-import { printable } from '../terminal/text-width.ts';
 import { commandLine } from '../words/command-line.ts';
 import { statusRows } from '../words/status-rows.ts';
+import { printable } from '../words/text-width.ts';
 import { findRuns } from './find-runs.ts';
 import { type RunGlance, readRun } from './read-run.ts';
 import { runInWords, type Step, statusNow } from './run-in-words.ts';

@@ -6,8 +6,8 @@ import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
 import { withDownloads } from '../terminal/download-bars.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
-import { printable } from '../terminal/text-width.ts';
 import { type LimitOptions, limitReaders, limitsChangeOf } from '../words/limits-from-words.ts';
+import { printable } from '../words/text-width.ts';
 import { type PartsOptions, placeOf, withPartsOptions } from './part-options.ts';
 
 interface KeepOptions extends PartsOptions, Pick<LimitOptions, 'disk'> {

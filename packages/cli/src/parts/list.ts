@@ -8,10 +8,10 @@ import { collect, withTextOptions } from '../commands/options.ts';
 import { layRows } from '../terminal/lay-rows.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { formatTable } from '../terminal/table.ts';
-import { printable } from '../terminal/text-width.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
 import { copiesInWords, editionRows } from '../words/edition-in-words.ts';
 import { formatCount } from '../words/format.ts';
+import { printable } from '../words/text-width.ts';
 import { type PartsOptions, placeOf, withPartsOptions } from './part-options.ts';
 
 interface ListOptions extends PartsOptions, TextSettings {

@@ -6,9 +6,9 @@ import { warnOfStatistics } from '../commands/warn-of-statistics.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
 import { untilInterrupted } from '../terminal/signals.ts';
-import { printableLines } from '../terminal/text-width.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
 import { counted } from '../words/format.ts';
+import { printableLines } from '../words/text-width.ts';
 import { csvLine } from './csv-line.ts';
 import { withOutputFile } from './output-file.ts';
 

@@ -1,8 +1,8 @@
 import type { AllSitesResults } from '@murmuration/run';
 import { resultSections } from '@murmuration/run/internal';
+import { fitWidth, printable, textWidth } from '../words/text-width.ts';
 import { summaryLines } from './metrics-view.ts';
 import { formatTable } from './table.ts';
-import { fitWidth, printable, textWidth } from './text-width.ts';
 import { wrapLine } from './wrap-line.ts';
 
 const columnsMax = 80;

@@ -8,8 +8,8 @@ import type { PeerOptions } from '../commands/options.ts';
 import { findingsInWords } from '../words/findings-in-words.ts';
 import { counted, formatDuration } from '../words/format.ts';
 import { guaranteeInBrief } from '../words/privacy-in-words.ts';
+import { fitWidth, printable } from '../words/text-width.ts';
 import { sayWrapped } from './say-wrapped.ts';
-import { fitWidth, printable } from './text-width.ts';
 
 const filesShown = 4;
 /** Two lines of a terminal. */

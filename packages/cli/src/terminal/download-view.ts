@@ -1,8 +1,8 @@
 import { second } from '@murmuration/base';
 import type { DownloadProgress } from '@murmuration/hub';
 import { formatBytes, formatDuration } from '../words/format.ts';
+import { fitWidth } from '../words/text-width.ts';
 import { canRedraw, createLiveView, type LiveOutput } from './live-view.ts';
-import { fitWidth } from './text-width.ts';
 
 /** Time between two lines in a terminal, and in a log. */
 const redrawMs = 0.2 * second;

@@ -2,8 +2,9 @@
  * Text of a model as it comes, cut between words. The last word is held back until it is whole. Control characters never
  * reach the terminal.
  */
+
+import { printable, textWidth } from '../words/text-width.ts';
 import type { LiveOutput } from './live-view.ts';
-import { printable, textWidth } from './text-width.ts';
 
 export interface FlowingText {
   write(piece: string): void;

@@ -1,5 +1,5 @@
 import type { StatusRow } from '../words/status-rows.ts';
-import { textWidth } from './text-width.ts';
+import { textWidth } from '../words/text-width.ts';
 
 const separator = ' · ';
 const nameWidth = 10;

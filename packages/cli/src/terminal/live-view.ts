@@ -3,7 +3,7 @@
  * it. Where nothing can be drawn in place (a pipe, a log file, CI, NO_COLOR, TERM=dumb) events are plain lines, and the
  * region is printed now and then.
  */
-import { fitWidth, printable, textWidth } from './text-width.ts';
+import { fitWidth, printable, textWidth } from '../words/text-width.ts';
 import { wrapLine } from './wrap-line.ts';
 
 /** The part of a terminal or a pipe that the view needs. */

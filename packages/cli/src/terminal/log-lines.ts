@@ -1,7 +1,7 @@
 import { minute } from '@murmuration/base';
 import type { Level } from '../words/event-level.ts';
+import { printable } from '../words/text-width.ts';
 import type { LiveOutput } from './live-view.ts';
-import { printable } from './text-width.ts';
 
 /** A service writes less than 5 MB a day: as much as this at once, and as much as that every minute. */
 export const burstBytesMax = 200_000;

@@ -2,8 +2,8 @@ import { describeMetrics } from '@murmuration/base/metrics/internal';
 import type { MetricsReport } from '@murmuration/peer';
 import type { EvaluatedData } from '@murmuration/run';
 import { metricRows } from '@murmuration/run/internal';
+import { fitWidth, printable, textWidth } from '../words/text-width.ts';
 import { formatTable } from './table.ts';
-import { fitWidth, printable, textWidth } from './text-width.ts';
 
 type Classification = NonNullable<MetricsReport['classification']>;
 

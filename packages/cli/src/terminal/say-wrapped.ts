@@ -1,4 +1,4 @@
-import { printableLines } from './text-width.ts';
+import { printableLines } from '../words/text-width.ts';
 import { wrapLine } from './wrap-line.ts';
 
 /**

@@ -3,8 +3,8 @@ import { type Leaving, leavingElsewhere, leavingKinds, safeties } from '@murmura
 import type { OpenedDelta, OpenedThing, SentReport } from '@murmuration/run';
 import { formatBytes, formatCount, formatMoment, formatShare } from '../words/format.ts';
 import { peersInWords, shortName } from '../words/peer-names.ts';
+import { printable } from '../words/text-width.ts';
 import { formatTable } from './table.ts';
-import { printable } from './text-width.ts';
 
 type SentLine = SentReport['lines'][number];
 

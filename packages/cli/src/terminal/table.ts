@@ -1,4 +1,4 @@
-import { padWidth, printable, textWidth } from './text-width.ts';
+import { padWidth, printable, textWidth } from '../words/text-width.ts';
 
 const gap = '  ';
 

@@ -1,4 +1,4 @@
-import { textWidth } from './text-width.ts';
+import { textWidth } from '../words/text-width.ts';
 
 /** A line as several of at most so many columns, cut between words; all but the first are indented. */
 export function wrapLine(line: string, columns: number, indent: number): readonly string[] {

@@ -12,12 +12,12 @@ import {
 import { maskedTraffic } from '@murmuration/base/internal';
 import type { TrainingPlan } from '@murmuration/run';
 import { summedDataOf } from '@murmuration/run/internal';
-import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
 import { anonymousInWords } from '../words/pool-in-words.ts';
 import { classesInWords, splitInWords } from '../words/samples-in-words.ts';
 import type { StatusRow } from '../words/status-rows.ts';
 import { quotingParts, replayParts, studyParts } from '../words/study-in-words.ts';
+import { printable } from '../words/text-width.ts';
 
 type Absent = undefined | false | 0;
 type Rows = Readonly<Record<string, readonly (string | Absent)[] | Absent>>;

@@ -2,8 +2,8 @@ import { classNamesOf, second } from '@murmuration/base';
 import type { TrainingPlan } from '@murmuration/run';
 import type { PeerOptions } from '../commands/options.ts';
 import { layRows } from '../terminal/lay-rows.ts';
-import { printable } from '../terminal/text-width.ts';
 import { guaranteeInBrief } from '../words/privacy-in-words.ts';
+import { printable } from '../words/text-width.ts';
 import { planRows } from './plan-rows.ts';
 
 /** A fine-tuned language model has these keys, too. */

@@ -1,6 +1,6 @@
 import type { BackupFacts, Restored } from '@murmuration/run';
-import { printable } from '../terminal/text-width.ts';
 import { commandLine } from './command-line.ts';
+import { printable } from './text-width.ts';
 
 /** Which peer a backup is of, and how much of it. */
 export function peerInWords({ kind, peer, run, round }: Omit<BackupFacts, 'link'>): string {

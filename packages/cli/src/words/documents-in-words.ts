@@ -1,8 +1,8 @@
 import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/datasets';
 import type { PeerEvent } from '@murmuration/peer';
-import { printable } from '../terminal/text-width.ts';
 import { counted, formatBytes, formatCount } from './format.ts';
 import { replayParts, studyParts } from './study-in-words.ts';
+import { printable } from './text-width.ts';
 import { unitsInWords } from './units-in-words.ts';
 
 /** What is shown of a text's beginning in one line. */

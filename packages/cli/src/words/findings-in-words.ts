@@ -1,6 +1,6 @@
 import type { TextSurvey } from '@murmuration/datasets/internal';
-import { printable } from '../terminal/text-width.ts';
 import { counted } from './format.ts';
+import { printable } from './text-width.ts';
 
 /** Of each kind, outside `murmur data show`. */
 const findingsShown = 3;

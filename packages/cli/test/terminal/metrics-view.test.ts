@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MetricsReport } from '@murmuration/peer';
 import { metricsParagraphs } from '../../src/terminal/metrics-view.ts';
-import { textWidth } from '../../src/terminal/text-width.ts';
+import { textWidth } from '../../src/words/text-width.ts';
 
 /** Each class has 1,000 hits. The last one is also taken for the first 250 times. */
 function reportOf(classes: readonly string[]): MetricsReport {

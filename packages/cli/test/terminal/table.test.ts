@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../../test/properties.ts';
 import { fittingTable, formatTable } from '../../src/terminal/table.ts';
-import { textWidth } from '../../src/terminal/text-width.ts';
+import { textWidth } from '../../src/words/text-width.ts';
 
 test('fittingTable leaves out the last columns where they do not fit, and never the first', () => {
   const [header, rows] = [['peer', 'round', 'sent'], [['one', '7', '12 kB']]] as const;

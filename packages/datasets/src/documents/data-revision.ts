@@ -6,9 +6,9 @@ import { glob, opendir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { FileSettings } from '@murmuration/base';
 import { folderDepthMax, listedAtOnce } from '../defaults.ts';
-import { outputFolderReason, passedOverReason } from './passed-over.ts';
 import { folderOfPattern, upFrom } from './selection/folders.ts';
 import { ignoreFiles } from './selection/ignore-files.ts';
+import { outputFolderReason, passedOverReason } from './selection/passed-over.ts';
 
 /** Files that a peer or its owner may write beside the data: logs, exports and TensorBoard events. */
 const outputName =

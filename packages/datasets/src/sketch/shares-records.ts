@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import type { DataSettings } from '@murmuration/base';
 import { pathKeys } from '@murmuration/files/internal';
 import { sketchMatch, sketchSizes } from '../defaults.ts';
-import { findFiles } from '../documents/find-files.ts';
+import { findFiles } from '../documents/selection/find-files.ts';
 import { readUnit } from '../split/unit-value.ts';
 import { isIndexName } from '../tables/column-names.ts';
 import { type RowTaker, readRows, type TableHeader, tableFilesIn } from '../tables/read-rows.ts';

@@ -1,8 +1,8 @@
 /** What there is to study in each file. */
 import { type DataSettings, dataSettingsOf } from '@murmuration/base';
 import type { Turn } from '@murmuration/tokenizer';
-import { pathOfFound } from '../documents/find-files.ts';
 import { readBeginning } from '../documents/read-beginning.ts';
+import { pathOfFound } from '../documents/selection/find-files.ts';
 import { findTexts } from '../documents/selection/find-texts.ts';
 import type { TextPiece, TextTaker } from '../documents/text-taker.ts';
 import { studied } from './defaults.ts';

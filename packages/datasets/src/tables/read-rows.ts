@@ -2,9 +2,9 @@
 import { basename } from 'node:path';
 import { EngineError, namesInWords } from '@murmuration/base';
 import { sampledRecords, tableHeaderRowMax } from '../defaults.ts';
-import { findFiles, namedBy } from '../documents/find-files.ts';
 import { usualWidth } from '../documents/formats/table-delimiter.ts';
 import { unclosed } from '../documents/formats/table-rows.ts';
+import { findFiles, namedBy } from '../documents/selection/find-files.ts';
 import { DiskFile } from '../documents/source/disk-file.ts';
 import { type SourceFile, sourceOf } from '../documents/source/source-file.ts';
 import { unpack } from '../documents/source/unpack.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync }
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { dataRevision } from '../../src/documents/data-revision.ts';
-import { findFiles } from '../../src/documents/find-files.ts';
+import { findFiles } from '../../src/documents/selection/find-files.ts';
 import { temporaryFolder } from '../setting.ts';
 
 function write(folder: string, ...names: string[]): void {

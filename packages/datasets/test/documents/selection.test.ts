@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { dataRevision } from '../../src/documents/data-revision.ts';
-import { pathOfFound } from '../../src/documents/find-files.ts';
+import { pathOfFound } from '../../src/documents/selection/find-files.ts';
 import { findTexts } from '../../src/documents/selection/find-texts.ts';
 import type { SelectionOptions } from '../../src/documents/selection/text-selection.ts';
 import { tableFilesIn } from '../../src/tables/read-rows.ts';

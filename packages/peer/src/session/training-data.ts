@@ -8,7 +8,7 @@ import { EngineError } from '@murmuration/base';
 import { dataRevision, eraseRemoved, type LeftFile, passedOverReason } from '@murmuration/datasets';
 import { lockFolder, StoreError } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
-import { hasReadFilteredText } from '../files/attach-files.ts';
+import { hasReadFilteredText } from '../files/studied-files.ts';
 import { inheritedPaths } from '../inherited-data.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
 import { savedConfig, trainsWith } from '../peer-config.ts';

@@ -3,10 +3,10 @@ import { LeftOut } from '../../errors.ts';
 import { releasedHtml } from '../released/html.ts';
 import { BlockBuilder } from '../structure/block-builder.ts';
 import { htmlParser } from '../structure/html-parser.ts';
+import { elementsIn, parseXml } from '../content/markup-parser.ts';
 import { StyleSheet } from '../structure/style-sheet.ts';
 import { wholeText } from './block-texts.ts';
 import type { Format } from './format.ts';
-import { elementsIn, parseXml } from './markup-parser.ts';
 import { namesInZip, readZip } from './zip-files.ts';
 
 const container = 'META-INF/container.xml';

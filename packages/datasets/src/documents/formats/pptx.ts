@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { BlockBuilder } from '../structure/block-builder.ts';
+import { elementsIn } from '../content/markup-parser.ts';
 import { addSlide } from '../structure/slide-blocks.ts';
 import { wholeText } from './block-texts.ts';
 import type { Format } from './format.ts';
-import { elementsIn } from './markup-parser.ts';
 import { namesInZip, readZip } from './zip-files.ts';
 
 const presentation = 'ppt/presentation.xml';

@@ -1,4 +1,4 @@
-import { parseXml } from '../formats/markup-parser.ts';
+import { parseXml } from '../content/markup-parser.ts';
 
 /** What was moved away, and the older form of what is there already. */
 const hidden = new Set(['w:moveFrom', 'mc:Fallback']);

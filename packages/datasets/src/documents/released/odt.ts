@@ -1,4 +1,4 @@
-import { parseXml } from '../formats/markup-parser.ts';
+import { parseXml } from '../content/markup-parser.ts';
 import { Prose } from './prose.ts';
 
 const paragraphs = new Set(['text:p', 'text:h']);

@@ -1,5 +1,5 @@
 import type { Parser } from 'htmlparser2';
-import { markupParser } from '../formats/markup-parser.ts';
+import { markupParser } from '../content/markup-parser.ts';
 import type { Prose } from './prose.ts';
 
 const hidden = new Set(['teiHeader', 'binary']);

@@ -4,9 +4,9 @@
  */
 import { type Dirent, existsSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { isAboutData, passedOverReason } from '../passed-over.ts';
 import { nameIn } from './folders.ts';
 import { ruleOfLines } from './ignore-files.ts';
+import { isAboutData, passedOverReason } from './passed-over.ts';
 
 const blanket = /^[*/]+(\.(\*|txt|md|html|pdf|json|csv|tsv|gz|zst))*$|\.(jsonl|parquet)(\.gz|\.zst)?$/;
 

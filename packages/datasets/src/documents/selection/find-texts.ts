@@ -1,4 +1,4 @@
-import { type FoundFiles, findFiles } from '../find-files.ts';
+import { type FoundFiles, findFiles } from './find-files.ts';
 import { type SelectionOptions, TextSelection } from './text-selection.ts';
 
 export interface FoundTexts extends FoundFiles {

@@ -6,12 +6,12 @@ import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { FileSettings } from '@murmuration/base';
 import { patternsOf } from '@murmuration/base/internal';
-import { type Entry, namedBy, type Selection, type Skip } from '../find-files.ts';
-import { isAboutData, notProseReason } from '../passed-over.ts';
 import { withoutBlanketRules } from './blanket-rules.ts';
 import { FilePattern } from './file-pattern.ts';
+import { type Entry, namedBy, type Selection, type Skip } from './find-files.ts';
 import { folderOfPattern, upFrom } from './folders.ts';
 import { IgnoredPaths } from './ignored-paths.ts';
+import { isAboutData, notProseReason } from './passed-over.ts';
 
 export interface SelectionOptions extends FileSettings {
   /** Of text that is only measured: nothing but `exclude` leaves a file out. */

@@ -1,5 +1,5 @@
 /** In Word and PowerPoint, an element's first children, such as `w:pPr`, contain its properties. */
-import { type Attributes, parseXml } from '../formats/markup-parser.ts';
+import { type Attributes, parseXml } from '../content/markup-parser.ts';
 
 export type Properties = ReadonlyMap<string, Attributes>;
 

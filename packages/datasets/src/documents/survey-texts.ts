@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs';
 import { type DataSettings, dataSettingsOf } from '@murmuration/base';
-import { isFilePath } from '../find-files.ts';
-import { readFound } from '../read-texts.ts';
-import type { DocumentsReport } from '../report.ts';
-import type { TextTaker } from '../text-taker.ts';
-import { surveyedBytesMax } from './defaults.ts';
-import { findTexts } from './find-texts.ts';
+import { readFound } from './read-texts.ts';
+import type { DocumentsReport } from './report.ts';
+import { surveyedBytesMax } from './selection/defaults.ts';
+import { isFilePath } from './selection/find-files.ts';
+import { findTexts } from './selection/find-texts.ts';
+import type { TextTaker } from './text-taker.ts';
 
 /** What an owner should know before a start. */
 export interface TextSurvey extends Pick<DocumentsReport, 'findings' | 'findingCounts' | 'warnings'> {

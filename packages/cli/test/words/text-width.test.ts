@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../../test/properties.ts';
-import { fitWidth, padWidth, printable, textWidth } from '../../src/terminal/text-width.ts';
+import { fitWidth, padWidth, printable, textWidth } from '../../src/words/text-width.ts';
 
 test('textWidth counts the columns of our languages', () => {
   const expected: [string, number][] = [

@@ -12,11 +12,11 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join as joinNames, sep } from 'node:path';
-import { filesMax, folderDepthMax } from '../defaults.ts';
-import { DocumentsError } from '../errors.ts';
+import { filesMax, folderDepthMax } from '../../defaults.ts';
+import { DocumentsError } from '../../errors.ts';
+import type { LeftFile } from '../report.ts';
+import { isOfExport, type SlackFolder, slackFolderAt } from '../source/slack-folder.ts';
 import { outputFolderReason, passedOverReason } from './passed-over.ts';
-import type { LeftFile } from './report.ts';
-import { isOfExport, type SlackFolder, slackFolderAt } from './source/slack-folder.ts';
 
 /** A path is text where its bytes are that, which takes less memory. */
 export type FilePath = string | Buffer;
