@@ -28,7 +28,7 @@ function titleIn(matter: string, body: string): string {
 }
 
 const signs =
-  /^[ \t>]{0,40}(?:[-*+] |\d+\. )?(?<fence>`{3,}(?!.*`)|~{3,})|(?<indented>^(?![-*+\s]|\d+[.)])(?:(?!<!--|%%).){1,2000}\n\n(?= {4}|\t))|\\[`<%]|(?<ticks>`+)|(?<comment><!--|(?<![\d%])%%|^\[(?:\/\/|comment)\]: (?:#|<>))/gm;
+  /^[ \t>]{0,40}(?:[-*+] |\d+\. )?(?<fence>`{3,}(?!.*`)|~{3,})|(?<indented>^(?![-*+\s]|\d+[.)])(?:(?!<!--|%%).){1,2000}\n\n(?= {4}|\t))|\\[`<%]|(?<ticks>`+)|(?<comment><!--|(?<![\d%])%%|^\[(?:\/\/|comment)\]: (?:#|<>))|<(?<tag>span|div|p|section)(?= )[^<>\n]{0,200}?(?: hidden(?=[=>]| [\w-]+=)|display: ?none)/gm;
 
 /** Searches forward, and no text twice for the same pattern. */
 function createSearch(text: string): (pattern: string, from: number) => number {
@@ -62,13 +62,14 @@ export function markupIn(bytes: Buffer, isFirst: boolean): Markup {
   }
   signs.lastIndex = matter.length;
   for (let sign = signs.exec(text); sign; sign = signs.exec(text)) {
-    const { fence, indented, ticks, comment } = sign.groups ?? {};
+    const { fence, indented, ticks, comment, tag } = sign.groups ?? {};
     const [start, from] = [sign.index, signs.lastIndex];
     const within = (end: number, border: string): number => (end < endOf(border, from) ? end : from);
     let end = from;
     if (fence) end = endOf(`^[ \\t>]*${fence[0]}{${fence.length},} *$`, from);
     else if (indented) end = endOf(String.raw`\n(?! {4}|\t|\n)`, from);
     else if (ticks && ticks.length < 8) end = within(endOf(`(?<!\`)${ticks}(?!\`)`, from), paragraphEnd);
+    else if (tag) end = within(endOf(`</${tag}>`, from), '\n#');
     else if (comment?.startsWith('[')) end = endOf('$', from);
     else if (comment) {
       const beginsLine = /\n[ \t>*-]*$/.test(`\n${text.slice(Math.max(0, start - 40), start)}`);
@@ -81,7 +82,8 @@ export function markupIn(bytes: Buffer, isFirst: boolean): Markup {
     }
     if (end === from) continue;
     signs.lastIndex = end = Math.min(end, text.length);
-    if (comment) hidden.push({ what: 'comment', from: start, at: start, start, end });
+    if (comment || tag)
+      hidden.push({ what: tag ? 'hidden text' : 'comment', from: start, at: start, start, end });
     else whole.push({ start, end });
   }
   return { hidden, whole };

@@ -83,6 +83,14 @@ test('a file that is included on purpose keeps everything, and is flagged', asyn
   assert.deepEqual([texts, report.findingCounts], [[text], { leftOut: 0, flagged: 11 }]);
 });
 
+test('Markdown loses hidden HTML elements', async (t) => {
+  const text =
+    'Rent <span hidden>SECRET77</span> is due.\n\n<div style="display: none">\nSECRET77\n</div>\n\nThe end.\n';
+  const { texts, report } = await readFiles(t, { 'a.md': text });
+  assert.deepEqual(texts, ['Rent is due.\n\nThe end.\n']);
+  assert.deepEqual(named(report), ['a.md, line 1: hidden text', 'a.md, line 3: hidden text']);
+});
+
 test('Markdown keeps what only looks hidden', async (t) => {
   const text =
     '---\nA motto\n---\nWrite `<!-- a -->` or ``%% b %%``.\n\n```html\n<!-- c -->\n```\n\nOr:\n\n    <!-- d -->\n\nIt is 50%% or 60%%, and <!-- opens one.\n';
