@@ -9,6 +9,7 @@ const citation =
 const pointers = [
   /^\(?See (?:also )?(?:Section|Chapter|Table|Figure) [\d.]+(?:, “[^”]*”\.?)?\)?$/,
   /^.{0,40}\b(?:as follows|like (?:this|so)|example|the following(?: \w+)?):$/,
+  /^(?:Table of )?Contents$/i,
   /^(?:Copyright (?:©|\([cC]\))|©) ?\d/,
 ];
 const countOf = (pattern: RegExp, text: string): number => text.match(pattern)?.length ?? 0;
@@ -21,7 +22,7 @@ export function isJunk(sentence: string): boolean {
   if (!/[\p{L}\p{N}]/u.test(text)) return true;
   if (pointers.some((pointer) => pointer.test(text)) || (hasColon(text) && isShort(text))) return true;
   const symbols = countOf(/[{}<>=|\\[\]\u2500-\u257f]|\w\(|\);|--(?=-)/g, text);
-  return !hasStop(text) && symbols > Math.max(3, symbolShareMax * text.length);
+  return (!hasStop(text) || text.includes('───')) && symbols > Math.max(3, symbolShareMax * text.length);
 }
 
 export const withoutNumber = (heading: string): string =>

@@ -63,3 +63,11 @@ test('tokenizerWarnings names a script that a large vocabulary spells in bytes',
   assert.equal(warningsOf(lockers(0, 1), 49_152), '');
   assert.equal(warningsOf(telugu, tokenizer.vocabulary), '');
 });
+
+test('readStudy shortens passages to a small context, and none for the context that it asks for', async (t) => {
+  const study = studyOf(t, { 'a.md': [1, 2, 3].map((at) => `${at} ${telugu.repeat(4)}సరే.`).join('\n\n') });
+  const [whole, cut] = [await study({ context: 8_192 }), await study()];
+  assert.equal(whole.material.passages, 3);
+  assert.ok(whole.size.longest > 512 && cut.size.longest <= 512 && cut.material.passages > 3);
+  assert.deepEqual((await study({ context: whole.size.longest })).quotes(9), whole.quotes(9));
+});
