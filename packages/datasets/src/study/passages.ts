@@ -161,11 +161,6 @@ export async function passagesOf(
   const passages = sectionsOf(blocks, name)
     .flatMap((section, at, all) => cutSection(section, all[at + 1], lengthMax))
     .map((passage) => ({ ...passage, openings }));
-  // Slides repeat their outline, and pages their footer.
-  const distinct = new Map(passages.map((each) => [`${each.titles}\n${each.question}\n${each.text}`, each]));
-  const byText = withTopics(
-    [...distinct.values()],
-    ({ question, text }) => question ?? text.slice(0, similarLength),
-  );
+  const byText = withTopics(passages, ({ question, text }) => question ?? text.slice(0, similarLength));
   return withTopics(byText, ({ question, titles }) => question ?? titles.at(-1)).map(withOwnQuestion);
 }

@@ -65,7 +65,11 @@ export async function itemsOf(text: Text, path: string, lengthMax?: number): Pro
   if (turns) return [{ turns }];
   const blocks = text.flatMap((piece) => piece.blocks ?? []);
   const source = (): string => Buffer.concat(text.map(({ bytes }) => bytes)).toString();
-  return await passagesOf(blocks.length > 0 ? blocks : source(), path, lengthMax);
+  const passages = await passagesOf(blocks.length > 0 ? blocks : source(), path, lengthMax);
+  // Slides repeat their outline, and pages their footer.
+  return [
+    ...new Map(passages.map((each) => [`${each.titles} ${each.question} ${each.text}`, each])).values(),
+  ];
 }
 
 /** All items, whatever the model and the time budget. */

@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import type { TableReading } from '@murmuration/base/internal';
 import { tablePieceBytes } from '../defaults.ts';
-import { namesInZip, readZip } from '../documents/formats/zip-files.ts';
 import { type MarkupHandler, markupParser, parseXml } from '../documents/content/markup-parser.ts';
+import { namesInZip, readZip } from '../documents/formats/zip-files.ts';
 import { LeftOut } from '../errors.ts';
 import { type Cell, unsavedFormula } from './cells.ts';
 import type { Cells, Sheet, SheetFormat } from './sheet.ts';

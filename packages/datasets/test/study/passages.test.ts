@@ -314,12 +314,3 @@ test('questions in other languages have no English words', async () => {
     assert.ok(new Set(prompts).size > 10);
   }
 });
-
-test('a passage that repeats under the same headings counts once', async () => {
-  const slide = (heading) => `## ${heading}\n\nThe pool opens at seven in the morning.\n\n`;
-  const passages = await passagesOf(['Summer', 'Winter', 'Summer'].map(slide).join(''), 'pool.md');
-  assert.deepEqual(
-    passages.map(({ topic }) => topic),
-    ['Summer', 'Winter'],
-  );
-});

@@ -71,3 +71,9 @@ test('readStudy shortens passages to a small context, and none for the context t
   assert.ok(whole.size.longest > 512 && cut.size.longest <= 512 && cut.material.passages > 3);
   assert.deepEqual((await study({ context: whole.size.longest })).quotes(9), whole.quotes(9));
 });
+
+test('readStudy counts a passage once that repeats under the same headings', async (t) => {
+  const slide = (heading) => `## ${heading}\n\nThe pool opens at seven in the morning.\n\n`;
+  const study = studyOf(t, { 'pool.md': ['Summer', 'Winter', 'Summer'].map(slide).join('') });
+  assert.equal((await study()).material.passages, 2);
+});

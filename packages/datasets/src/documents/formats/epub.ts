@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { LeftOut } from '../../errors.ts';
+import { elementsIn, parseXml } from '../content/markup-parser.ts';
 import { releasedHtml } from '../released/html.ts';
 import { BlockBuilder } from '../structure/block-builder.ts';
 import { htmlParser } from '../structure/html-parser.ts';
-import { elementsIn, parseXml } from '../content/markup-parser.ts';
 import { StyleSheet } from '../structure/style-sheet.ts';
 import { wholeText } from './block-texts.ts';
 import type { Format } from './format.ts';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { BlockBuilder } from '../structure/block-builder.ts';
 import { elementsIn } from '../content/markup-parser.ts';
+import { BlockBuilder } from '../structure/block-builder.ts';
 import { addSlide } from '../structure/slide-blocks.ts';
 import { wholeText } from './block-texts.ts';
 import type { Format } from './format.ts';

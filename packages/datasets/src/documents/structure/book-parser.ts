@@ -1,8 +1,8 @@
 /** TEI, DocBook, FictionBook and other prose in XML. */
 import type { Parser } from 'htmlparser2';
+import { markupParser } from '../content/markup-parser.ts';
 import type { BlockBuilder } from './block-builder.ts';
 import { subscript, superscript } from './formulas.ts';
-import { markupParser } from '../content/markup-parser.ts';
 import { comment, deleted, paragraph, type Role, rolesByName, skipped } from './role.ts';
 
 const section = /^(div\d?|sect\d|sec|section|chapter|part|appendix|preface)$/;

@@ -1,9 +1,9 @@
 import type { Parser } from 'htmlparser2';
+import { type Attributes, markupParser } from '../content/markup-parser.ts';
 import type { BlockBuilder } from './block-builder.ts';
 import { labelCharactersMax, sourceCharactersMax } from './defaults.ts';
 import { mathOperands, superscript } from './formulas.ts';
 import { roleOfHtml } from './html-roles.ts';
-import { type Attributes, markupParser } from '../content/markup-parser.ts';
 import { comment, paragraph, type Role } from './role.ts';
 import { StyleSheet } from './style-sheet.ts';
 

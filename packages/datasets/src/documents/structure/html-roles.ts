@@ -1,7 +1,7 @@
 /** What HTML elements mean. What is only guessed to be a page's furniture becomes an aside, so no text is lost. */
 
-import { root, subscript, superscript } from './formulas.ts';
 import type { Attributes } from '../content/markup-parser.ts';
+import { root, subscript, superscript } from './formulas.ts';
 import { deleted, hiddenText, paragraph, type Role, rolesByName, skipped } from './role.ts';
 
 const aside: Role = { kind: 'aside' };

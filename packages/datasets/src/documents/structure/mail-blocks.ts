@@ -2,10 +2,10 @@
 import type { Email } from 'postal-mime';
 import type { Block } from '../content/blocks.ts';
 import type { Findings } from '../content/findings.ts';
+import type { Attributes } from '../content/markup-parser.ts';
 import { BlockBuilder } from './block-builder.ts';
 import { listDepthMax } from './defaults.ts';
 import { htmlParser } from './html-parser.ts';
-import type { Attributes } from '../content/markup-parser.ts';
 import type { Role } from './role.ts';
 
 const quoted = 'quoted mail';

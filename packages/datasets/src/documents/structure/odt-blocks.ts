@@ -1,9 +1,9 @@
 import type { Block } from '../content/blocks.ts';
 import type { Findings } from '../content/findings.ts';
+import { type Attributes, parseXml } from '../content/markup-parser.ts';
 import { BlockBuilder } from './block-builder.ts';
 import { repeatsMax, styleDepthMax } from './defaults.ts';
 import { subscript, superscript } from './formulas.ts';
-import { type Attributes, parseXml } from '../content/markup-parser.ts';
 import {
   comment,
   deleted,

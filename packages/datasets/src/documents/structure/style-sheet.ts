@@ -1,8 +1,8 @@
 /** The part of CSS that hides text or changes its meaning, for selectors such as `p.draft` and `#note`. */
 
+import type { Attributes } from '../content/markup-parser.ts';
 import { labelCharactersMax, styleRulesMax } from './defaults.ts';
 import { subscript, superscript } from './formulas.ts';
-import type { Attributes } from '../content/markup-parser.ts';
 import { deleted, hiddenText, type Role } from './role.ts';
 
 type Declarations = readonly {

@@ -1,9 +1,9 @@
 import type { Parser } from 'htmlparser2';
 import { LeftOut } from '../../errors.ts';
+import { markupParser } from '../content/markup-parser.ts';
 import type { BlockBuilder } from './block-builder.ts';
 import { sourceCharactersMax } from './defaults.ts';
 import { htmlParser } from './html-parser.ts';
-import { markupParser } from '../content/markup-parser.ts';
 import { paragraph, rolesByName, skipped } from './role.ts';
 import { htmlOfWikitext } from './wikitext.ts';
 

@@ -1,6 +1,6 @@
+import type { Attributes } from '../content/markup-parser.ts';
 import { listDepthMax, styleDepthMax } from './defaults.ts';
 import { subscript, superscript } from './formulas.ts';
-import type { Attributes } from '../content/markup-parser.ts';
 import { isOn, type OfficeElement, type Properties, parseOffice } from './office-parser.ts';
 import { deleted, hiddenText, paragraph, type Role, roleOfStyle } from './role.ts';
 
