@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { before, test } from 'node:test';
 import { withoutHanging } from '../../../../../test/without-hanging.ts';
 import { without } from '../../../src/documents/secrets/cuts.ts';
 import { markupIn } from '../../../src/documents/secrets/markdown.ts';
-import { loadScan } from '../../../src/documents/secrets/scanner.ts';
+import { loadScan, type Scan } from '../../../src/documents/secrets/scanner.ts';
 
-const scan = await loadScan();
+let scan: Scan;
+before(async () => {
+  scan = await loadScan();
+});
+
 const linesOf = (text: string): string[] => text.split(/\n +/);
 const noise = (length: number): string => 'q7ZpW2mKd9'.repeat(20).slice(0, length);
 
