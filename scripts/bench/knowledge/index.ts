@@ -65,7 +65,10 @@ async function measure(
   const openBook = score(withPassage, base, base, join(directory, 'openBook'));
   const bm25 = job.passages && score(questions, bestSentence(job.passages), base, join(directory, 'bm25'));
   const run = murmur ? await play(job, murmur, [model, ...settings], directory) : undefined;
-  if (run) console.log(`  ${run.rounds} rounds, ${run.seconds.toFixed(1)} s`);
+  if (run)
+    console.log(
+      `  ${run.rounds} rounds, ${run.seconds.toFixed(1)} s, ${run.processorSeconds ?? '?'} processor s`,
+    );
   const after = run && (await scoreOf('after', { directory: run.store }));
   const peft = python
     ? await scoreOf('peft', { model: trainInOnePlace(job, python, model, directory) })
@@ -78,6 +81,7 @@ async function measure(
     peft: peft?.accuracy,
     keptPercent: after?.keptPercent,
     seconds: run?.seconds,
+    processorSeconds: run?.processorSeconds,
     peftKeptPercent: peft?.keptPercent,
     rounds: run?.rounds,
     questions: questions.length,

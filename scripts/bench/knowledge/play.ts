@@ -1,12 +1,15 @@
 /** The founder stays. The others join in turns, and leave when the run has converged. */
 import { join } from 'node:path';
 import { Friend, onLoopback, until } from '../friends/friend.ts';
+import { startStopwatch } from '../throughput/processor-time.ts';
 import type { Job } from './jobs.ts';
 
 export interface Outcome {
   /** The founder's data directory. */
   readonly store: string;
   readonly seconds: number;
+  /** Of all peers; on Linux. */
+  readonly processorSeconds: number | undefined;
   readonly rounds: number;
 }
 
@@ -33,6 +36,7 @@ export async function play(
 
   process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
   const startedMs = performance.now();
+  const stopwatch = process.platform === 'linux' ? startStopwatch() : undefined;
   try {
     const founder = start(0, ['train', ...train]);
     const link = await until(() => founder.link);
@@ -48,7 +52,8 @@ export async function play(
       });
     }
     const seconds = (performance.now() - startedMs) / 1_000;
-    return { store: join(directory, 'peer-0/murmuration-peer'), seconds, rounds };
+    const processorSeconds = stopwatch?.().processorSeconds;
+    return { store: join(directory, 'peer-0/murmuration-peer'), seconds, processorSeconds, rounds };
   } finally {
     await stop(peers);
     process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
