@@ -88,7 +88,7 @@ export function impliedBlocks(marked: readonly Block[]): Block[] {
     const kind = kindOf(block);
     const text = kind === block.kind ? block.text : block.text.replaceAll('\n', ' ');
     if (kind === 'paragraph') blocksOfLines(text, marked[at + 1]?.text ?? '', typed);
-    else typed.push(block);
+    else typed.push(kind === 'item' ? { ...block, text: text.replace(/^\* /, '') } : block);
   }
   const joined: Block[] = [];
   for (const [at, block] of typed.entries()) {

@@ -314,3 +314,11 @@ test('questions in other languages have no English words', async () => {
     assert.ok(new Set(prompts).size > 10);
   }
 });
+
+test('passagesOf leaves out the typed asterisk of an item', async () => {
+  const list: Block[] = [
+    { kind: 'paragraph', text: 'Never lend:' },
+    { kind: 'item', text: '* Keys' },
+  ];
+  assert.deepEqual(await textsOf(list, 'a.pdf'), ['Never lend: Keys']);
+});

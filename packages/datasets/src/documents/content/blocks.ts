@@ -3,7 +3,7 @@
 export interface Block {
   /** A `row` names its columns. An `aside` is no statement of the document: a formula, a page footer, a bibliography. */
   readonly kind: 'heading' | 'paragraph' | 'item' | 'row' | 'code' | 'aside';
-  /** Without markup, and not empty. A numbered item begins with its number. A line break is its author's. */
+  /** Without markup, and not empty. An item begins with its number or typed `*`, if any. A line break is its author's. */
   readonly text: string;
   /** Of a heading: 0 for a title or subject, then 1 to 6. Of an item: its depth, from 1. */
   readonly level?: number;
@@ -16,7 +16,7 @@ export function rowOf(headers: readonly string[], cells: readonly string[]): Blo
 }
 
 const lineOf = ({ kind, text, level = 1 }: Block): string =>
-  kind === 'item' ? `${'  '.repeat(level - 1)}${/^\d+\. /.test(text) ? '' : '- '}${text}` : text;
+  kind === 'item' ? `${'  '.repeat(level - 1)}${/^(?:\d+\.|\*) /.test(text) ? '' : '- '}${text}` : text;
 
 const continues = ({ kind }: Block, previous: Block): boolean =>
   kind === previous.kind && (kind === 'item' || kind === 'row');

@@ -26,7 +26,7 @@ function kindOf({ text, size, isBold, isMonospaced }: Line, bodySize: number): B
   return numbering.test(text) ? 'item' : 'paragraph';
 }
 
-/** Headings rank by size, and items by indentation. */
+/** Headings rank by size, and items by indentation. An asterisk stays, as it may mark a footnote or a product. */
 function withLevels(paragraphs: readonly Paragraph[]): Block[] {
   const sizes = [
     ...new Set(paragraphs.flatMap(({ kind, size }) => (kind === 'heading' ? [Math.round(size)] : []))),
@@ -39,7 +39,7 @@ function withLevels(paragraphs: readonly Paragraph[]): Block[] {
     if (kind !== 'item') return { kind, text };
     return {
       kind,
-      text: text.replace(bullet, '').replace(/^\(?(\d+)\) /, '$1. '),
+      text: text.startsWith('* ') ? text : text.replace(bullet, '').replace(/^\(?(\d+)\) /, '$1. '),
       level: indents.push(left),
     };
   });

@@ -54,6 +54,13 @@ test('readPdf keeps the hyphen of a compound', async () => {
   ]);
 });
 
+test('readPdf keeps a typed asterisk', async () => {
+  assert.deepEqual(await outlineOf(pdfOf([linesOf('- Clay*', '* Members only')])), [
+    'item1: Clay*',
+    'item1: * Members only',
+  ]);
+});
+
 test('readPdf drops a table of contents, and keeps a price list', async () => {
   const listOf = (...numbers: number[]): string =>
     linesOf(...numbers.map((number) => `Clay . . . . . . . ${number}`));
