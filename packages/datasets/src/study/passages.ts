@@ -6,7 +6,7 @@ import { headingLengthMax, passageLength } from './defaults.ts';
 import { impliedBlocks } from './implied-blocks.ts';
 import { withoutJunk, withoutNumber } from './junk.ts';
 import { questionOpeningsOf } from './languages.ts';
-import { withoutPageLabels } from './page-labels.ts';
+import { withoutDebris, withoutPageLabels } from './page-labels.ts';
 import { blocksOfPlainText } from './plain-blocks.ts';
 import { isQuestion, isShort } from './sentences.ts';
 import { asLead, listed, type Statement, statementsOf } from './statements.ts';
@@ -50,6 +50,7 @@ async function blocksOf(document: string | readonly Block[], path: string): Prom
 const tidied = (block: Block): Block => ({
   ...block,
   text: block.text
+    .replace(/(?<=\S)\. \. \.(?! ?\.)/g, '…')
     .replace(/\s+/g, (space) => (space.includes('\n') && block.kind !== 'heading' ? '\n' : ' '))
     .trim(),
 });
@@ -151,7 +152,8 @@ export async function passagesOf(
   path: string,
   lengthMax: number = passageLength.max,
 ): Promise<Passage[]> {
-  const blocks = impliedBlocks(withoutJunk((await blocksOf(document, path)).map(tidied)));
+  const marked = (await blocksOf(document, path)).map(tidied);
+  const blocks = withoutDebris(impliedBlocks(withoutJunk(marked)));
   const openings = questionOpeningsOf(
     blocks.flatMap(({ kind, text }) => (kind === 'code' ? [] : text)).join(' '),
   );

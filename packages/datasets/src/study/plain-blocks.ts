@@ -21,6 +21,17 @@ function headingOf(line: string): Block | undefined {
   return { kind: 'heading', text, level: hashes?.length ?? number.split('.').length - 1 };
 }
 
+/** Several lines after `# ` are a wrapped comment, not headings. */
+const withoutCommentMarks = (text: string): string =>
+  text.replace(/^# .{40,}(?:\n# .+)+/gm, (lines) => `\n${lines.replace(/^# /gm, '')}\n`);
+
+/** A name such as `--force` on a line of its own leads into the indented paragraph below it. */
+const withTermColons = (text: string): string =>
+  text.replace(
+    /(?<=\n\n)( {0,20})(?:--?|\/)?[a-z](?![.)] ).{0,60}[\w)>\]](?=\n\n?\1 {2,8}\p{Lu})/gu,
+    '$&:\n',
+  );
+
 export function blocksOfPlainText(document: string): Block[] {
   const blocks: Block[] = [];
   const underlines = new Set<string>();
@@ -51,7 +62,8 @@ export function blocksOfPlainText(document: string): Block[] {
     for (const [at, line] of unwrapped(kept.join('\n')).split('\n').entries()) addLine(line, at > 0);
   }
 
-  for (const paragraph of document.replace(/^#{1,6} .*/gm, '\n$&\n').match(/(?:^[^\S\n]*\S.*\n?)+/gm) ?? []) {
+  const spaced = withTermColons(withoutCommentMarks(document)).replace(/^#{1,6} .*/gm, '\n$&\n');
+  for (const paragraph of spaced.match(/(?:^[^\S\n]*\S.*\n?)+/gm) ?? []) {
     const text = paragraph.replace(/\.\. (?:note|warning|important|caution|tip)::/, '').trimEnd();
     if (indentOf(text) > codeIndent || /^\s*(?:>>>|\$) /.test(text))
       blocks.push({ kind: 'code', text: text.trim() });

@@ -48,7 +48,9 @@ function lastCutIn(text: string): number {
   for (const boundary of boundaries) {
     const cut = [...text.matchAll(boundary)]
       .map(({ 0: mark, index }) => index + mark.length)
-      .findLast(isUseful);
+      .findLast(
+        (cut) => isUseful(cut) || (boundary === sentenceEnd && cut >= passageLength.min && cut < text.length),
+      );
     if (cut) return cut;
   }
   const startOfLast = (granularity: 'word' | 'grapheme'): number =>

@@ -25,7 +25,10 @@ function shortened(lead: string, lengthMax: number): string {
 /** `wholeLead` gets what the text leaves, and at least half. */
 function led(wholeLead: string, text: string, lengthMax: number): Statement[] {
   const lead = shortened(wholeLead, Math.max(lengthMax / 2, lengthMax - text.length));
-  return piecesOf(text.replaceAll('\n', ' '), lengthMax - lead.length).map((body) => ({
+  return piecesOf(
+    text.replace(/(?<=[\p{L}\d])\n(?=\p{Lu})/gu, '; ').replaceAll('\n', ' '),
+    lengthMax - lead.length,
+  ).map((body) => ({
     lead,
     body,
     previous: '',
@@ -88,7 +91,7 @@ export function statementsOf(blocks: readonly Block[], heading: string, lengthMa
     const isOnlyLead =
       (depthOf(next) > depth || tableLead) && (hasColon(last) || (isShort(last) && !hasStop(last)));
     if (isOnlyLead && leads.join('').length <= lengthMax / 2) sentences.pop();
-    if (kind === 'item') add(led(outer, sentences.join(' '), lengthMax), true);
+    if (kind === 'item') add(led(outer, sentences.join('\n'), lengthMax), true);
     else add(ofSentences(sentences, lengthMax), false);
   }
   return statements;

@@ -223,6 +223,9 @@ test('passagesOf leaves out what states nothing', async () => {
     '- Keys\n- Doors',
     'if (a[0] == b) { run(); }',
     '+------+------+',
+    'Figure 2.1. The keys on their board',
+    '(continues on next page)',
+    'The following example lists all keys that were lent, and sorts them:',
   ])
     for (const path of paths)
       assert.deepEqual(await textsOf(`${junk}\n\n# Keys\n${first}\n# Doors\n${second}`, path), [
@@ -248,7 +251,15 @@ test('passagesOf keeps facts that resemble a table of contents', async () => {
 });
 
 test('passagesOf leaves out labels only in a page that is largely menus', async () => {
-  const texts = [first, 'Share this', 'Open 9 to 17', 'Loading...'];
+  const texts = [
+    first,
+    'Share this',
+    'Open 9 to 17',
+    'Posted on May 3, 15:34',
+    '12 comments',
+    '5 mins ago',
+    'Loading...',
+  ];
   const page = texts.map((text): Block => ({ kind: 'paragraph', text }));
   const teaser: Block = { kind: 'heading', text: 'Ten more cabins that you should see this summer' };
   const menu = Array<Block>(20).fill({ kind: 'aside', text: 'Home' });
@@ -321,4 +332,42 @@ test('passagesOf leaves out the typed asterisk of an item', async () => {
     { kind: 'item', text: '* Keys' },
   ];
   assert.deepEqual(await textsOf(list, 'a.pdf'), ['Never lend: Keys']);
+});
+
+for (const [what, path, document, ...expected] of [
+  [
+    'keeps a short sentence before a pointer',
+    'a.md',
+    'Keys expire. For example:',
+    'Keys expire. For example:',
+  ],
+  [
+    'leads into rows with their caption',
+    'a.md',
+    'Table 1.2. Banned\n\n|Clay|Cone|\n|-|-|\n|Red|9|',
+    'Banned: Clay: Red; Cone: 9',
+  ],
+  ['separates the lines of an item', 'a.md', '- Red clay\n  Ask first', 'Red clay; Ask first'],
+  ['closes up a spaced ellipsis', 'a.md', '# Next. . .\n- Glaze', 'Next…: Glaze'],
+  ['unwraps a comment', 'a.txt', `# ${first.replace(' by', '\n# by')}`, first],
+  [
+    'joins a term and its definition',
+    'a.txt',
+    `${first}\n\n--key=NAME\n\n    ${second}`,
+    first,
+    `--key=NAME: ${second}`,
+  ],
+])
+  test(`passagesOf ${what}`, async () => assert.deepEqual(await textsOf(document, path), expected));
+
+test('passagesOf cuts a long item between its sentences', async () => {
+  const long = `It fits ${'the shed, '.repeat(36)}and the gate.`;
+  assert.deepEqual(await textsOf(`- ${first} ${long}`), [first, long]);
+});
+
+test('passagesOf leaves out unmarked listings only in a manual', async () => {
+  const [listing, note] = ['max-lease-time 7200;', 'backups of the till are kept in /mnt/till'];
+  const manual = [...Array<string>(50).fill(first), note];
+  assert.deepEqual(await textsOf([...manual, listing].join('\n\n'), 'a.txt'), manual);
+  assert.deepEqual(await textsOf(`${first}\n\n${listing}`, 'a.txt'), [first, listing]);
 });

@@ -1,6 +1,6 @@
 /** The kind of each paragraph, judged by how its type differs from the body's. */
 import type { Block } from '../content/blocks.ts';
-import { bullet, dotLeader, type Line, numbering } from './lines.ts';
+import { bullet, dotLeader, drawnBullet, type Line, numbering } from './lines.ts';
 import { runningLinesOf, splitFootnotes } from './margins.ts';
 import { type PlacedLine, paragraphsOf, placed } from './paragraphs.ts';
 import { merged, typicalOf } from './runs.ts';
@@ -8,6 +8,8 @@ import { unwrapped, vocabularyOf } from './unwrap.ts';
 
 const headingLengthMax = 200;
 const headingScaleMin = 1.12;
+/** In font sizes, from an item's first line. */
+const hangingDistanceMax = 3;
 /** An entry of a bibliography, or entries of an index. */
 const reference = /^\[\d+\] |^([^,]{1,40}(, \d{1,3})+ ){5}/;
 
@@ -18,12 +20,29 @@ interface Paragraph extends Line {
 
 function kindOf({ text, size, isBold, isMonospaced }: Line, bodySize: number): Block['kind'] {
   const isLarge = size > headingScaleMin * bodySize;
-  if (isMonospaced && !isLarge && !text.startsWith('•')) return 'code';
+  if (isMonospaced && !isLarge && !drawnBullet.test(text)) return 'code';
   if (bullet.test(text)) return 'item';
   if (!/[\p{L}\p{N}]/u.test(text) || reference.test(text)) return 'aside';
   const isTitle = text.length <= headingLengthMax && !/[.。।۔!,;:]$/.test(text);
   if (isTitle && (isLarge || (isBold && size > 0.95 * bodySize))) return 'heading';
   return numbering.test(text) ? 'item' : 'paragraph';
+}
+
+/** A paragraph that hangs below an item is part of it, and no lead-in of the next item. */
+function withWholeItems(paragraphs: readonly Paragraph[]): Paragraph[] {
+  const whole: Paragraph[] = [];
+  for (const next of paragraphs) {
+    const last = whole.at(-1);
+    const isBelowItem = last?.kind === 'item' && next.kind === 'paragraph' && last.page === next.page;
+    const indent =
+      isBelowItem && next.y - last.y < hangingDistanceMax * last.size
+        ? (next.left - last.left) / last.size
+        : 0;
+    if (last && indent > 0.5 && indent < 2 && !/\p{STerm}$/u.test(last.text) && !/[:：]$/.test(next.text))
+      whole.splice(-1, 1, { ...last, y: next.y, text: `${last.text}\n${next.text}` });
+    else whole.push(next);
+  }
+  return whole;
 }
 
 /** Headings rank by size, and items by indentation. An asterisk stays, as it may mark a footnote or a product. */
@@ -101,5 +120,7 @@ export function blocksOfPages(pages: readonly Line[][]): Block[] {
   const asides = [...headers].map(
     ([letters, [first]]): Block => ({ kind: 'aside', text: letters && (first as Line).text }),
   );
-  return [...withLevels(paragraphs.sort((a, b) => a.page - b.page)), ...asides].filter(({ text }) => text);
+  return [...withLevels(withWholeItems(paragraphs.sort((a, b) => a.page - b.page))), ...asides].filter(
+    ({ text }) => text,
+  );
 }

@@ -14,7 +14,8 @@ interface Cell extends Span {
   readonly runCount: number;
 }
 
-export const bullet: RegExp = /^(?:[•◦▪▫■□●○‣⁃▶►➢✓・\p{Co}] ?|[-–*∗·\ufffd] )/u;
+export const drawnBullet: RegExp = /^[•◦▪▫■□●○‣⁃▶►➢✓・\p{Co}] ?/u;
+export const bullet: RegExp = new RegExp(`${drawnBullet.source}|^[-–*∗·\ufffd] `, 'u');
 export const numbering: RegExp = /^(?:\(?(\p{Nd}{1,3})[.)]|\(?(?:[a-z]|[ivx]{2,4})\)|[a-z]\.) /u;
 export const dotLeader: RegExp = /(?:[.·…] ?){4}(?:\d{1,4}|[ivxl]{1,6})(?:, \d{1,4}){0,9}$/;
 

@@ -1,5 +1,5 @@
 /** Which lines belong together, also across columns and pages. Distances are in font sizes. */
-import { bullet, dotLeader, type Line, numbering } from './lines.ts';
+import { bullet, dotLeader, drawnBullet, type Line, numbering } from './lines.ts';
 import { chunksOf, gapBetween } from './runs.ts';
 import { wrapsUnspaced } from './scripts.ts';
 
@@ -46,7 +46,8 @@ function continues(last: PlacedLine, next: PlacedLine, leading: number): boolean
   if (Math.abs(last.size - next.size) > 0.12 * last.size) return false;
   const isBelow = last.page === next.page && next.y > last.y;
   const distance = (next.y - last.y) / last.size / leading;
-  if (last.isMonospaced && next.isMonospaced && !next.text.startsWith('•')) return !isBelow || distance < 2.2;
+  if (last.isMonospaced && next.isMonospaced && !drawnBullet.test(next.text))
+    return !isBelow || distance < 2.2;
   const [isOpen, wraps, isLower] = [
     !sentenceEnd.test(last.text),
     isFull(last, next),

@@ -53,10 +53,17 @@ const named = (words: string): RegExp =>
 
 const furniture = named(
   'nav|navigation|nav(header|footer)|breadcrumbs?|pagination|(print)?footer|toc|table-of-contents|list-of-(tables|figures|examples)|' +
-    'catlinks|ambox|comments?[-_]?(list|area|section)|disqus_thread|reflist|bibliography|sphinxsidebar|advert(isement)?|ads|' +
+    'modal|catlinks|ambox|comments?[-_]?(list|area|section)|disqus_thread|reflist|bibliography|sphinxsidebar|advert(isement)?|ads|' +
     '(cookies?|consent|gdpr)[-_]?(banner|bar|notice|consent|popup|dialog|modal|message|law-info)|onetrust-consent-sdk|cybotcookiebotdialog|cc-window',
 );
 const margins = named('sidebar|masthead|share|sharing|social|related|newsletter|widget');
+/** Also as the first or last part of a longer name. */
+const trimming =
+  'footer|byline|meta|credit|toolbar|comments|related|promo|popular|trending|share|social|signup|login';
+const trimmings = new RegExp(
+  `(^| )((${trimming})(\\b|_)|(?!has|with|no|tag|category)\\S{1,40}[-_](${trimming})( |$))`,
+  'i',
+);
 const content = /(^| )((main|entry|post|article)[-_]?(content|body)|bodyContent)( |$)/i;
 const containers = new Set(['div', 'ul', 'ol', 'dl', 'table', 'p', 'aside', 'header', 'section', 'form']);
 
@@ -84,7 +91,7 @@ function roleOfNames(tag: string, attributes: Attributes): Role | undefined {
   const names = tag === 'section' || classes.includes('sect') ? classes : `${classes} ${id}`;
   if (content.test(names)) return tag === 'div' ? main : undefined;
   if (furniture.test(names)) return aside;
-  return margins.test(names) ? { region: 'margin' } : undefined;
+  return margins.test(names) || trimmings.test(names) ? { region: 'margin' } : undefined;
 }
 
 /** The classes are those of common frameworks, whose style sheets are not in the page. */

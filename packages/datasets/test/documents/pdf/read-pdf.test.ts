@@ -61,6 +61,28 @@ test('readPdf keeps a typed asterisk', async () => {
   ]);
 });
 
+test('readPdf keeps a line that hangs below an item with it, unless it is a lead-in', async () => {
+  const slideWith = (line: string): string =>
+    pdfOf([textAt(50, 700, '- Clay') + textAt(60, 686, line) + textAt(50, 672, '- Glass')]);
+  assert.deepEqual(await outlineOf(slideWith('Ask first')), ['item1: Clay\nAsk first', 'item1: Glass']);
+  assert.deepEqual(await outlineOf(slideWith('Never:')), [
+    'item1: Clay',
+    'paragraph: Never:',
+    'item1: Glass',
+  ]);
+});
+
+test('readPdf takes a drawn bullet before code for an item', async () => {
+  const font = fontOf('Courier /Encoding <</Differences [35 /filledbox]>>');
+  const page =
+    textAt(50, 700, 'Run these.') + textAt(50, 686, '# make', '/G 12') + textAt(50, 672, '# sync', '/G 12');
+  assert.deepEqual(await outlineOf(pdfOf([page], font)), [
+    'paragraph: Run these.',
+    'item1: make',
+    'item1: sync',
+  ]);
+});
+
 test('readPdf drops a table of contents, and keeps a price list', async () => {
   const listOf = (...numbers: number[]): string =>
     linesOf(...numbers.map((number) => `Clay . . . . . . . ${number}`));

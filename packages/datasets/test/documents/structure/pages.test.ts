@@ -22,6 +22,15 @@ const pages: Readonly<Record<string, readonly [html: string, ...blocks: string[]
     'It opens at seven',
     'aside All rights reserved.',
   ],
+  'sets dialogs and the labels around an article aside': [
+    `<div class="has-footer"><p class="story-byline">Our reporter<p>Closed today<div class="related_box">Most read<p>Mind the step.</div>
+     <div class="modal">A link was sent.</div></div>`,
+    'aside Our reporter',
+    'Closed today',
+    'aside Most read',
+    'Mind the step.',
+    'aside A link was sent.',
+  ],
   'keeps prose whatever its container is called': [
     `<div class="nav-wrapper"><main><section id="navigation">Steer north</section><div class="menu">Soup</div>
      <aside>Mind the step.</aside><p>Buy from:<ul><li><a href="/a">Clay Ltd</a></ul></main></div>`,
