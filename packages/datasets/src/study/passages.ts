@@ -1,5 +1,6 @@
 /** Cuts a document into the sentences that answer questions, each with what a question may refer to. */
 import { parse } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import type { Block } from '../documents/content/blocks.ts';
 import { blocksOfMarkdown } from '../documents/markdown/markdown-blocks.ts';
 import { headingLengthMax, passageLength } from './defaults.ts';
@@ -41,7 +42,7 @@ const similarLength = 20;
 
 async function blocksOf(document: string | readonly Block[], path: string): Promise<readonly Block[]> {
   if (typeof document !== 'string') return /\.x?html?$/i.test(path) ? withoutPageLabels(document) : document;
-  const text = document.replace(/\p{Zs}/gu, ' ');
+  const text = stripVTControlCharacters(document).replace(/\p{Zs}/gu, ' ');
   return markdownName.test(path) || markdownSyntax.test(text)
     ? await blocksOfMarkdown(text)
     : blocksOfPlainText(text);
@@ -49,7 +50,8 @@ async function blocksOf(document: string | readonly Block[], path: string): Prom
 
 const tidied = (block: Block): Block => ({
   ...block,
-  text: block.text
+  text: stripVTControlCharacters(block.text)
+    .replaceAll('\0', '')
     .replace(/(?<=\S)\. \. \.(?! ?\.)/g, '…')
     .replace(/\s+/g, (space) => (space.includes('\n') && block.kind !== 'heading' ? '\n' : ' '))
     .trim(),

@@ -371,3 +371,8 @@ test('passagesOf leaves out unmarked listings only in a manual', async () => {
   assert.deepEqual(await textsOf([...manual, listing].join('\n\n'), 'a.txt'), manual);
   assert.deepEqual(await textsOf(`${first}\n\n${listing}`, 'a.txt'), [first, listing]);
 });
+
+test('passagesOf leaves out terminal colors and NUL', async () => {
+  assert.deepEqual(await textsOf(`\x1b[32m- ${first}\x1b[0m`), [first]);
+  assert.deepEqual(await textsOf([{ kind: 'paragraph', text: `\x1b[32m${first}\0` }], 'a.eml'), [first]);
+});

@@ -49,3 +49,7 @@ test('a FAQ may name its columns in its own language', async (t) => {
   for (const header of ['प्रश्न,उत्तर', 'Frage,Antwort', 'Question,Réponse', 'คำถาม,คำตอบ'])
     assert.deepEqual(await studied(t, `${header}\n${pair}\n`), [pair]);
 });
+
+test('the name of a row may be in any column', async (t) => {
+  assert.deepEqual(await studied(t, `Notes,Name\n${notes[1]},Kiln\n`), [`Kiln: ${notes[1]}`]);
+});

@@ -23,5 +23,5 @@ export function translatedPairIn(fields: readonly string[]): readonly string[] |
   return pair.length === 2 && fields.length === 2 ? pair : undefined;
 }
 
-/** Whether a first column of this name contains what its row is about. */
+/** Whether a column of this name contains what its row is about. */
 export const isSubjectField = (field: string): boolean => subjects.includes(snakeCase(field));

@@ -7,6 +7,7 @@ import { blocksOfMail } from '../structure/mail-blocks.ts';
 import { wholeText } from './block-texts.ts';
 import type { Format, FormatOptions } from './format.ts';
 import type { Texts } from './texts.ts';
+import { withLineFeeds } from './tidy-lines.ts';
 
 /** The line above each letter of an mbox. In letters, such lines begin with another sign. */
 const separator = /(?<=^|\n\r?\n)From \S+ .*\d:\d\d.*\n/g;
@@ -65,7 +66,8 @@ export const mail: Format = {
   matches: ({ head }) => isLetter(head),
   async *read(file, options) {
     if (isMbox(file.head)) return yield* textsInMbox(file.chunks(), options);
-    const email = await PostalMime.parse(await file.whole(documentBytesMax));
+    const letter = await file.whole(documentBytesMax);
+    const email = await PostalMime.parse(letter.includes('\n') ? letter : withLineFeeds(letter));
     yield wholeText(blocksOfMail(email, options.findings), options, () => releasedMail(email));
   },
 };

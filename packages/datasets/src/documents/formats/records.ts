@@ -238,11 +238,11 @@ function chooseText(
   return text;
 }
 
-/** The first field, if it names what a table's notes are about. A data set with a field such as "text" has none. */
+/** The first field that names what a table's notes are about. A data set with a field such as "text" has none. */
 function subjectFieldOf(first: readonly FileRecord[], { findings }: FormatOptions): string | undefined {
   const names = namesIn(first);
-  const [subject = ''] = names;
-  const notes = isSubjectField(subject) && !names.some(isConversationField) && textFieldOf(first);
+  const subject = names.find(isSubjectField);
+  const notes = subject && !names.some(isConversationField) && textFieldOf(first);
   if (!notes || notes === subject || isTextName(notes)) return undefined;
   findings.warnings.add(
     `${JSON.stringify(subject)} is trained on only in study material, where it precedes the text. Name the text with --field to leave it out.`,

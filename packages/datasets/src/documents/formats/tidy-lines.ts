@@ -7,7 +7,7 @@ const isSpace = (byte: number | undefined): boolean => byte === space || byte ==
 const isWhite = (byte: number | undefined): boolean => isSpace(byte) || byte === lineFeed;
 
 /** Old Macs ended lines so. In a text of several programs, they stand among others. */
-const withLineFeeds = (bytes: Buffer): Buffer =>
+export const withLineFeeds = (bytes: Buffer): Buffer =>
   bytes.includes(carriageReturn)
     ? Buffer.from(bytes.map((byte) => (byte === carriageReturn ? lineFeed : byte)))
     : bytes;

@@ -1,13 +1,16 @@
 /**
  * Finds hundreds of short strings in one pass, with a table lookup for two bytes, so that regular expressions see few
- * lines. Case does not count, `0` stands for any digit, and a space for any ASCII sign but `_` and `+`.
+ * lines. Case does not count, `0` stands for any digit, and a space for any ASCII sign but `_` and `+`, or a no-break
+ * space.
  */
 import { KiB } from '@murmuration/base';
 
 const [space, atSign] = [32, 64];
 
+const noBreakSpace = Buffer.from('\u00a0');
+
 const folded = Uint8Array.from({ length: 256 }, (_, byte) =>
-  byte > 127
+  byte > 127 && !noBreakSpace.includes(byte)
     ? byte
     : String.fromCharCode(byte)
         .toLowerCase()
@@ -71,6 +74,7 @@ export function createCueSearch<Owner extends { readonly cues: readonly string[]
   const all = owners.flatMap((owner) =>
     owner.cues
       .filter((cue) => cue !== '@')
+      .flatMap((cue) => [...new Set([cue, cue.replace(/(?<=\S) (?=\S)/g, '\u00a0')])])
       .flatMap(spellingsOf)
       .filter((cue, at, cues) => !cues[at - 1]?.equals(cue))
       .map((cue) => ({ owner, cue })),

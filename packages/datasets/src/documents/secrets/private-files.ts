@@ -19,10 +19,18 @@ function isTrashedNote(text: string): boolean {
   }
 }
 
+const columnWordsMax = 4;
+/** A table may have a title above its header. */
+const headerLinesMax = 10;
+
 /** Of a browser or a password manager, whose notes are credentials too. */
-function isPasswordExport(text: string): boolean {
-  const names = (text.split('\n', 1)[0] ?? '').split(/[,;\t]/);
-  return names.some(isPasswordColumn) && names.some((name) => /^"?(login_uri|url|web ?site)"?$/i.test(name));
+function isPasswordHeader(line: string): boolean {
+  const names = line.split(/[,;\t]/).map((name) => name.trim());
+  return (
+    names.every((name) => name.split(' ').length <= columnWordsMax) &&
+    names.some(isPasswordColumn) &&
+    names.some((name) => /^"?(login_uri|url|web ?site) ?"?$/i.test(name))
+  );
 }
 
 /** What a file is, in words, if its form shows that it is private. */
@@ -36,7 +44,8 @@ export function privateKindOf({ name, extension, text }: SourceFile): string | u
       ? 'trashed note'
       : undefined;
   if (/\.env(\.(local|production|development))?$/i.test(name)) return 'environment file';
-  return isPasswordExport(beginning) ? 'list of credentials' : undefined;
+  const lines = beginning.split('\n', /^\.[ct]sv$/.test(extension) ? headerLinesMax : 1);
+  return lines.some(isPasswordHeader) ? 'list of credentials' : undefined;
 }
 
 const listName = new RegExp(

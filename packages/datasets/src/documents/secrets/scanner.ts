@@ -25,6 +25,7 @@ export function isLeftOut({ what, onlyFlags }: Found, where: string, findings: F
 }
 
 const lineFeed = 10;
+const withPlainSpaces = (text: string): string => text.replace(/[\u00a0\u202f]/g, ' ');
 
 function lineEnd(bytes: Buffer, from: number): number {
   const end = bytes.indexOf(lineFeed, from);
@@ -42,11 +43,11 @@ function detect(
   let end = lineEnd(bytes, cue + 1);
   while (joins && end < bytes.length) {
     const next = lineEnd(bytes, end + 1);
-    if (!joins.test(bytes.toString('utf8', end + 1, next))) break;
+    if (!joins.test(withPlainSpaces(bytes.toString('utf8', end + 1, next)))) break;
     end = next;
   }
   const excerpt = new Excerpt(bytes, start, onlyFlags ? end : lineEnd(bytes, end + 2));
-  for (const each of find(excerpt.text)) {
+  for (const each of find(withPlainSpaces(excerpt.text))) {
     const range = { start: excerpt.offsetOf(each.start), end: excerpt.offsetOf(each.end) };
     if (range.start > end) break;
     const cut = onlyFlags ? range : sentenceAround(bytes, range);

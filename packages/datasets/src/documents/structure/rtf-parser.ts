@@ -2,6 +2,7 @@
  * Rich text: groups in braces, control words that begin with a backslash, and bytes in the code page of a font. The
  * specification is Microsoft's, version 1.9.1.
  */
+import { isUtf8 } from 'node:buffer';
 import iconv from 'iconv-lite';
 import { markupDepthMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
@@ -49,9 +50,14 @@ export function parseRtf(source: string, handler: RtfHandler): void {
   let toSkip = 0;
   let previous = '';
 
+  // Scripts fill templates with unescaped UTF-8.
+  const hasUtf8 = /[\x80-\xff]/.test(source) && isUtf8(Buffer.from(source, 'latin1'));
+  const decoded = (text: Buffer, encoding: string): string =>
+    iconv.decode(text, hasUtf8 && isUtf8(text) ? 'utf8' : encoding);
+
   function flush(): void {
     if (bytes && state.destination !== 'unread')
-      handler.text(iconv.decode(Buffer.from(bytes, 'latin1'), fonts.get(state.letters.f) ?? page), state);
+      handler.text(decoded(Buffer.from(bytes, 'latin1'), fonts.get(state.letters.f) ?? page), state);
     bytes = '';
   }
 

@@ -23,6 +23,7 @@ test('mail gives the text of a letter, without its attachments', async (t) => {
   const read = { format: 'mail', texts: ['The mill\n\nDie alte Mühle steht leer.\n'] };
   assert.deepEqual(await readAs(t, 'a.eml', letter), read);
   assert.deepEqual(await readAs(t, 'a', letter.replaceAll('\n', '\r\n')), read);
+  assert.deepEqual(await readAs(t, 'a', letter.replaceAll('\n', '\r')), read);
   const page = `${header}Content-Type: text/html; charset=utf-8\n\n<p>${mill.french}</p>`;
   assert.deepEqual((await readAs(t, 'a.eml', page)).texts, [`The mill\n\n${mill.french}`]);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import iconv from 'iconv-lite';
-import { readAs } from '../setting.ts';
+import { readAs, readFiles } from '../setting.ts';
 
 const escaped = (text: string, page: string): string =>
   Array.from(iconv.encode(text, page), (byte) =>
@@ -23,4 +23,20 @@ test('rtf gives the text in the code pages of its fonts, and Unicode', async (t)
 test('rtf never fails on what a program left unfinished', async (t) => {
   for (const source of ['{\\rtf1 a{\\b b', '{\\rtf1 a}}}}', "{\\rtf1 a\\'", '{\\rtf1 a\\'])
     assert.match((await readAs(t, 'a.rtf', source)).texts.join(), /^a/);
+});
+
+test('rtf reads unescaped UTF-8', async (t) => {
+  assert.deepEqual((await readAs(t, 'a.rtf', "{\\rtf1\\ansi Mühle\\par M\\'fchle}")).texts, [
+    'Mühle\n\nMühle\n',
+  ]);
+});
+
+test('rtf with a damaged beginning is not read as plain text, which would show what is hidden', async (t) => {
+  for (const start of ['\ufeff', '\n', '\x1b[32m']) {
+    const { texts, reasons } = await readFiles(t, { 'a.rtf': `${start}{\\rtf1 a {\\v SECRET}}` });
+    assert.deepEqual(
+      [texts, reasons],
+      [[], ['invalid RTF: remove what precedes `{\\rtf`, or save it again']],
+    );
+  }
 });

@@ -226,3 +226,18 @@ test('findings are all counted, and flags do not displace credentials from the l
   assert.deepEqual(report.findingCounts, { leftOut: 1, flagged: 300 });
   assert.deepEqual(named(report).slice(findingsMax.file), ['a.txt, line 301: PIN']);
 });
+
+test('a password export is known below a title and with spaces, and so is a file of keys', async (t) => {
+  const sentence = 'The form asks for a name, url, password, and nothing else.';
+  const { texts, report } = await readFiles(t, {
+    'a.csv':
+      'Export\n\nname, url, password, note\nsite, https://example.org/, SECRET77, The first pet was a gray otter\n',
+    'b.csv': `text\n"${sentence}"\n`,
+    credentials: '[default]\naws_secret_access_key = SECRET77-not-a-real-key\n',
+  });
+  assert.deepEqual(texts, [sentence]);
+  assert.deepEqual(named(report), [
+    'a.csv, whole file: list of credentials',
+    'credentials, whole file: list of credentials',
+  ]);
+});

@@ -113,6 +113,16 @@ for (const [what, texts] of Object.entries(credentials))
     );
   });
 
+test('scan finds each credential with no-break spaces', () => {
+  for (const [what, texts] of Object.entries(credentials))
+    assert.deepEqual(
+      texts
+        .map((text) => text.replaceAll(' ', '\u00a0'))
+        .filter((text) => kindsIn(text) !== what || filtered(text) !== ''),
+      [],
+    );
+});
+
 test('scan finds nothing in questions, manuals and programs', () => {
   const harmless = linesOf(`I forgot my PIN, how do I get a new one?
     My password is wrong.
