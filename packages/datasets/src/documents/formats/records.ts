@@ -22,7 +22,7 @@ import { isMessages } from '../conversations/messages.ts';
 import { isClassField, pairIn, pairRemedy } from '../conversations/named-pair.ts';
 import { isPreferenceField, isRejectedField, preferenceIn } from '../conversations/preferences.ts';
 import type { Conversation, Dropped } from '../conversations/turns.ts';
-import { isPasswordColumn } from '../secrets/passwords.ts';
+import { isPasswordColumn } from '../secrets/listed.ts';
 import { isSubjectField, translatedPairIn } from './field-names.ts';
 import { type FormatOptions, learnedFields } from './format.ts';
 import { requiredFieldOf } from './reading.ts';

@@ -1,5 +1,6 @@
 /** Runs to lines. A table's row counts as one line. Distances are in font sizes. */
 import { rowOf } from '../content/blocks.ts';
+import { headsCredentials } from '../secrets/listed.ts';
 import type { Span } from './canvas.ts';
 import { chunksOf, gapBetween, merged, shareBaseline } from './runs.ts';
 import { unwrapped } from './unwrap.ts';
@@ -91,12 +92,13 @@ function tableAt(runs: readonly Span[], start: number): Cell[][] {
   }
 }
 
-/** The first row names the columns if it alone is bold, or if it alone lacks numbers. */
+/** The first row names the columns if it names a credential, if it alone is bold, or if it alone lacks numbers. */
 function linesOfTable(rows: readonly Cell[][]): Line[] {
   const [first = [], ...rest] = rows;
   const isBold = (row: Cell[]): boolean => row.every((cell) => cell.isBold);
   const lacksNumbers = (row: Cell[]): boolean => !row.some(({ text }) => /\p{Nd}/u.test(text));
   const hasHeaders =
+    headsCredentials(first) ||
     (isBold(first) && !rest.every(isBold)) ||
     (first.length > 2 && lacksNumbers(first) && !rest.some(lacksNumbers));
   const headers = hasHeaders ? first.map(({ text }) => text.replace(/:$/, '')) : [];

@@ -28,7 +28,7 @@ export async function* withoutSecrets(
   const name = file?.name ?? '';
   const filtering = { scan: await loadScan(), findings, hasUnits: units !== undefined };
   const [stream, structured] = [
-    new StreamFilter(filtering, isMarkdownName(name)),
+    new StreamFilter(filtering, isMarkdownName(name) || file?.extension === '.ipynb'),
     new BlockFilter(filtering),
   ];
   let count = 0;

@@ -93,7 +93,7 @@ export const keys: readonly Detector[] = [
       '|',
     ),
     find: matching(
-      /(secret|token|(?:api|access|secret|private|account|license|app|auth|master|signing|encryption)[ _-]?key(?:_base)?)[\\"'*]{0,2}( {0,20}[:=]>?\*{0,2} {0,20}|(?: for(?: [\w-]{1,20}){1,3})?(?: is:?|:)\s)\\?["'`]?([^\s"'`,;\\]{6,})/gi,
+      /(secret|token|(?:api|access|secret|private|account|license|app|auth|master|signing|encryption)[ _-]?key(?:_base)?)[\\"'*\]]{0,3}((?<=--[\w-]{5,20}) |(?<=key) {1,20}\| {1,20}| {0,20}[:=]>?\*{0,2} {0,20}|(?: for(?: [\w-]{1,20}){1,3})?(?: is:?|:)\s)\\?["'`]?([^\s"'`,;\\]{6,})/gi,
       ([, name = '', link, value = '']) =>
         link === '=' && name === name.toUpperCase()
           ? isLiteral(value) && !isDescription(value)
@@ -115,9 +115,9 @@ export const keys: readonly Detector[] = [
   },
   {
     what: 'password',
-    cues: ['curl ', 'mysql', 'sshpass', ' psk ', ' pass  '],
+    cues: ['curl ', 'mysql', 'sshpass', ' psk ', ' pass  ', '  pass ', 'password '],
     find: matching(
-      /(?:curl .{0,200}?(?:-u|--user) ["']?[^\s:]{1,64}:|mysql.{0,100}? -p|sshpass -p ?|\bpsk=|\b[Pp]ass: )["']?([^\s"']+)/g,
+      /(?:curl .{0,200}?(?:-u|--user) ["']?[^\s:]{1,64}:|mysql.{0,100}? -p|sshpass -p ?|\bpsk=|\b[Pp]ass: |\b[Uu]ser \S{1,64}, pass |<[Pp]assword>(?=[^\s<]{1,80}<\/)|_PASSWORD["'], ?(?=["']))["']?((?:(?!<\/)[^\s"'])+)/g,
       ([, value = '']) => isCryptic(value) && isLiteral(value),
     ),
   },

@@ -1,6 +1,6 @@
 /** Passwords and PINs as people write them down: a name, a few words, a link such as `is` or `:`, and the value. */
 import { type Detector, matching, type Range } from './detector.ts';
-import { isCryptic, isDescription, isLiteral } from './values.ts';
+import { isCryptic, isDescription, isLiteral, isUnmistakable } from './values.ts';
 
 const passwordNames = (
   'password|passwd|passphrase|pass phrase|passcode|wifi key|wi-fi key|passwort|kennwort|wlan-schlüssel|mot de passe|' +
@@ -11,7 +11,7 @@ const passwordNames = (
 const pinNames = 'pincode|geheimzahl|code secret|code confidentiel|пин-код|暗証番号|الرقم السري|पिन'.split(
   '|',
 );
-const passwordCues = [...passwordNames, ' pw ', 'pwd ', ' mdp ', '_pass '];
+export const passwordCues: readonly string[] = [...passwordNames, ' pw ', 'pwd ', ' mdp ', '_pass '];
 const pinCues = [
   ...pinNames,
   ...' pin |_pin | puk | cvv | cvc |pin码|pin碼|pin是|pinは|pinコ|pin은'.split('|'),
@@ -24,12 +24,12 @@ const pinName = `(?:${pinNames.join('|')}|(?<![a-z])(?:pin(?:[ -](?:code|number|
 const copulas =
   "is|was|it['’]s|to|ist|lautet|est|c['’]est|es|é|è|är|er|je|este|adalah|là|это|είναι|هي|هو|היא|है|[-–—→]|->";
 const link = new RegExp(
-  String.raw`(?<label>(?:[:：]|(?<![=!<>])=>?(?!=))[*_]{0,2}(?=\s)|[:：]|(?<![=!<>])=(?!=))|` +
+  String.raw`(?<label>(?:::?|：|(?<![=!<>])=>?(?!=))[*_]{0,2}(?=\s)|[:：]|(?<![=!<>])=(?!=))|` +
     String.raw`(?<copula>\s(?:${copulas})(?:\s(?:now|still|just|jetzt|maintenant|ahora))?(?=\s)|[是为為は는은]|คือ)|[|;\t\n?？]`,
   'giu',
 );
 const valueAhead =
-  /^\s*(?:\*\*)?(?:\\?["'`“„«‘「] ?(?<quoted>[^\n"'`“”»’」]{1,80}?) ?\\?["'`“”»’」]|(?<bare>[!-~\p{sc=Latin}\p{sc=Cyrillic}\p{sc=Greek}]+))/u;
+  /^\s*(?:<\/?(?:b|i|em|strong|code|kbd)> ?){0,3}(?:\*\*)?(?:\\?["'`“„«‘「] ?(?<quoted>[^\n"'`“”»’」]{1,80}?) ?\\?["'`“”»’」]|(?<bare>(?:(?!<\/)[!-~\p{sc=Latin}\p{sc=Cyrillic}\p{sc=Greek}])+))/u;
 const unit = /^\s(bits?|bytes?|char|digit|days|times|seconds|iterations|rounds|euro|dollar|zeichen|caract)/i;
 /** `for the router`, `(guests)`. */
 const qualifier =
@@ -118,35 +118,21 @@ function stated(name: string, accepts: (statement: Statement) => boolean): Detec
   };
 }
 
-const columnName = new RegExp(String.raw`^[\s*"]{0,40}([\p{L}-]{1,20}[ _-])?${passwordName}[\s*"]*$`, 'iu');
-
-export const isPasswordColumn = (header: string): boolean => columnName.test(header);
-
-/** In tables of Markdown, and in those with tabs. */
-function* passwordCells(text: string): Generator<Range> {
-  const [header = '', ...rows] = text.split('\n');
-  const border = header.includes('|') ? /(?<!\\)\|/ : /\t/;
-  const names = header.split(border);
-  if (names.length < 2 || (header.includes('|') && !/^[\s|:-]+$/.test(rows[0] ?? ''))) return;
-  const columns = names.map((name) =>
-    isPasswordColumn(name) ? /^.{4}/ : /\bPIN\b/.test(name) ? /^\d{4,8}$/ : undefined,
-  );
-  let next = header.length + 1;
-  for (const row of rows) {
-    if (!border.test(row)) return;
-    for (const [at, cell] of row.split(border).entries()) {
-      const [value, start, shape] = [cell.trim(), next + cell.search(/\S/), columns[at]];
-      if (shape?.test(value) && isLiteral(value) && !isDescription(value))
-        yield { start, end: start + value.length };
-      next += cell.length + 1;
-    }
-  }
-}
+const accountNames = ['login', 'credentials', 'zugangsdaten', 'identifiants', 'wifi', 'wi-fi', 'wlan'];
+/** `Login: admin / VALUE`. */
+const afterUser = new RegExp(
+  String.raw`(?:${accountNames.join('|')}|${passwordName})[* ]{0,2}:\*{0,2} [^\s/:]{2,64}(?: / |[/:])\x60?([^\s/\x60]{6,64})(?![^\s\x60])`,
+  'gi',
+);
 
 export const passwords: readonly Detector[] = [
   { what: 'password', cues: passwordCues, find: stated(passwordName, isPassword) },
   { what: 'PIN', cues: pinCues, find: stated(pinName, isPin) },
-  { what: 'password', cues: [...passwordCues, ' pin '], joins: /\||\S\t/, find: passwordCells },
+  {
+    what: 'password',
+    cues: [...passwordCues, ...accountNames.map((name) => `${name} `)],
+    find: matching(afterUser, ([, value = '']) => isUnmistakable(value)),
+  },
   {
     what: 'password',
     cues: ['password'],

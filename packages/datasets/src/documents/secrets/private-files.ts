@@ -2,8 +2,9 @@
 import { parse } from 'node:path';
 import type { SourceFile } from '../source/source-file.ts';
 import { proseShareMin } from './defaults.ts';
+import { isPasswordColumn } from './listed.ts';
 import { frontMatterOf, isMarkdownName } from './markdown.ts';
-import { isPasswordColumn, passwordName } from './passwords.ts';
+import { passwordName } from './passwords.ts';
 
 /** In front matter, or among the properties that begin a page of Logseq. */
 const isMarkedPrivate = (text: string): boolean =>

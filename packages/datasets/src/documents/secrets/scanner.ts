@@ -4,6 +4,7 @@ import { type Cut, sentenceAround } from './cuts.ts';
 import type { Detector } from './detector.ts';
 import { Excerpt } from './excerpt.ts';
 import { keys, loadSecretlint } from './keys.ts';
+import { listed } from './listed.ts';
 import { passwords } from './passwords.ts';
 import { personal } from './personal.ts';
 
@@ -73,7 +74,7 @@ function distinct(all: Found[]): readonly Found[] {
 }
 
 async function createScan(): Promise<Scan> {
-  const cuesIn = createCueSearch([...keys, await loadSecretlint(), ...passwords, ...personal]);
+  const cuesIn = createCueSearch([...keys, await loadSecretlint(), ...passwords, ...listed, ...personal]);
   return (bytes) => {
     const cues = cuesIn(bytes);
     if (cues.length === 0) return [];

@@ -20,6 +20,13 @@ export const isLiteral = (value: string): boolean =>
 export const isCryptic = (value: string): boolean =>
   /^\d{4,}$/.test(value) || (value.length >= 6 && /\p{L}/u.test(value) && /\d|[!@#$%&*+^]./.test(value));
 
+/** Where only its place suggests a password: no number, measure, assignment or name such as `us-east-1`. */
+export const isUnmistakable = (value: string): boolean =>
+  isCryptic(value) &&
+  isLiteral(value) &&
+  /^\p{L}|\p{L}{4}/u.test(value) &&
+  !/[:/]|=[^=]|^[a-z-]+-\d$/.test(value);
+
 const descriptions = new Set(
   `yes no true false on off none null nil undefined empty blank unset unknown hidden default optional string str text
   number boolean bool bytes any object files compat same ask see set tbd todo n/a wrong incorrect invalid valid correct

@@ -1,5 +1,6 @@
 /** Makes rows that name their columns, one at a time. Cells that only lay out a page pass their blocks on. */
 import { type Block, rowOf } from '../content/blocks.ts';
+import { headsCredentials } from '../secrets/listed.ts';
 import { dataRowCharactersMax, labelCharactersMax, repeatsMax } from './defaults.ts';
 import type { Role } from './role.ts';
 
@@ -138,6 +139,7 @@ export class Table {
   #isHeader(row: Row, isFirst: boolean): boolean {
     if (!row.every(isShort) || this.#unused.length >= headerRowsMax) return false;
     if (row.length === 1 && (!isFirst || row[0]?.column === 0)) return false;
+    if (isFirst && headsCredentials(row)) return true;
     const isUnderSpan = this.#unused.at(-1)?.some(({ columns }) => columns > 1);
     if (isFirst || isUnderSpan)
       return row.every(({ isHeader, isBold }) => isHeader || (isBold && row.length > 1));

@@ -10,6 +10,8 @@ import type { DocumentsReport } from '../../../src/documents/report.ts';
 import { overlapBytes } from '../../../src/documents/secrets/defaults.ts';
 import { withoutSecrets } from '../../../src/documents/secrets/filter.ts';
 import type { SourceFile } from '../../../src/documents/source/source-file.ts';
+import { pdfOf } from '../formats/pdf-files.ts';
+import { textAt } from '../pdf/setting.ts';
 import { jsonLinesOf, readFiles } from '../setting.ts';
 
 const named = ({ findings = [] }: DocumentsReport): string[] =>
@@ -181,6 +183,33 @@ test('pages, mailboxes and the password columns of tables are filtered', async (
     'b.mbox, email 1: PIN',
     'b.mbox, email 2: PIN',
   ]);
+});
+
+test('a column of credentials is filtered although nothing marks its header', async (t) => {
+  const page = (...rows: string[]) =>
+    `<html><table>${rows.map((row) => `<tr><td>${row.replaceAll(',', '<td>')}`).join('')}</table></html>`;
+  const cells = ['Site', 'Password', 'Shop', 'sunflower'];
+  const { texts } = await readFiles(t, {
+    'a.html': page('Accounts', 'Site,User,Password', 'Bank,owner,sunflower', 'Mail,,SECRET77'),
+    'b.html': page('Card,PIN', 'Fuel,4821'),
+    'c.html': page('Password,sunflower', 'Room,Attic'),
+    'd.pdf': pdfOf([cells.map((text, at) => textAt(at % 2 ? 250 : 50, at < 2 ? 700 : 675, text)).join('')]),
+  });
+  assert.deepEqual(texts, [
+    'Accounts\n\nSite: Bank; User: owner\nSite: Mail\n',
+    'Card: Fuel\n',
+    'Room: Attic\n',
+    'Site: Shop\n',
+  ]);
+});
+
+test('a notebook loses the comments of its text, and keeps its code', async (t) => {
+  const cells = [
+    { cell_type: 'markdown', source: 'Rent is due. <!-- SECRET77 -->' },
+    { cell_type: 'code', source: '%%time\nrent()' },
+  ];
+  const { texts } = await readFiles(t, { 'a.ipynb': JSON.stringify({ cells }) });
+  assert.deepEqual(texts, ['Rent is due.\n\n```\n%%time\nrent()\n```\n']);
 });
 
 test('blocks are filtered across their borders and those of their parts', async () => {

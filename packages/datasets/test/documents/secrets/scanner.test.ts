@@ -51,6 +51,15 @@ const credentials = {
     SMTP_PASS="otter77"
     DATABASE_URL=postgres://app:otter77@db.example.org/app
     mysql -u root -potter77
+    - **Login**: admin / otter77
+    Credentials: admin:otter77
+    Username / password: admin / otter77
+    Wifi: Guests / otter77
+    user admin, pass otter77
+    password:: otter77
+    <b>Password:</b> <code>otter77</code>
+    <password>otter77</password>
+    define("DB_PASSWORD", "otter77");
     Das WLAN-Passwort lautet Otter77.
     Le mot de passe du wifi est loutre77.
     Mot de passe : tournesol
@@ -85,6 +94,8 @@ const credentials = {
     2024-03-01 10:00:00 login ok, Authorization: Bearer otter28notreal
     aws_secret_access_key = otter06-not-a-real-key
     SESSION_SECRET=sunflower
+    os.environ["SHOP_TOKEN"] = "${noise(20)}"
+    deploy --token ${noise(20)}
     MAPS_KEY=${noise(20)}
     The API key for the shop is ${noise(20)}.`),
   'private key': [
@@ -150,6 +161,11 @@ test('scan finds nothing in questions, manuals and programs', () => {
     postgres://user:password@localhost/app
     http://user:password@proxy:3128
     derive('password', 'salt', { rounds: 524288 })
+    Login: https://example.org/portal2
+    Wifi: 2.4GHz / 5.0GHz
+    Credentials: config/prod2/keys
+    Password:\n- Hash: blake2b
+    ## Passwords\n\n- Length: 12\n\nThey protect two hosts.\n\n- server01
     Pin-Priority: 1001
     Set the pin priority to 1001.
     It begins with -----BEGIN PRIVATE KEY----- and ends with -----END PRIVATE KEY-----.
@@ -188,6 +204,13 @@ test('a credential goes with its sentence or cell, and nothing else does', () =>
     'Setting: Wifi password; Value: otter77': '',
     '| Site | Password | Note |\n|-|-|-|\n| Bank | sunflower | Joint |\n| Shop | none | Old |\nEnd':
       '| Site | Password | Note |\n|-|-|-|\n| Bank |  | Joint |\n| Shop | none | Old |\nEnd',
+    '| Site | Password (2024) | API key |\n|-|-|-|\n| Bank | sunflower | otter77lamp |':
+      '| Site | Password (2024) | API key |\n|-|-|-|\n| Bank |  |  |',
+    '## Passwords\n\n- Router: otter77\n- Shop: none\n- Mail: owner / lamp77!\n\n## Hosts\n\n- server01':
+      '## Passwords\n\n- Shop: none\n\n## Hosts\n\n- server01',
+    'The password is:\n\n```text\notter77\n```\nserver01': 'The password is:\n\n```text\n```\nserver01',
+    'Password\n--------\n> otter77\nEnd': 'Password\n--------\nEnd',
+    '| API key | otter77lamp |': '|  |',
     '| Room | 12 |\n| Wifi password | otter77 |\n': '| Room | 12 |\n|  |\n',
     'Print your recovery codes.\nThe shop opens at nine.\n1a2b3-4c5d6\n22222-33333\nEnd':
       'Print your recovery codes.\nThe shop opens at nine.\nEnd',
@@ -202,7 +225,7 @@ test('damaged bytes around a credential stay as they are', () => {
 
 test('repeated cues and signs never hang', () => {
   const repeated =
-    'password |password: \n|PIN 1234 |token=|a@|1111 |backup code\n|-----BEGIN PRIVATE KEY-----|a <!--|` |`|a %%\n\n|secret  | |.|a1-|eyJ|curl |xoxb-|password\t1\n';
+    'passwords\n|login: a/|<password>|password |password: \n|PIN 1234 |token=|a@|1111 |backup code\n|-----BEGIN PRIVATE KEY-----|a <!--|` |`|a %%\n\n|secret  | |.|a1-|eyJ|curl |xoxb-|password\t1\n';
   for (const each of repeated.split('|')) {
     const bytes = Buffer.from(`password token=${each.repeat(500_000 / each.length)}`);
     withoutHanging(() => without(bytes, [...scan(bytes), ...markupIn(bytes, true).hidden]));
