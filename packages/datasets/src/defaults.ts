@@ -91,7 +91,7 @@ export const comparedCharacters = 100;
 export const comparedTextsMax = 16;
 /** Fields that are reported as not learned. Keys of JSON may be ids, of which there is no end. */
 export const unreadFieldsMax = 32;
-/** Findings that are named, of those left out and of those flagged: in one file, and in a report. All are counted. */
+/** Findings of one kind that are named: in one file, and in a report. All are counted. */
 export const findingsMax = { file: 100, report: 1_000 } as const;
 /** Warnings about whole files in a report. */
 export const fileWarningsMax = 32;

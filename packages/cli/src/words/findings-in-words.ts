@@ -29,8 +29,9 @@ export function findingsInWords(
     const lines = known
       .slice(0, shown)
       .map(({ path, where, what }) => printable(`${path}, ${where}: ${what}`));
+    const others = [...new Set(known.slice(shown).map(({ what }) => what))].join(', ');
     if (total > lines.length)
-      lines.push(`and ${total - lines.length} more${known.length > shown ? ': see `murmur data show`' : ''}`);
+      lines.push(`and ${total - lines.length} more${others && ` (${others}): see \`murmur data show\``}`);
     return total === 0 ? [] : [[`${title} (${total}):`, ...lines, remedy].join('\n  ')];
   });
   return uncheckedFiles

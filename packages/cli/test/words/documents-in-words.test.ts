@@ -40,9 +40,15 @@ test('documentsInWords counts what was left out by reasons, and leads to the nam
 test('findingsInWords names the first findings on a line each, and counts all', () => {
   const finding = { path: 'a\nb.md', where: 'line 3', what: 'password', isLeftOut: true };
   assert.deepEqual(
-    findingsInWords({ findings: [finding, finding], findingCounts: { leftOut: 9, flagged: 0 } }, 1),
+    findingsInWords(
+      {
+        findings: [finding, { ...finding, what: 'PIN' }, finding, finding],
+        findingCounts: { leftOut: 9, flagged: 0 },
+      },
+      1,
+    ),
     [
-      'Left out of training (9):\n  a b.md, line 3: password\n  and 8 more: see `murmur data show`\n  To train on a file unfiltered, pass --include GLOB.',
+      'Left out of training (9):\n  a b.md, line 3: password\n  and 8 more (PIN, password): see `murmur data show`\n  To train on a file unfiltered, pass --include GLOB.',
     ],
   );
 });

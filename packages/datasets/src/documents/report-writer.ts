@@ -1,5 +1,5 @@
 import { fileWarningsMax, findingsMax, unreadFieldsMax } from '../defaults.ts';
-import { countOf, type Finding } from './content/findings.ts';
+import { createQuota, type Finding } from './content/findings.ts';
 import { isClassField, pairRemedy } from './conversations/named-pair.ts';
 import { droppedInWords, skippedInWords } from './formats/row-check.ts';
 import type { Amount, DocumentsReport, LeftFile } from './report.ts';
@@ -49,7 +49,7 @@ export class ReportWriter {
   readonly #warnings: string[] = [];
   readonly #findings: (Finding & { readonly path: string })[] = [];
   readonly #found = { leftOut: 0, flagged: 0 };
-  readonly #listed = { leftOut: 0, flagged: 0 };
+  readonly #admits = createQuota(findingsMax.report);
   #total = nothing;
   #beginning = '';
 
@@ -76,8 +76,7 @@ export class ReportWriter {
   ): void {
     this.#found.leftOut += findingCounts?.leftOut ?? 0;
     this.#found.flagged += findingCounts?.flagged ?? 0;
-    for (const finding of findings)
-      if (++this.#listed[countOf(finding)] <= findingsMax.report) this.#findings.push({ path, ...finding });
+    for (const finding of findings) if (this.#admits(finding)) this.#findings.push({ path, ...finding });
   }
 
   leave(path: string, reason: string): void {

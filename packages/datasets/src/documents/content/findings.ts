@@ -17,7 +17,18 @@ export interface FindingCounts {
   readonly flagged: number;
 }
 
-export const countOf = ({ isLeftOut }: Finding): keyof FindingCounts => (isLeftOut ? 'leftOut' : 'flagged');
+const countOf = ({ isLeftOut }: Finding): keyof FindingCounts => (isLeftOut ? 'leftOut' : 'flagged');
+
+/** Admits the first findings of each kind, so that a vault's front matter displaces no password from a list. */
+export function createQuota(max: number): (finding: Finding) => boolean {
+  const counts = { leftOut: new Map<string, number>(), flagged: new Map<string, number>() };
+  return (finding) => {
+    const kinds = counts[countOf(finding)];
+    const count = kinds.get(finding.what) ?? 0;
+    kinds.set(finding.what, count + 1);
+    return count < max;
+  };
+}
 
 /** Of one file. */
 export class Findings {
@@ -27,6 +38,7 @@ export class Findings {
   /** About the whole file, such as garbled text. */
   readonly warnings: Set<string> = new Set();
   readonly isIncluded: boolean;
+  readonly #admits = createQuota(findingsMax.file);
 
   constructor(isIncluded = false) {
     this.isIncluded = isIncluded;
@@ -44,7 +56,8 @@ export class Findings {
   }
 
   #note(finding: Finding): void {
-    if (++this.counts[countOf(finding)] <= findingsMax.file) this.listed.push(finding);
+    this.counts[countOf(finding)]++;
+    if (this.#admits(finding)) this.listed.push(finding);
   }
 }
 

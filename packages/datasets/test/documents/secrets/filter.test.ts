@@ -270,3 +270,14 @@ test('a password export is known below a title and with spaces, and so is a file
     'credentials, whole file: list of credentials',
   ]);
 });
+
+test('hidden text displaces no credential from the list of a file or a folder', async (t) => {
+  const note = (at: number) => [
+    `${at}.md`,
+    `Note ${at}.\n${'<!-- a -->\n'.repeat(findingsMax.file)}PIN: 4821\n`,
+  ];
+  const length = findingsMax.report / findingsMax.file + 1;
+  const { report } = await readFiles(t, Object.fromEntries(Array.from({ length }, (_, at) => note(at))));
+  const count = (kind: string) => report.findings?.filter(({ what }) => what === kind).length;
+  assert.deepEqual([count('PIN'), count('comment')], [length, findingsMax.report]);
+});
