@@ -3,6 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { saveConfig } from '@murmuration/peer/internal';
+import { openStore } from '@murmuration/store';
 import { runMurmur } from './murmur-process.ts';
 
 test('murmur data show says what would be learned and what is left out, also as JSON', async (t) => {
@@ -127,4 +129,20 @@ test('murmur data show lists the files, their findings and their passages', asyn
   assert.doesNotMatch(stdout, /overdue/);
   const [{ titles, ...passage }, ...more] = JSON.parse((await runMurmur(...show, '--json')).stdout).passages;
   assert.deepEqual([titles.at(-1), passage, more], ['Pottery', { path, text }, []]);
+});
+
+test('murmur data show without paths reads what the peer reads', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'murmuration-data-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const [path, directory] = [join(folder, 'rules.jsonl'), join(folder, 'run')];
+  writeFileSync(path, '{"text": "Other.", "rule": "Let the kiln cool."}\n');
+  writeFileSync(join(folder, 'draft.md'), 'The rent is overdue.');
+  const show = () => runMurmur('data', 'show', '--store', directory, '--json');
+  assert.equal((await show()).code, 2);
+  await runMurmur('init', '--store', directory, '--width', '16', '--layers', '1');
+  const store = openStore({ directory });
+  saveConfig(store, { data: [folder], exclude: ['draft*'], field: 'rule' });
+  store.close();
+  const { read, beginning } = JSON.parse((await show()).stdout);
+  assert.deepEqual([read, beginning], [[path], 'Let the kiln cool.']);
 });

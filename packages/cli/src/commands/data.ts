@@ -2,6 +2,7 @@ import type { CountedRows, DocumentsReport } from '@murmuration/datasets';
 import type { Guarantee } from '@murmuration/privacy';
 import type { DescribedTexts } from '@murmuration/run';
 import { type Command, Option } from 'commander';
+import { defaultStore } from '../default-store.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { createReadingView } from '../terminal/reading-view.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
@@ -38,7 +39,10 @@ Example:
   murmur data show ~/texts`,
     );
   const show = withJson(data.command('show'))
-    .argument('<paths...>', 'files, folders, or glob patterns such as "texts/*.md"')
+    .argument(
+      '[paths...]',
+      'files, folders, or glob patterns such as "texts/*.md" (default: the data of the peer in --store)',
+    )
     .summary('list the files that would be read or skipped, and count tokens')
     .description(
       'Show what a peer would train on: formats, token counts, every file that is read, the files that are ' +
@@ -98,11 +102,21 @@ Examples:
 
 The exit code is 1 if there is no text, or if a peer would reject the data.`,
     )
-    .action(showData);
+    .action(async (paths: string[], options: ShowOptions) => {
+      if (paths.length > 0) return showData(paths, options);
+      const { store = defaultStore, tokenizer, label, duration, classes, schema } = options;
+      const { savedData } = await import('@murmuration/run/internal');
+      const saved = await savedData(store, dataSettingsIn(options));
+      if (saved.paths.length === 0 || (tokenizer ?? label ?? duration ?? classes ?? schema))
+        show.error(
+          "error: missing required argument 'paths'. Name the data, or the --store of a peer that has some.",
+        );
+      await showData(saved.paths, { ...options, ...saved.settings, store });
+    });
 }
 
 async function showData(
-  paths: string[],
+  paths: readonly string[],
   { json, store, privacy, label, duration, classes, schema, ...how }: ShowOptions,
 ): Promise<void> {
   const { describeRows, describeTable, describeTexts } = await import('@murmuration/run');
