@@ -4,7 +4,9 @@ import { noteProtected } from '@murmuration/budget';
 import { privacyLedger } from '../../packages/peer/src/privacy/ledger-folder.ts';
 import type { Setting } from './setting.ts';
 
-/** An owner's training data. */
+export const password = 'otter77lamp';
+
+/** An owner's training data. Beside text lie an excluded file and a password, which add nothing to it. */
 export class DataFolder {
   readonly path: string;
   readonly #name: string;
@@ -26,7 +28,7 @@ export class DataFolder {
 
   /** `protected` must be called on the owner's machine. */
   edit(variant: string): void {
-    const { records, unusable, privacy } = this.#setting;
+    const { records, unusable, privacy, peer } = this.#setting;
     this.isOriginal = variant === 'original';
     if (variant === 'more') this.#write('more', records(`more of ${this.#name}`));
     else if (variant === 'protected') {
@@ -35,6 +37,9 @@ export class DataFolder {
     } else {
       for (const name of readdirSync(this.path)) rmSync(join(this.path, name));
       this.#write('own', this.isOriginal ? records(this.#name) : unusable);
+      if (!peer.exclude) return;
+      this.#write('draft', records(`draft of ${this.#name}`));
+      this.#write('wifi', JSON.stringify({ text: `The password is ${password}.` }));
     }
   }
 

@@ -48,7 +48,8 @@ test('a private friend in a run with early stopping survives a crash, an amendme
   const { exercised } = await holds(
     'privacy+amend+mixed 1: start founder; start friend; wait 14; backup friend; crash friend; start friend; amend founder rate; wait 14; restore friend',
   );
-  for (const name of ['privacy+amend', 'restore', 'epsilon']) assert.ok(exercised.includes(name), name);
+  for (const name of ['privacy+amend', 'restore', 'epsilon', 'secrets'])
+    assert.ok(exercised.includes(name), name);
 });
 
 for (const text of [

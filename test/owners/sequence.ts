@@ -27,6 +27,7 @@ export const invariants = [
   'rounds',
   'noise',
   'choice',
+  'secrets',
   'epsilon',
   'retries',
   'survival',

@@ -76,6 +76,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
     peer: {
       ...peerOptions,
       device: 'cpu',
+      ...(!isTable && { exclude: ['draft.*'] }),
       ...(has('privacy') && !has('mixed') && privacy),
       ...(has('trainer') && { trainer: ['random-trainer'] }),
       // The defaults: a peer that is confined to loopback declines rendezvous for that reason alone.

@@ -8,6 +8,7 @@ import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import type { PeerRequest } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { diskBytes } from '../world/machine.ts';
+import { password } from './data-folder.ts';
 import { isExplained } from './journal.ts';
 import type { Owner } from './owner.ts';
 import type { Invariant } from './sequence.ts';
@@ -85,6 +86,7 @@ export class Witness {
     if (event.kind === 'documents' && JSON.stringify(event).includes('"study"')) this.features.add('study');
     if (event.kind === 'documents' && this.declines)
       this.#check('choice', !event.training?.study, 'studies after --no-memorize');
+    if (event.kind === 'documents') this.#checkSecrets(event);
     if (event.kind === 'connected' && this.#owner.machine.isBehindNat) this.features.add('rendezvous');
     if (event.kind === 'certified') {
       this.#key ??= this.#readKey();
@@ -101,6 +103,16 @@ export class Witness {
       this.features.add('amend');
     }
   };
+
+  #checkSecrets(report: Extract<PeerEvent, { kind: 'documents' }>): void {
+    for (const name of ['draft.jsonl', 'wifi.jsonl'])
+      this.#check(
+        'secrets',
+        report.left.some(({ path }) => path.endsWith(name)),
+        `reads ${name}`,
+      );
+    this.#check('secrets', !JSON.stringify(report).includes(password), 'reports a password');
+  }
 
   #noteStatus(status: PeerStatus): void {
     this.status = status;
