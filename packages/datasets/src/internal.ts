@@ -1,5 +1,6 @@
 /** For our other packages only: any release may change these. */
 
+export type { TargetScores } from './batches/samples.ts';
 export { examplesOf, type TextExamples } from './batches/text/text-examples.ts';
 export { reportAsStudied } from './batches/text/text-report.ts';
 export { notableClippedShare } from './defaults.ts';

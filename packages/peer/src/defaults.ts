@@ -298,6 +298,9 @@ export const studyPatience = {
   forgotten: 0.15,
 } as const;
 
+/** The same where steps grade the passages. A quiz costs about one step. */
+export const adaptivePatience = { stepsMin: 16, epochsMax: 36 } as const;
+
 /**
  * A peer that must not memorize is done after so many epochs and steps. A latecomer gets the low rate of the schedule's end,
  * and continues until it has the worth of `exposureMin` epochs at the peak. Tiny data exceed the epochs only while their

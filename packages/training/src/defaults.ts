@@ -205,3 +205,6 @@ export const exposureMax = 2.5;
 
 /** The sparse mean of n deltas divides each value by √n to n. */
 export const dilution = { power: 0.75, contributorsMax: 3 } as const;
+
+/** Of the first tokens of a studied answer, in the loss. The others have 1. */
+export const openingWeights: readonly number[] = [4, 2];

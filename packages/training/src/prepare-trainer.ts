@@ -11,6 +11,7 @@ import { openProtection, type Protection, warnOfMiscount } from './private/prote
 import type { PrivateRandomness } from './private/secret-random.ts';
 import type { DeviceChoice } from './runtime/devices.ts';
 import type { TrainerParts, TrainingState } from './served-trainer.ts';
+import { studiesAdaptively } from './steps/adaptive-study.ts';
 import { createCommonMoments } from './steps/common-moments.ts';
 import { createLearner, deviceFailure, type LearnerInit } from './steps/create-learner.ts';
 import { createReplay } from './steps/replay.ts';
@@ -133,6 +134,7 @@ export async function prepareTrainer(
   const stepBytesMax = stepMemoryOf(init, layout.length, frozen);
   const onDevice = init.device.name !== 'cpu';
   const isTimed = onDevice && rememberedDevice(init)?.name === init.device.name;
+  const studiesPassages = studiesAdaptively(run, data.report, trainer !== undefined);
   const make = async (stepParts: StepParts): Promise<MadeLearner> => {
     const { batch, inner } = partedRun(run, stepParts);
     // A lot of units takes any number of micro-batches.
@@ -161,7 +163,7 @@ export async function prepareTrainer(
           batch,
           sampleShapes,
         })
-      : await createLearner({ ...parts, packed, sizes, isTimed });
+      : await createLearner({ ...parts, packed, sizes, isTimed, studiesPassages });
     const isClipped = protection && hasPrivateTuning(runModel.model);
     const replay =
       run.fineTuning &&

@@ -10,6 +10,9 @@ import type { MeasuredPart, SamplesReport, TextsReport } from './reports.ts';
 import type { TextExamples } from './text/text-examples.ts';
 import type { UnitData } from './unit-samples.ts';
 
+/** For each row, the log-probabilities of its targets that count. */
+export type TargetScores = readonly (Float32Array | undefined)[];
+
 /** Gives training samples without end. */
 export interface SampleSource {
   /** Samples given so far: all that must be kept to go on after a restart. */
@@ -23,6 +26,8 @@ export interface SampleSource {
    * the last, targets all but the first. `unlearned` is added to tokens that are not predicted; the last one is.
    */
   sequences?(): readonly Uint32Array[];
+  /** Receives how the model did on the latest samples, in their order, at once or in parts. */
+  grade?(scores: TargetScores): void;
 }
 
 /** Samples to measure the loss on. */

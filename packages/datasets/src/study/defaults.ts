@@ -50,6 +50,9 @@ export const cloze = {
  */
 export const shortAnswers = { share: 0.7, tokens: 4 } as const;
 
+/** The weight of the newest sample in the error of a passage, and the share of samples that a learned one still gets. */
+export const practice = { newest: 0.4, errorMin: 0.25 } as const;
+
 /** Of the samples of a conversation, this share has a reworded prompt. */
 export const rewordedShare = 0.5;
 

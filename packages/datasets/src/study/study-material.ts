@@ -8,6 +8,7 @@ import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { createPermutation } from '../sampling/permutation.ts';
 import { effort, faqClozeShare, quiz, rewordedShare, shortAnswers } from './defaults.ts';
 import { type Encoding, encodeTurns, turnsOf } from './encode-exchange.ts';
+import { type Lesson, lessonsOf } from './lessons.ts';
 import { clozeOf, reworded } from './questions.ts';
 import type { Item, StudyFiles } from './read-items.ts';
 import { isPassage, readSyllabus, type Syllabus } from './syllabus.ts';
@@ -54,9 +55,17 @@ function quoteOf(item: Item): string {
   return `${last('user').replace(/^(.{70}).+/su, '$1…')} → ${last('assistant')}`;
 }
 
+/** A sample, and who needs to know how the model did on it. */
+export type Exercise = Pick<Lesson, 'grade'> & { readonly sample: Uint32Array };
+
+export interface Course extends StudyMaterial {
+  /** Training samples from a position on. Graded ones decide which follow. */
+  exercises(seed: string, from: number): Iterator<Exercise, never>;
+}
+
 /** Study material, or why the data do not suit it. Neither with `memorize: false`. */
 interface Study {
-  readonly material?: StudyMaterial;
+  readonly material?: Course;
   /** Up to `count` of its sentences and exchanges. */
   quotes?(count: number): readonly string[];
   /** In tokens: of an epoch, and of the longest sample. */
@@ -76,10 +85,17 @@ export async function readStudyMaterial(init: StudyInit): Promise<StudyMaterial 
   return (await readStudy(init)).material;
 }
 
-function materialOf({ entries, files }: Syllabus, init: StudyInit): StudyMaterial {
+function materialOf({ entries, files }: Syllabus, init: StudyInit): Course {
   const { tokenizer, trainingTokenizer, context } = init;
   const items = entries.map(({ item }) => item);
   const telling = tellingLengths(items.map((item) => ('text' in item ? tokenizer.encode(item.text) : [])));
+  const openings = telling.map((length) => Math.max(shortAnswers.tokens, length));
+  function encode(turns: readonly Turn[], answerTokens: number | undefined): Uint32Array {
+    const sample = encodeTurns(turns, init, answerTokens);
+    return trainingTokenizer
+      ? encodeTurns(turns, { tokenizer: trainingTokenizer, context }, sample.length)
+      : sample;
+  }
   function draw(
     seed: string,
     position: number,
@@ -92,7 +108,7 @@ function materialOf({ entries, files }: Syllabus, init: StudyInit): StudyMateria
     return {
       turns: ask(item, random, isNew),
       isShort: isPassage(item) && random.unit() < shortAnswers.share,
-      opening: Math.max(shortAnswers.tokens, telling[at] as number),
+      opening: openings[at] as number,
     };
   }
   const passages = items.filter(isPassage).length;
@@ -103,10 +119,19 @@ function materialOf({ entries, files }: Syllabus, init: StudyInit): StudyMateria
     turnsAt: (seed, position) => draw(seed, position).turns,
     sampleAt(seed, position) {
       const { turns, isShort, opening } = draw(seed, position);
-      const sample = encodeTurns(turns, init, isShort ? opening : context);
-      return trainingTokenizer
-        ? encodeTurns(turns, { tokenizer: trainingTokenizer, context }, sample.length)
-        : sample;
+      return encode(turns, isShort ? opening : context);
+    },
+    *exercises(seed, from) {
+      const lessons = lessonsOf(
+        items.map((item, at) => (isPassage(item) ? openings[at] : undefined)),
+        seed,
+        from,
+      );
+      for (let position = from; ; position++) {
+        const { item, isShort, grade } = lessons.next().value;
+        const turns = ask(items[item] as Item, createRandom(`${seed}/${position}`), false);
+        yield { sample: encode(turns, isShort ? openings[item] : context), grade };
+      }
     },
     quiz: () =>
       Array.from(

@@ -10,8 +10,9 @@ import { hasGivenWeights, type RunConfig } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
 import type { EngineState } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
-import { exposureOf } from '@murmuration/training/internal';
+import { exposureOf, studiesAdaptively } from '@murmuration/training/internal';
 import {
+  adaptivePatience,
   generalizingLength,
   improvementShareMin,
   patienceStepsMin,
@@ -60,6 +61,7 @@ export interface EarlyStoppingInit {
   readonly isFromScratch?: boolean;
   /** Whether the data are study material. */
   readonly studies?: boolean;
+  readonly isAdaptive?: boolean;
   /** Of a peer that must not memorize: what so many steps up to a round are worth, in epochs at the peak learning rate. */
   readonly exposureOf?: ((steps: number, round: number) => number) | undefined;
   /** Rounds of the learning rate's schedule that must pass, whatever the loss does. */
@@ -81,7 +83,8 @@ function patienceOf(init: EarlyStoppingInit): Patience {
   const epoch = epochOf(init);
   const validationStepsMax = validationSteps.max;
   if (init.studies) {
-    const { share, epochs, stepsMin, quizzes } = studyPatience;
+    const { share, epochs, quizzes } = studyPatience;
+    const { stepsMin } = init.isAdaptive ? adaptivePatience : studyPatience;
     const every = Math.max(stepsMin, Math.round(epochs * init.epochSteps));
     return { share, steps: quizzes * every, validationStepsMax: every };
   }
@@ -225,7 +228,8 @@ export class EarlyStopping {
 
   get #hasStudied(): boolean {
     const { steps, losses } = this.#progress;
-    const { recall, epochsMax, allowedStepsMin } = studyPatience;
+    const { recall, allowedStepsMin } = studyPatience;
+    const { epochsMax } = this.#init.isAdaptive ? adaptivePatience : studyPatience;
     return (
       (losses?.recall ?? 0) >= recall || steps > Math.max(allowedStepsMin, epochsMax * this.#init.epochSteps)
     );
@@ -263,6 +267,7 @@ export function earlyStoppingOf(
         documents?.training?.masked && ((steps, round) => exposureOf({ run, epochSteps }, steps, round)),
       stepRows: { text: undefined, rows: samples && stepSamples }[taskTraitsOf(run.data).patience],
       studies,
+      isAdaptive: studiesAdaptively(run, documents, Boolean(config.trainer?.length)),
       roundsMin: 'restarts' in run.inner.schedule ? run.inner.schedule.floorRound : undefined,
       isFromScratch: !hasGivenWeights(run),
     },

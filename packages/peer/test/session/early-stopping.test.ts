@@ -112,8 +112,11 @@ test('EarlyStopping lets a model from scratch cross a plateau and gain slowly, a
 });
 
 test('EarlyStopping of study material goes by the quiz, whatever the training loss is', () => {
-  function stepsWith(quizAt: (step: number) => [loss: number, recall: number]) {
-    const stopping = new EarlyStopping({ data: 'a', epochSteps: 4, studies: true }, memoryStore());
+  function stepsWith(quizAt: (step: number) => [loss: number, recall: number], isAdaptive = false) {
+    const stopping = new EarlyStopping(
+      { data: 'a', epochSteps: 4, studies: true, isAdaptive },
+      memoryStore(),
+    );
     let step = 1;
     for (; stopping.announce({ steps: 1, loss: 0 }, true); step++)
       if (stopping.isValidationDue) stopping.noteLoss(...quizAt(step));
@@ -130,6 +133,10 @@ test('EarlyStopping of study material goes by the quiz, whatever the training lo
   assert.equal(
     stepsWith((step) => [1 / step, 0.5]),
     55 * 4 + 1,
+  );
+  assert.equal(
+    stepsWith((step) => [1 / step, 0.5], true),
+    36 * 4 + 1,
   );
 });
 

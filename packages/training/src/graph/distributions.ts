@@ -7,7 +7,7 @@ import { loadPackedSession } from './packed-program.ts';
 import type { Pass } from './passes.ts';
 import type { ProgramInit } from './program.ts';
 
-function withoutLoss({ model }: PackedModel): Model {
+export function withoutLoss({ model }: PackedModel): Model {
   const { graph, ...rest } = pruneModel(model, ['logits']);
   return { ...rest, graph: { ...graph, outputs: [] } };
 }

@@ -31,7 +31,7 @@ interface PackedInit extends ProgramInit {
   readonly packed: PackedModel;
 }
 
-interface PackedTrainingInit extends PackedInit, TrainingGraphInit {
+export interface PackedTrainingInit extends PackedInit, TrainingGraphInit {
   readonly parameters: Float32Array;
   readonly gradient: Float32Array;
   /** Memory for products in 8-bit integers. Where they need more, all products are in float32. */
@@ -39,7 +39,11 @@ interface PackedTrainingInit extends PackedInit, TrainingGraphInit {
 }
 
 /** Writes the gradient of one pass into a vector, and resolves to its loss. */
-export type RunPass = (inputs: Inputs, into: Float32Array) => Promise<number>;
+export type RunPass = (
+  inputs: Inputs,
+  into: Float32Array,
+  outputs?: Record<string, Tensor>,
+) => Promise<number>;
 
 export interface PassInit extends ProgramInit {
   readonly parameters: Float32Array;
@@ -71,9 +75,13 @@ export async function loadPackedSession(
 
 export async function loadPass(training: Model, init: PassInit, integers?: IntegerWeights): Promise<RunPass> {
   const run = await loadPackedSession(training, init, integers);
-  return async (inputs, into) => {
+  return async (inputs, into, outputs) => {
     const loss = createTensor('float32', new Float32Array(1), []);
-    await run(init.parameters, inputs, { ...gradientTensors(into, init.runModel.layout, training), loss });
+    await run(init.parameters, inputs, {
+      ...gradientTensors(into, init.runModel.layout, training),
+      loss,
+      ...outputs,
+    });
     return loss.data[0] as number;
   };
 }
@@ -103,7 +111,9 @@ export async function loadPackedTraining(init: PackedTrainingInit): Promise<Pack
   const { packed, gradient, sizes, stepBytesMax } = init;
   const shape = sizes.shapes.tokens ?? [];
   const [batch = 1, context = 1] = shape;
-  const training = differentiateModel(packed.model, init);
+  const { graph, ...header } = differentiateModel(packed.model, init);
+  const others = packed.model.graph.outputs.filter(({ name }) => name !== 'loss');
+  const training = { ...header, graph: { ...graph, outputs: [...graph.outputs, ...others] } };
   const integers = createIntegerWeights(init);
   const longest = Math.min(batch * context, Math.max(context, packed.tokensMax));
   refuseHuge(fixDimensions(training, { tokens: longest, predictions: longest }), {

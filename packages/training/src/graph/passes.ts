@@ -7,6 +7,7 @@ import type { Inputs, InputValues } from '@murmuration/datasets';
 
 /** A row up to the last token whose target counts. */
 export interface Sequence {
+  readonly row: number;
   readonly tokens: BigInt64Array;
   readonly targets: BigInt64Array;
   /** How many targets count. */
@@ -36,6 +37,7 @@ export function sequencesIn(inputs: Inputs, ignored: number): readonly Sequence[
       start + 1 + targets.subarray(start, start + columns).findLastIndex((each) => each !== skipped);
     const own = targets.subarray(start, end);
     return {
+      row,
       tokens: tokens.subarray(start, end),
       targets: own,
       counted: own.filter((each) => each !== skipped).length,

@@ -4,6 +4,7 @@ import { gradientName, outsideTraining, withExactRows } from '@murmuration/autod
 import { type ParameterLayout, tensorView } from '@murmuration/base';
 import { isEncoderGraph } from '@murmuration/checkpoints';
 import type { Inputs } from '@murmuration/datasets';
+import type { TargetScores } from '@murmuration/datasets/internal';
 import { machineMemory } from '@murmuration/machine';
 import { type Model, pruneModel } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
@@ -30,6 +31,8 @@ import { trimmed } from './trimmed-rows.ts';
 export interface TrainingProgram {
   /** Written before each `run`. */
   readonly inputs: Inputs;
+  /** With adaptive study: overwritten by each `run`. */
+  readonly scores?: TargetScores;
   /** Resolves to the loss. Masks of dropout are drawn anew by the counter. `onPart` gets the share that is done. */
   run(counter: number, onPart?: (share: number) => void): Promise<number>;
 }

@@ -44,7 +44,7 @@ function passSecondsOf(
 
 function referenceOf(context: number): Sequence {
   const tokens = new BigInt64Array(Math.min(context, pacing.referenceTokens)).fill(1n);
-  return { tokens, targets: tokens, counted: tokens.length };
+  return { row: 0, tokens, targets: tokens, counted: tokens.length };
 }
 
 /** `sizes` are those of one row. Throws `EngineError` `bad-graph`, `too-much-memory`. */

@@ -12,6 +12,7 @@ import { createIntegerWeights } from '../graph/integer-weights.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
 import { createPackedTraining } from '../graph/packed-program.ts';
 import { createTrainingProgram, type ProgramInit, type TrainingProgram } from '../graph/program.ts';
+import { createStudyTraining } from '../graph/study-program.ts';
 import { createTrainingGraph, type TrainingGraphInit } from '../graph/training-graph.ts';
 import { createTrimmedTraining } from '../graph/trimmed-program.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
@@ -30,6 +31,7 @@ export interface LearnerInit extends TrainingGraphInit {
   readonly frozen: FrozenWeights;
   /** Used where the run has one. */
   readonly packed?: PackedModel | undefined;
+  readonly studiesPassages?: boolean;
   readonly optimizer: Optimizer;
   readonly threads: number;
   readonly device: DeviceChoice;
@@ -46,7 +48,8 @@ function createProgram(given: LearnerInit & ProgramInit, integerBytesMax: number
   const { packed, optimizer, runModel } = given;
   const init = { ...given, parameters: optimizer.parameters, gradient: optimizer.gradient };
   if (isEncoderGraph(runModel.model)) return createTrimmedTraining(init);
-  return packed ? createPackedTraining({ ...init, packed, integerBytesMax }) : createTrainingProgram(init);
+  const createPacked = given.studiesPassages ? createStudyTraining : createPackedTraining;
+  return packed ? createPacked({ ...init, packed, integerBytesMax }) : createTrainingProgram(init);
 }
 
 const createHost = async (init: LearnerInit & ProgramInit, integerBytesMax = 0): Promise<Learner> =>

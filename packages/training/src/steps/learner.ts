@@ -4,6 +4,7 @@
  */
 
 import type { Inputs } from '@murmuration/datasets';
+import type { TargetScores } from '@murmuration/datasets/internal';
 import type { TrainingProgram } from '../graph/program.ts';
 import type { Blend, Optimizer } from '../optimizers/optimizer.ts';
 
@@ -23,6 +24,8 @@ export interface SharedVectors {
 export interface Learner extends SharedVectors {
   /** Samples of the next micro-batch: written before each `collect`. */
   readonly inputs: Inputs;
+  /** Of the latest micro-batch, with adaptive study. */
+  readonly scores?: TargetScores | undefined;
   /** Micro-batches since the last step. */
   readonly collected: number;
   /** Takes one more micro-batch into the gradient; resolves to its loss. Dropout's masks come from the counter. */
@@ -45,6 +48,7 @@ export const createHostLearner = (
   onCollected?: () => void,
 ): Learner => ({
   inputs: program.inputs,
+  scores: program.scores,
   get collected() {
     return optimizer.collected;
   },

@@ -4,7 +4,13 @@ import { textSettingsOf } from '@murmuration/base';
 import { examplesMax } from '../../defaults.ts';
 import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
 import { unlearned } from '../../sampling/token-stream.ts';
-import { readStudy, readStudyMaterial, type StudyMaterial } from '../../study/study-material.ts';
+import {
+  type Course,
+  type Exercise,
+  readStudy,
+  readStudyMaterial,
+  type StudyMaterial,
+} from '../../study/study-material.ts';
 import { createInput, type Inputs } from '../inputs.ts';
 import type { SampleFiles } from '../reader.ts';
 import type { EvaluationBatch, EvaluationRequest, RunData, SampleSource } from '../samples.ts';
@@ -31,20 +37,26 @@ export function inputsOfSamples(
   return inputs;
 }
 
-function sourceOf(
-  material: StudyMaterial,
-  { batch, ignored }: Init,
-  seed: string,
-  from: number,
-): SampleSource {
+function sourceOf(material: Course, { batch, ignored }: Init, seed: string, from: number): SampleSource {
   let position = from;
-  const sequences = (): Uint32Array[] =>
-    Array.from({ length: batch }, () => material.sampleAt(seed, position++));
+  const exercises = material.exercises(seed, from);
+  let ungraded: Exercise[] = [];
+  function sequences(): Uint32Array[] {
+    position += batch;
+    ungraded = Array.from({ length: batch }, () => exercises.next().value);
+    return ungraded.map(({ sample }) => sample);
+  }
   return {
     get position() {
       return position;
     },
     sequences,
+    grade(scores) {
+      for (const row of scores) {
+        const exercise = ungraded.shift();
+        if (row) exercise?.grade(row);
+      }
+    },
     fill: (inputs) => fill(inputs, sequences(), ignored),
   };
 }

@@ -1,0 +1,70 @@
+/**
+ * Steps on passages. The first tokens of an answer decide which passage follows, and take longest to learn, so they weigh
+ * more in the gradient. The reported loss is unweighted.
+ */
+import type { TargetScores } from '@murmuration/datasets/internal';
+import { createGraphBuilder, int, type Model } from '@murmuration/onnx';
+import { openingWeights } from '../defaults.ts';
+import { createTensor } from '../runtime/load-runtime.ts';
+import { withoutLoss } from './distributions.ts';
+import type { PackedModel } from './packed-model.ts';
+import { loadPackedTraining, mix, type PackedTrainingInit } from './packed-program.ts';
+import { countedIn, passesOf, sequencesIn } from './passes.ts';
+import type { TrainingProgram } from './program.ts';
+
+/** A cross-entropy in which each target has its part of the input `shares`. `scores` are their log-probabilities. */
+function weightedModel(packed: PackedModel): Model {
+  const graph = createGraphBuilder('study', withoutLoss(packed));
+  const rows = graph.node('Reshape', ['logits', graph.int64s([-1, packed.vocabulary])]);
+  const chosen = graph.input('chosen', 'int64', ['predictions', 1]);
+  const all = graph.node('LogSoftmax', [rows], { axis: int(-1) });
+  const scores = graph.node('GatherElements', [all, chosen], { axis: int(1) }, 'scores');
+  const terms = graph.node('Mul', [scores, graph.input('shares', 'float32', ['predictions', 1])]);
+  const total = graph.node('ReduceSum', [terms], { keepdims: int(0) });
+  graph.output(graph.node('Neg', [total], {}, 'loss'), 'float32', []);
+  graph.output(scores, 'float32', ['predictions', 1]);
+  return graph.model();
+}
+
+const sum = (values: Float32Array): number => values.reduce((total, value) => total + value, 0);
+
+export async function createStudyTraining(init: PackedTrainingInit): Promise<TrainingProgram> {
+  const { packed, gradient } = init;
+  const model = weightedModel(packed);
+  const { runPacked, inputs } = await loadPackedTraining({ ...init, packed: { ...packed, model } });
+  const part = new Float32Array(gradient.length);
+  const scores: TargetScores[number][] = new Array(inputs.tokens?.shape[0]);
+  return {
+    inputs,
+    scores,
+    async run(_, onPart) {
+      const sequences = sequencesIn(inputs, packed.ignored);
+      const done = { targets: 0, weight: 0, loss: 0 };
+      scores.fill(undefined);
+      gradient.fill(0);
+      for (const pass of passesOf(sequences, packed.ignored, packed.tokensMax)) {
+        const shape = [pass.counted, 1];
+        const weights = new Float32Array(pass.counted).fill(1);
+        const scored = new Float32Array(pass.counted);
+        let start = 0;
+        for (const { row, counted } of pass.sequences) {
+          weights.set(openingWeights.slice(0, counted), start);
+          scores[row] = scored.subarray(start, start + counted);
+          start += counted;
+        }
+        const weight = sum(weights);
+        const shares = { type: 'float32', shape, data: weights.map((each) => each / weight) } as const;
+        const chosen = { type: 'int64', shape, data: pass.inputs.targets?.data as BigInt64Array } as const;
+        await runPacked({ ...pass.inputs, chosen, shares }, part, {
+          scores: createTensor('float32', scored, shape),
+        });
+        done.targets += pass.counted;
+        done.weight += weight;
+        done.loss -= sum(scored);
+        mix(gradient, part, weight / done.weight);
+        onPart?.(done.targets / countedIn(sequences));
+      }
+      return done.loss / Math.max(1, done.targets);
+    },
+  };
+}
