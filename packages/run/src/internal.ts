@@ -24,8 +24,8 @@ export {
 export { flagOf, type NamedWeights, type RunSettings } from './create/settings.ts';
 export { knownOf, type TrainingOptions, trainingRequest } from './create/training-request.ts';
 export { outcomeWarnings } from './monitor/outcome-warnings.ts';
-export { savedData } from './prepare/saved-data.ts';
 export { startPeer } from './train/open-training.ts';
+export { savedData } from './train/saved-data.ts';
 export { resultSections } from './use/all-sites/result-sections.ts';
 export { metricRows } from './use/metrics-in-words.ts';
 export { outcomeRows } from './use/outcome-in-words.ts';

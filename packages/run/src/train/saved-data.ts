@@ -6,7 +6,7 @@ export async function savedData(
   directory: string,
   given: TextSettings,
 ): Promise<{ readonly paths: readonly string[]; readonly settings: TextSettings }> {
-  const saved = (await import('../train/start-peer.ts')).savedIn(directory);
+  const saved = (await import('./start-peer.ts')).savedIn(directory);
   return {
     paths: saved.data ?? [],
     settings: textSettingsOf({ ...saved, ...given, ...replacingFields(given) }),
