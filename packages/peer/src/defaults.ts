@@ -289,6 +289,8 @@ export const addressLengthMax = 512;
 export const studyPatience = {
   epochs: 2,
   stepsMin: 8,
+  /** A quiz costs more than a step, and passages seldom pass it early. */
+  passageStepsMin: 16,
   recall: 0.9,
   share: 0.05,
   quizzes: 4,
@@ -297,9 +299,6 @@ export const studyPatience = {
   /** A returning peer studies again if its recall has fallen by so much. */
   forgotten: 0.15,
 } as const;
-
-/** The same where steps grade the passages. A quiz costs about one step. */
-export const adaptivePatience = { stepsMin: 16, epochsMax: 36 } as const;
 
 /**
  * A peer that must not memorize is done after so many epochs and steps. A latecomer gets the low rate of the schedule's end,

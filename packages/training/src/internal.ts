@@ -5,5 +5,4 @@ export { amendedGenesis } from './graph/first-weights.ts';
 export type { PoolTrainer } from './local-trainer.ts';
 export { withPrivateTuning } from './private/private-tuning.ts';
 export { samplerSeedOf } from './served-trainer.ts';
-export { studiesAdaptively } from './steps/adaptive-study.ts';
 export { exposureOf } from './steps/exposure.ts';

@@ -10,9 +10,8 @@ import { hasGivenWeights, type RunConfig } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
 import type { EngineState } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
-import { exposureOf, studiesAdaptively } from '@murmuration/training/internal';
+import { exposureOf } from '@murmuration/training/internal';
 import {
-  adaptivePatience,
   generalizingLength,
   improvementShareMin,
   patienceStepsMin,
@@ -61,7 +60,8 @@ export interface EarlyStoppingInit {
   readonly isFromScratch?: boolean;
   /** Whether the data are study material. */
   readonly studies?: boolean;
-  readonly isAdaptive?: boolean;
+  /** Whether most of it is from documents. */
+  readonly hasPassages?: boolean;
   /** Of a peer that must not memorize: what so many steps up to a round are worth, in epochs at the peak learning rate. */
   readonly exposureOf?: ((steps: number, round: number) => number) | undefined;
   /** Rounds of the learning rate's schedule that must pass, whatever the loss does. */
@@ -83,9 +83,11 @@ function patienceOf(init: EarlyStoppingInit): Patience {
   const epoch = epochOf(init);
   const validationStepsMax = validationSteps.max;
   if (init.studies) {
-    const { share, epochs, quizzes } = studyPatience;
-    const { stepsMin } = init.isAdaptive ? adaptivePatience : studyPatience;
-    const every = Math.max(stepsMin, Math.round(epochs * init.epochSteps));
+    const { share, epochs, stepsMin, passageStepsMin, quizzes } = studyPatience;
+    const every = Math.max(
+      init.hasPassages ? passageStepsMin : stepsMin,
+      Math.round(epochs * init.epochSteps),
+    );
     return { share, steps: quizzes * every, validationStepsMax: every };
   }
   if (init.stepRows) {
@@ -228,8 +230,7 @@ export class EarlyStopping {
 
   get #hasStudied(): boolean {
     const { steps, losses } = this.#progress;
-    const { recall, allowedStepsMin } = studyPatience;
-    const { epochsMax } = this.#init.isAdaptive ? adaptivePatience : studyPatience;
+    const { recall, epochsMax, allowedStepsMin } = studyPatience;
     return (
       (losses?.recall ?? 0) >= recall || steps > Math.max(allowedStepsMin, epochsMax * this.#init.epochSteps)
     );
@@ -253,7 +254,8 @@ export function earlyStoppingOf(
 ): EarlyStopping | undefined {
   if (!run.trusted?.earlyStopping || !trainsWith(config)) return undefined;
   const count = documents?.training?.samples ?? samples?.count ?? 1;
-  const studies = documents?.training?.study !== undefined;
+  const study = documents?.training?.study;
+  const studies = study !== undefined;
   // Rows can be replaced, and a fact corrected, without changing any count.
   const content = (studies ? undefined : documents?.tokens) ?? dataRevision;
   const data = JSON.stringify([config.data, count, documents?.bytes, content]);
@@ -267,7 +269,7 @@ export function earlyStoppingOf(
         documents?.training?.masked && ((steps, round) => exposureOf({ run, epochSteps }, steps, round)),
       stepRows: { text: undefined, rows: samples && stepSamples }[taskTraitsOf(run.data).patience],
       studies,
-      isAdaptive: studiesAdaptively(run, documents, Boolean(config.trainer?.length)),
+      hasPassages: study !== undefined && study.passages > study.conversations,
       roundsMin: 'restarts' in run.inner.schedule ? run.inner.schedule.floorRound : undefined,
       isFromScratch: !hasGivenWeights(run),
     },

@@ -112,9 +112,9 @@ test('EarlyStopping lets a model from scratch cross a plateau and gain slowly, a
 });
 
 test('EarlyStopping of study material goes by the quiz, whatever the training loss is', () => {
-  function stepsWith(quizAt: (step: number) => [loss: number, recall: number], isAdaptive = false) {
+  function stepsWith(quizAt: (step: number) => [loss: number, recall: number], hasPassages = false) {
     const stopping = new EarlyStopping(
-      { data: 'a', epochSteps: 4, studies: true, isAdaptive },
+      { data: 'a', epochSteps: 4, studies: true, hasPassages },
       memoryStore(),
     );
     let step = 1;
@@ -134,9 +134,9 @@ test('EarlyStopping of study material goes by the quiz, whatever the training lo
     stepsWith((step) => [1 / step, 0.5]),
     55 * 4 + 1,
   );
-  assert.equal(
-    stepsWith((step) => [1 / step, 0.5], true),
-    36 * 4 + 1,
+  assert.deepEqual(
+    [false, true].map((hasPassages) => stepsWith(() => [0, 1], hasPassages)),
+    [9, 17],
   );
 });
 

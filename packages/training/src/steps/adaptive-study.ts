@@ -2,7 +2,7 @@ import type { RunConfig } from '@murmuration/base';
 import type { TextsReport } from '@murmuration/datasets';
 
 /**
- * Whether a peer's steps grade its passages, so that it needs fewer epochs. A trainer reports no loss by token, a part's
+ * Whether a peer's steps grade its passages. A trainer reports no loss by token, a part's
  * targets begin with the prompt, and sites must agree on their loss.
  */
 export function studiesAdaptively(

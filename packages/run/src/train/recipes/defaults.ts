@@ -128,8 +128,5 @@ export const replayWeight = { usual: 1, conversations: 3 } as const;
  */
 export const passages = { batch: 16, epochs: 50, floor: 0.25, roundsMin: 60 } as const;
 
-/** The same where steps grade the passages. */
-export const adaptivePassages = { epochs: 34, floor: 0.35, roundsMin: 60 } as const;
-
 /** A public run leaves time for a volunteer that is so much slower than one thread of the estimate. */
 export const volunteerSlowdown = 3;

@@ -20,7 +20,6 @@ import { measureTexts } from '../../prepare/measure-texts.ts';
 import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
 import {
   adamw,
-  adaptivePassages,
   context,
   errorFeedback,
   passages,
@@ -118,9 +117,7 @@ export async function fineTuningRecipe(
       ...request,
     },
   });
-  const decay =
-    hasPassages && !model.part && !request.sites && !request.trainer ? adaptivePassages : passages;
-  const { roundsMin, epochs } = hasPassages ? decay : study ? studiedConversations : usualLength;
+  const { roundsMin, epochs } = hasPassages ? passages : study ? studiedConversations : usualLength;
   const usualRounds = Math.max(roundsMin, Math.ceil(epochs * plan.roundsPerEpoch));
   // Without early stopping, the default length would be thousands of epochs of a small text.
   const learnedBy = Math.max(passages.roundsMin, Math.ceil(passages.epochs * plan.roundsPerEpoch));
@@ -156,7 +153,7 @@ export async function fineTuningRecipe(
       warmupRounds,
       rounds,
       ...((decays || request.schedule) && {
-        openEnded: { kind: 'cosine', floor: decay.floor, floorRound: usualRounds },
+        openEnded: { kind: 'cosine', floor: passages.floor, floorRound: usualRounds },
       }),
       ...(replays && { fineTuning: { replay } }),
     },
