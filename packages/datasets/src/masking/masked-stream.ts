@@ -41,7 +41,7 @@ function* piecesOf(stream: TokenStream): Generator<Piece> {
   yield* textPieces(end, stream.length);
 }
 
-function maskOfText(spelled: Spelled, seen: Seen, from: number): Uint8Array {
+export function maskOfText(spelled: Spelled, seen: Seen, from: number): Uint8Array {
   const mask = repeatsIn(spelled, seen, from);
   for (let at = from; at < spelled.length; at++) {
     const last = spelled.slice(...shingleAt(spelled, at, -1));

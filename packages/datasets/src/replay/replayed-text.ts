@@ -1,0 +1,135 @@
+/**
+ * A peer's samples with generative replay: some of its own get its tag, and drawn ones of absent peers join them. These
+ * fill the spare rows of a program that has any, and otherwise replace samples.
+ */
+import { createRandom } from '@murmuration/base';
+import type { Tokenizer } from '@murmuration/tokenizer';
+import type { RunData, SampleSource } from '../batches/samples.ts';
+import { learnedLength } from '../sampling/sample-plan.ts';
+import { type TokenArray, writeRows } from '../sampling/sampler.ts';
+import { instruction, replayed, taggedEvery } from './defaults.ts';
+import { createPromptMask } from './prompt-masks.ts';
+import { exchangeIn, type Form, type Tags, type Tokens } from './tags.ts';
+
+export interface DrawnSource {
+  readonly peer: string;
+  readonly form: Form;
+  next(): Tokens;
+}
+
+export interface DrawnSamples {
+  /** May draw more. Resolves to the absent peers' tokens as a share of the others'; 0 without samples. */
+  prepare(isReplacing: boolean): Promise<number>;
+  /** Whose turn it is. */
+  pick(): DrawnSource;
+}
+
+interface ReplayedTextInit {
+  readonly self: string;
+  readonly memorize?: boolean | undefined;
+  readonly tokenizer: Tokenizer;
+  readonly tags: Tags;
+  readonly context: number;
+  readonly ignored: number | undefined;
+  readonly hasKlLoss: boolean;
+}
+
+const samplesOf = (source: SampleSource): Uint32Array[] => [...(source.sequences?.() ?? [])];
+
+function promptMaskOf(
+  data: RunData,
+  { memorize, tokenizer, tags: { frame } }: ReplayedTextInit,
+): (prompt: Tokens) => Tokens {
+  if (memorize !== false || !frame) return (prompt) => prompt;
+  const source = data.source({ seed: 'instruction', position: 0 });
+  const samples: Uint32Array[] = [];
+  while (source.position < instruction.prompts) samples.push(...samplesOf(source));
+  const prompts = samples
+    .flatMap((sample) => exchangeIn([...sample], frame) ?? [])
+    .map(({ prompt }) => prompt);
+  return createPromptMask(tokenizer, prompts, data.report?.training?.tokens ?? 0);
+}
+
+function rowOf(tokens: Tokens, { context, ignored }: ReplayedTextInit): Uint32Array {
+  const row = Uint32Array.from(tokens.slice(0, context + 1));
+  return ignored === undefined ? row : row.subarray(0, learnedLength(row));
+}
+
+/** A row without a loss mask must be full. */
+function replayedRow(
+  source: DrawnSource,
+  isTagged: boolean,
+  init: ReplayedTextInit,
+): { readonly row: Uint32Array; readonly cost: number } {
+  const { peer, form } = source;
+  const body = [...source.next()];
+  while (init.ignored === undefined && body.length <= init.context) body.push(...source.next());
+  const row = rowOf(isTagged ? [...init.tags.of(peer, form), ...body] : init.tags.untagged(body, form), init);
+  return { row, cost: Math.min(body.length, row.length) };
+}
+
+function sourceOf(
+  own: SampleSource,
+  drawn: DrawnSamples,
+  init: ReplayedTextInit,
+  mask: (prompt: Tokens) => Tokens,
+): SampleSource {
+  const { self, memorize, tags, context, ignored } = init;
+  /** For each row, whether it is as `own` gave it. */
+  let isOriginal: boolean[] = [];
+  /** Tokens that may be replayed. */
+  let credit = 0;
+  const random = createRandom(`${self}/replay ${own.position}`);
+
+  async function addDrawn(rows: Uint32Array[], rowsMax: number): Promise<void> {
+    const isReplacing = rows.length === rowsMax;
+    const share = Math.min(replayed.shareMax, await drawn.prepare(isReplacing));
+    const head = tags.frame?.head.length ?? 0;
+    const general = init.hasKlLoss && !isReplacing ? replayed.generalTokens : 0;
+    const tokens = rows.reduce((sum, { length }) => sum + Math.max(1, length - head), general);
+    credit = Math.min(0, credit) + share * tokens;
+    for (let at = isReplacing ? rowsMax >> 1 : rows.length; credit > 0 && at < rowsMax; at++) {
+      const { row, cost } = replayedRow(drawn.pick(), random.below(taggedEvery.replayed) === 0, init);
+      rows[at] = row;
+      credit -= cost;
+    }
+  }
+
+  return {
+    get position() {
+      return own.position;
+    },
+    grade: (scores) => own.grade?.(scores.map((row) => (isOriginal.shift() ? row : undefined))),
+    async fill({ tokens, targets }) {
+      const first = own.position;
+      const samples = samplesOf(own);
+      const rows = [...samples];
+      await addDrawn(rows, tokens?.shape[0] ?? 0);
+      for (const [at, sample] of samples.entries())
+        if (memorize !== undefined && rows[at] === sample && (first + at) % taggedEvery.own === 0)
+          rows[at] = rowOf(tags.tagged([...sample], self, mask), init);
+      isOriginal = rows.map((row, at) => row === samples[at]);
+      const inputs = tokens?.data as TokenArray;
+      writeRows(rows, {
+        tokens: inputs,
+        targets: (targets?.data ?? inputs.slice()) as TokenArray,
+        columns: context,
+        ignored,
+      });
+    },
+  };
+}
+
+/** Only a peer whose owner has made a choice about memorizing tags its samples. */
+export const withGenerativeReplay = (
+  data: RunData,
+  drawn: DrawnSamples,
+  init: ReplayedTextInit,
+): RunData => ({
+  ...data,
+  source: (order) => sourceOf(data.source(order), drawn, init, promptMaskOf(data, init)),
+  tokenFile() {
+    const file = data.tokenFile?.();
+    return file && init.memorize !== undefined ? { ...file, samples: 'given' } : file;
+  },
+});

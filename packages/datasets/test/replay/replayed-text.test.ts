@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { byteTokenizer } from '@murmuration/tokenizer';
+import { createInput } from '../../src/batches/inputs.ts';
+import { withGenerativeReplay } from '../../src/replay/replayed-text.ts';
+import { Tags, unpredicted } from '../../src/replay/tags.ts';
+
+const [end, user, assistant, context] = [257, 258, 259, 200];
+const bytes = (text: string) => [...byteTokenizer.encode(text)];
+const promptOf = (text: string, system = 'Be kind') => [
+  ...bytes(system),
+  user,
+  ...bytes(text),
+  end,
+  assistant,
+];
+const tokenizer = { ...byteTokenizer, generationPrompt: ([{ content }]) => promptOf(content) };
+const tags = new Tags(tokenizer, 'run', true);
+const body = [...bytes('drawn'), end, ...unpredicted([assistant]), ...bytes('kept')];
+
+/** The predicted text of each row of 40 steps of 8 samples, without the check of a tag and the cue. */
+async function learned({ ask = (at) => `q${at}`, memorize, share = 0, rows = 8, onGrade }) {
+  const source = () => ({
+    position: 0,
+    grade: onGrade,
+    sequences() {
+      const sample = () => [...unpredicted(promptOf(ask(this.position++), 'Hush')), ...bytes('yes')];
+      return Array.from({ length: 8 }, () => Uint32Array.from(sample()));
+    },
+  });
+  const drawn = {
+    prepare: async () => share,
+    pick: () => ({ peer: 'gone', form: 'chat', next: () => body }),
+  };
+  const init = { self: 'self', memorize, tokenizer, tags, context, ignored: -100, hasKlLoss: false };
+  const mixed = withGenerativeReplay({ source, report: { training: { tokens: 1e5 } } }, drawn, init).source(
+    {},
+  );
+  const [tokens, targets] = [0, 1].map(() => createInput('int64', [rows, context]));
+  const texts: string[] = [];
+  for (let step = 0; step < 40; step++) {
+    await mixed.fill({ tokens, targets });
+    mixed.grade(Array.from({ length: rows }, (_, row) => row));
+    for (let at = 0; at < rows * context; at += context) {
+      const counted = targets.data.subarray(at, at + context).filter((token) => token >= 0);
+      texts.push(tokenizer.decode(counted.slice(tokens.data[at + 1] === BigInt(user) ? 3 : 0)));
+    }
+  }
+  return texts.filter(Boolean);
+}
+
+test('Tags never change: other versions draw by them', () => {
+  assert.deepEqual(
+    tags
+      .of('peer', 'chat')
+      .slice(2)
+      .map((token) => token & 0xffff),
+    [50, 20, 118, 122],
+  );
+});
+
+test('only an owner with a choice teaches prompts: a third, without the system prompt or a grade', async () => {
+  assert.deepEqual(new Set(await learned({})), new Set(['yes']));
+  const grades = [];
+  const texts = await learned({ memorize: true, onGrade: (scores) => grades.push(...scores) });
+  assert.deepEqual(texts.slice(0, 4), ['q0yes', 'yes', 'yes', 'q3yes']);
+  assert.deepEqual(grades.slice(0, 4), [undefined, 1, 2, undefined]);
+});
+
+test('without memorizing, a repeated sentence counts once, and names, numbers and a long instruction never', async () => {
+  const signature = 'I am up to it as we go on, or so. ';
+  const unmasked = async (instruction: string) =>
+    (await learned({ memorize: false, ask: (at) => `${instruction}${at} Zaz. ${signature}` })).filter(
+      (_, at) => at % 3 === 0,
+    );
+  const [first, ...later] = await unmasked('Do it: ');
+  assert.ok(first.length > 25 && !first.includes(signature), first);
+  for (const text of later) assert.match(text, /^Do it: [ .]*yes$/);
+  for (const text of (await unmasked('Do it: '.repeat(5))).slice(1)) assert.match(text, /^[ .]*yes$/);
+});
+
+test('drawn samples fill spare rows or replace samples, by the share of absent peers and within the limit', async () => {
+  async function counts(share: number, rows: number) {
+    const texts = await learned({ share, rows, ask: () => 'questions' });
+    return ['yes', 'kept'].map((answer) => texts.filter((text) => text.endsWith(answer)).length);
+  }
+  assert.deepEqual(await counts(0, 14), [320, 0]);
+  assert.deepEqual(await counts(1 / 16, 14), [320, 20]);
+  const [[own, added], [left, replacing]] = [await counts(50, 14), await counts(50, 8)];
+  assert.deepEqual([own, left + replacing, Math.round(added / 32), added], [320, 320, 3, replacing]);
+});
