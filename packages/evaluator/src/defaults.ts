@@ -131,3 +131,25 @@ export const answerLength = { factor: 1.5, spare: 4 } as const;
 
 /** Peak memory of loading a model for generation, as a multiple of its weights. */
 export const writerMemoryFactor = 5;
+
+/** Generative replay: texts that are drawn together, their length, and how each part is sampled. */
+export const drawing = {
+  lines: 16,
+  tokensMax: 256,
+  text: { temperature: 1, topP: 1 },
+  cue: { temperature: 0.8, topP: 1 },
+  prompt: { temperature: 0.6, topP: 1 },
+  answer: { temperature: 0, topP: 1 },
+} as const;
+
+/** Shares of the training time for drawing: `high` for a peer's first samples, or where samples replace others. It can be saved up. */
+export const drawingTime = { usual: 0.1, high: 0.25, savedSecondsMax: 25 } as const;
+
+/** Peers that are replayed, draws for each, and how many of those may be ahead of their use. */
+export const drawnMax = { peers: 64, samples: 2_048, unused: 16 } as const;
+
+/** A later teacher has forgotten some, so it adds nothing to so many conversations. */
+export const enoughExchanges = 96;
+
+/** Six rounds of LoRA on SmolLM2-135M. */
+export const recentRoundsMax = { count: 8, bytes: 64e6 } as const;

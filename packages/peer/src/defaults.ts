@@ -343,3 +343,6 @@ export const recitationSamples = { min: 32, max: 512 } as const;
 
 /** The final model's generated answers. Its engine still holds the memory of training, so a larger model is left to `eval`. */
 export const finalAnswers = { examples: 32, tokensMax: 1_200, weightBytesMax: 400_000_000 } as const;
+
+/** A peer that has missed so many rounds measures what the model has retained. */
+export const absentRoundsMin = 5;

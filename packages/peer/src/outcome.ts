@@ -17,6 +17,8 @@ export interface Outcome {
     readonly before: number;
     readonly bytes: number;
   };
+  /** Of the fall in validation loss until this peer left, the share that remained in the round of its return. */
+  readonly retained?: { readonly round: number; readonly share: number };
   /** For held-out conversations. */
   readonly answers?: GeneratedAnswers & { readonly round: number };
   /** `hasStopped`: this peer contributes no more because of it. */
@@ -35,7 +37,7 @@ export function gainOf(store: Pick<Store, 'metrics' | 'getSetting'>): Outcome['g
 
 export function putOutcome(
   store: Pick<Store, 'putMetric'>,
-  name: 'recall' | 'kept',
+  name: 'recall' | 'kept' | 'retained',
   round: number,
   share: number | undefined,
 ): void {

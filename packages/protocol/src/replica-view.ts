@@ -35,6 +35,7 @@ const isIntroduced = (machine: Machine): boolean =>
 
 export function viewOf(machine: Machine): ReplicaView {
   const head = headOf(machine).block;
+  const { members, guests, convicted } = headOf(machine).state;
   const final = machine.chain.settled.block;
   const waiting = waitingOwn(machine).map(({ contribution }) => contribution);
   const phase = phaseOf(machine);
@@ -50,6 +51,7 @@ export function viewOf(machine: Machine): ReplicaView {
     members: membersOf(machine),
     voters: votersOf(machine),
     ...(machine.rules.run.trusted && { guests: tipOf(machine).state.guests }),
+    roster: { members, guests, convicted },
     head: { block: head.id, height: head.height },
     final: { block: final.id, height: final.height, stateRoot: final.stateRoot },
     mayContribute:

@@ -1,6 +1,7 @@
 import type { Cid } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/parameters';
 import type { PooledDelta } from '@murmuration/parameters/internal';
+import type { Absence } from './steps/absence.ts';
 
 export interface TrainProgress {
   /** Inner steps since the engine's life began (restored from its checkpoint). */
@@ -62,8 +63,9 @@ export interface LocalTrainer {
   }): Promise<EncodedDelta>;
 }
 
-/** What hosts and volunteers need beyond `LocalTrainer`. */
+/** What pools and generative replay need beyond `LocalTrainer`. */
 export interface PoolTrainer {
+  train(plan: Parameters<LocalTrainer['train']>[0] & { readonly absence?: Absence }): Promise<TrainProgress>;
   /** Merges `pool` into the delta, whose tokens, steps and loss remain the host's own. */
   encode(
     from: Parameters<LocalTrainer['encode']>[0] & { readonly pool?: readonly PooledDelta[] },

@@ -2,6 +2,7 @@ import { EngineError, MiB } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
 import type { Head, ShardRunner } from '@murmuration/parameters';
+import { spareRowsMin } from './defaults.ts';
 import { rememberDevice, rememberedDevice } from './device/remembered-device.ts';
 import type { OpenedRun } from './open-run.ts';
 import { createOptimizer, type OptimizerMemory, withoutState } from './optimizers/optimizer.ts';
@@ -98,7 +99,15 @@ async function firstThatFits(
 /** Starts the external trainer, opens the privacy budget, and makes the largest step that fits in memory. */
 export async function prepareTrainer(
   init: TrainingInit & Pick<LearnerInit, 'device' | 'onDeviceCall'>,
-  { runModel, packed, frozen, data, tokenizer, runner }: OpenedRun & { readonly runner: ShardRunner },
+  {
+    runModel,
+    packed,
+    frozen,
+    data,
+    tokenizer,
+    runner,
+    hasSpareRows,
+  }: OpenedRun & { readonly runner: ShardRunner; readonly hasSpareRows?: boolean },
   tell: (trouble: TrainingTrouble) => void,
   randomness?: PrivateRandomness,
 ): Promise<PreparedTrainer> {
@@ -153,7 +162,13 @@ export async function prepareTrainer(
       device: init.device,
       onDeviceCall: init.onDeviceCall,
     };
-    const sizes = sizeInputs(inputs, batch, sampleShapes);
+    // Empty rows cost a packed model nothing.
+    const hasSpare = hasSpareRows && packed && packed.ignored !== -1 && stepParts.parts === 1;
+    const sizes = sizeInputs(
+      inputs,
+      batch + (hasSpare ? Math.max(spareRowsMin, batch >> 1) : 0),
+      sampleShapes,
+    );
     const placed = protection
       ? await createLearnerByUnits({
           ...parts,

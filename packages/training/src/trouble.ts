@@ -28,6 +28,8 @@ export type TrainingTrouble =
     }
   /** The run fine-tunes with replay, but the external `trainer` trains without it. `count` is 1. */
   | { readonly kind: 'trainer-lacks-replay'; readonly count: number; readonly trainer: string }
+  /** Samples of `count` absent peers are drawn from the model and trained on. With `problem`, no more can be drawn. */
+  | { readonly kind: 'generative-replay'; readonly count: number; readonly problem?: string }
   /** The trainer is training again after `count` stops. */
   | { readonly kind: 'trainer-restarted'; readonly count: number }
   /**

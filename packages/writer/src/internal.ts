@@ -1,3 +1,4 @@
 /** For our other packages only: any release may change these. */
 export { drawToken, notFinite } from './draw-token.ts';
 export { sizeOf, storageFor } from './storage.ts';
+export { logNormalizer } from './token-scorer.ts';

@@ -165,6 +165,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `the DP-SGD sampling rate is set for ${event.planned} privacy units, but the training data has ${event.count}. The privacy guarantee holds, but training suffers: pass a round number that may be public as --privacy-units`;
     case 'local-part-reset':
       return `this peer's local part starts anew after ${event.count} steps: the checkpoint has none that was trained under the present privacy settings. To get it back, restore a backup and start with the earlier settings`;
+    case 'generative-replay':
+      return replayInWords(event);
     case 'steps-skipped':
       return `${event.count === 1 ? 'a training step was' : `${event.count} training steps were`} skipped: loss or gradient was NaN or infinite`;
     case 'loss-risen':
@@ -263,4 +265,11 @@ export function eventInWords(event: PeerEvent): string | undefined {
     default:
       return event satisfies never;
   }
+}
+
+function replayInWords({ count, problem }: { readonly count: number; readonly problem?: string }): string {
+  if (problem)
+    return `generative replay cannot draw samples, so the model may forget absent peers: ${problem}`;
+  if (count === 0) return 'generative replay has ended';
+  return `generative replay: training also on samples that the model writes for ${counted(count, 'absent peer')}`;
 }

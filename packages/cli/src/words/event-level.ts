@@ -23,6 +23,7 @@ export function levelOf(event: PeerEvent): Level {
       return event.reachable ? 'info' : 'warning';
     case 'excluded':
       return event.excluded ? 'warning' : 'info';
+    case 'generative-replay':
     case 'allow-list':
       return event.problem === undefined ? 'info' : 'warning';
     case 'privacy':

@@ -34,21 +34,26 @@ function recitationInWords({
 
 /** A name and a text for each that was measured. `isHeldOut`: on the validation split. */
 export function ownOutcomeRows(figures: Figures = {}, isHeldOut = true): [string, string][] {
-  const { gain, answers, recitation } = figures;
+  const { gain, retained, answers, recitation } = figures;
   const side = isHeldOut ? 'held-out ' : '';
   const texts = {
     gain:
       gain &&
       `${change(gain.before, gain.bitsPerByte, (bits) => bits.toFixed(3))} bits per byte on ${formatBytes(gain.bytes)} of ${side}text`,
+    retained:
+      retained &&
+      `${formatShare(retained.share)} of your gain in validation loss remained when this peer returned`,
     answers:
       answers &&
       `exact match ${change(answers.before?.exactMatch, answers.exactMatch, formatShare)}, ` +
         `chrF ${change(answers.before?.chrF, answers.chrF, (score) => score.toFixed(1))} on ${counted(answers.examples, `${side}conversation`)}`,
     recitation: recitation && recitationInWords(recitation),
   };
-  const rows = (['gain', 'answers', 'recitation'] as const).flatMap((name): [string, string][] => {
-    const round = figures[name]?.round;
-    return texts[name] ? [[name, `${texts[name]}${round ? ` (round ${round})` : ''}`]] : [];
-  });
+  const rows = (['gain', 'retained', 'answers', 'recitation'] as const).flatMap(
+    (name): [string, string][] => {
+      const round = figures[name]?.round;
+      return texts[name] ? [[name, `${texts[name]}${round ? ` (round ${round})` : ''}`]] : [];
+    },
+  );
   return [...rows, ...outcomeRows(figures)];
 }

@@ -6,6 +6,7 @@
 import { type Cid, EngineError } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base/internal';
 import { type EvaluatorParts, serveEvaluator } from '@murmuration/evaluator';
+import type { GenerativeReplay } from '@murmuration/evaluator/internal';
 import {
   createObserverHead,
   errorFeedbackOf,
@@ -81,6 +82,7 @@ export interface ServedEngine extends ServedCalls {
 /** What there is before `open`. */
 interface Parts extends TrainerParts, EvaluatorParts, PreparedTrainer, VectorPlace {
   readonly init: ChildInit;
+  readonly generative?: GenerativeReplay | undefined;
   readonly checkpoints: Checkpoints;
   readonly lastDeltas: Checkpoints;
   onCheckpoint(report: CheckpointReport): void;
@@ -214,7 +216,8 @@ export function serveEngine(parts: Parts): ServedEngine {
       return stateOf(opened, parts);
     },
     async train(plan) {
-      const { trainer, saver } = required();
+      const { trainer, saver, head } = required();
+      if (plan.absence) parts.generative?.note(plan.absence, head);
       orders++;
       try {
         return await trainer.train(plan);
@@ -258,6 +261,7 @@ export function serveEngine(parts: Parts): ServedEngine {
       isClosing = true;
       if (orders > 0) opened?.saver.noteChange();
       await opened?.trainer.pause();
+      parts.generative?.save();
       const onProgress = (progress: SavingProgress): void => parts.onCheckpoint({ kind: 'saving', progress });
       try {
         opened?.saver.save(onProgress);

@@ -1,4 +1,5 @@
 import type { ReadingProgress } from '@murmuration/datasets';
+import { GenerativeReplay } from '@murmuration/evaluator/internal';
 import { sha256 } from '@murmuration/files';
 import { DeltaReader } from '@murmuration/parameters';
 import {
@@ -9,6 +10,7 @@ import {
   type TrainingTrouble,
   type TrainProgress,
 } from '@murmuration/training';
+import { hasGenerativeReplay } from '@murmuration/training/internal';
 import {
   type CheckpointKind,
   type Checkpoints,
@@ -30,7 +32,11 @@ export async function createChildEngine(
   onCheckpoint: (report: CheckpointReport) => void = () => undefined,
 ): Promise<ServedEngine> {
   const { run, runId } = init;
-  const opened = await openRun(init, tell, onReading);
+  const own = await openRun(init, tell, onReading);
+  const generative = hasGenerativeReplay(init)
+    ? new GenerativeReplay(init, own, { schedule, tell })
+    : undefined;
+  const opened = { ...own, ...(generative && { data: generative.data, hasSpareRows: true }) };
   const { averages } = opened.runModel;
   const place = await placeVectors(init, init.data.length > 0);
   const filesOf = (kind: CheckpointKind): Checkpoints =>
@@ -39,6 +45,7 @@ export async function createChildEngine(
     ...opened,
     ...(await prepareTrainer(init, { ...opened, ...place }, tell, randomness)),
     ...place,
+    generative,
     init,
     schedule,
     report,

@@ -1,16 +1,14 @@
 /** What the model has gained on a peer's text, and what it recites of it. Both are for the owner alone. */
-import { trainedWeights } from '@murmuration/autodiff';
 import type { TextSettings } from '@murmuration/base';
-import { type Checkpoint, checkpointIn } from '@murmuration/checkpoints';
+import type { Checkpoint } from '@murmuration/checkpoints';
 import type { MeasuredPart } from '@murmuration/datasets';
 import type { TextExamples } from '@murmuration/datasets/internal';
-import { machineMemory, memoryShareMax } from '@murmuration/machine';
 import type { OpenedRun, TrainingInit } from '@murmuration/training';
 import { createRememberingModel, createWriter, type RememberingModel } from '@murmuration/writer';
-import { sizeOf, storageFor } from '@murmuration/writer/internal';
-import { reciting, writerMemoryFactor } from '../defaults.ts';
+import { reciting } from '../defaults.ts';
 import type { HeldParameters } from '../held-parameters.ts';
 import type { Inference } from '../inference.ts';
+import { checkpointAt, storageWithin } from '../writer-copy.ts';
 import { exchangesOf, type GeneratedAnswers, scoreAnswers } from './generated-answers.ts';
 import { passagesOf } from './passages.ts';
 import { measureRecitation, type Recitation } from './recitation.ts';
@@ -43,21 +41,6 @@ interface OwnTextComponents extends Pick<Inference, 'guessWith'> {
   withCommon<Result>(use: (parameters: HeldParameters) => Promise<Result>): Promise<Result>;
 }
 
-function checkpointAt(
-  { exported: { model }, frozen }: OpenedRun,
-  parameters: Float32Array,
-): Checkpoint | undefined {
-  const { plain, adapters } = trainedWeights(model, { parameters, frozen });
-  const weights = new Map(
-    [...plain].map(([name, values]) => [
-      name,
-      { ...values, readNibbles: () => frozen.nibbles(name), readBytes: () => frozen.bytes(name) },
-    ]),
-  );
-  const found = checkpointIn(model, { weights, adapters });
-  return found && { ...found, tokenizer: undefined };
-}
-
 export function ownText(
   opened: OpenedRun & { readonly init: TrainingInit },
   { examples: examplesOf, initial, withCommon, guessWith }: OwnTextComponents,
@@ -73,18 +56,14 @@ export function ownText(
         return measureRecitation(passages, models, { least, isBrief });
       }),
 
-    evaluateAnswers: ({ examples, tokensMax, weightBytesMax = Number.POSITIVE_INFINITY, ...text }) =>
+    evaluateAnswers: ({ examples, tokensMax, weightBytesMax, ...text }) =>
       withCommon(async (held) => {
         const exchanges = exchangesOf((await examplesOf(text))?.conversations ?? [], examples, tokensMax);
         const shape = exchanges.length > 0 && checkpointAt(opened, held.values);
-        if (!shape) return undefined;
-        const storage = { threads: init.threads, ...storageFor(shape, shape.adapters !== undefined) };
-        const free =
-          (init.memoryMaxBytes ?? memoryShareMax * machineMemory().bytes) - process.memoryUsage.rss();
-        if ((sizeOf(shape) * storage.bits) / 8 > Math.min(weightBytesMax, free / writerMemoryFactor))
-          return undefined;
+        const storage = shape && storageWithin(shape, init, weightBytesMax);
+        if (!storage) return undefined;
         let model: RememberingModel | undefined;
-        async function scoresAt(parameters: Float32Array): ReturnType<typeof scoreAnswers> {
+        const scoresAt = async (parameters: Float32Array): ReturnType<typeof scoreAnswers> => {
           const checkpoint = checkpointAt(opened, parameters) as Checkpoint;
           if (model && checkpoint.adapters) model.adapt(checkpoint);
           else {
@@ -93,7 +72,7 @@ export function ownText(
             model = await createRememberingModel(checkpoint, storage);
           }
           return scoreAnswers(createWriter(model, tokenizer), tokenizer, exchanges);
-        }
+        };
         try {
           // Generation runs outside the schedule, where θ may change.
           const scores = await scoresAt(held.values.slice());

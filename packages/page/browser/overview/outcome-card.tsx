@@ -14,7 +14,7 @@ export function OutcomeCard({ heard, words }: ViewProps): preact.JSX.Element | n
   } = words;
   const { outcome } = heard.picture.status ?? {};
   if (!outcome) return null;
-  const { gain, answers, recitation, recall, kept } = outcome;
+  const { gain, retained, answers, recitation, recall, kept } = outcome;
   const stat = (
     name: string,
     { round }: { readonly round: number },
@@ -71,6 +71,7 @@ export function OutcomeCard({ heard, words }: ViewProps): preact.JSX.Element | n
             change(answers.before?.chrF, answers.chrF, (score) => number(Math.round(score))),
             texts.chrFMeans,
           )}
+        {retained && stat(texts.retained, retained, share(retained.share), texts.retainedMeans)}
         {recitation && recited(recitation)}
         {recall && stat(texts.recall, recall, change(recall.before, recall.share, share), texts.recallMeans)}
         {kept && stat(texts.kept, kept, share(kept.share), texts.keptMeans)}

@@ -244,6 +244,8 @@ export const ar: Texts = {
   outcome: {
     gain: 'بت لكل بايت، الجولة {round}',
     gainMeans: 'على {count} بايت من نص التحقق، قبل التدريب وبعده. الأقل أفضل.',
+    retained: 'المكسب المتبقي، الجولة {round}',
+    retainedMeans: 'نسبة ما بقي من مكسبك عند عودة هذا النظير.',
     exactMatch: 'التطابق التام، الجولة {round}',
     answersMeans: 'إجابات مولَّدة، قبل التدريب وبعده. محادثات التحقق: {count}.',
     chrF: 'chrF، الجولة {round}',

@@ -254,6 +254,8 @@ export const en = {
   outcome: {
     gain: 'Bits per byte, round {round}',
     gainMeans: 'On {count} bytes of held-out text, before and after training. Lower is better.',
+    retained: 'Retained, round {round}',
+    retainedMeans: 'The share of your gain that remained when this peer returned.',
     exactMatch: 'Exact match, round {round}',
     answersMeans: 'Generated answers, before and after training. Held-out conversations: {count}.',
     chrF: 'chrF, round {round}',

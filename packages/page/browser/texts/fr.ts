@@ -256,6 +256,8 @@ export const fr: Texts = {
     gain: 'Bits par octet, tour {round}',
     gainMeans:
       "Sur {count} octets de texte de validation, avant et après l'entraînement. Plus bas est meilleur.",
+    retained: 'Gain conservé, tour {round}',
+    retainedMeans: 'La part de votre gain qui restait au retour de ce pair.',
     exactMatch: 'Réponses exactes, tour {round}',
     answersMeans: "Réponses générées, avant et après l'entraînement. Conversations de validation : {count}.",
     chrF: 'chrF, tour {round}',

@@ -238,6 +238,8 @@ export const hi: Texts = {
   outcome: {
     gain: 'बिट प्रति बाइट, राउंड {round}',
     gainMeans: 'वैलिडेशन टेक्स्ट के {count} बाइट पर, ट्रेनिंग से पहले और बाद। कम बेहतर है।',
+    retained: 'बचा हुआ लाभ, राउंड {round}',
+    retainedMeans: 'इस पीयर के लौटने पर आपके लाभ का बचा हुआ हिस्सा।',
     exactMatch: 'सटीक मिलान, राउंड {round}',
     answersMeans: 'जनरेट किए गए उत्तर, ट्रेनिंग से पहले और बाद। वैलिडेशन वार्तालाप: {count}।',
     chrF: 'chrF, राउंड {round}',

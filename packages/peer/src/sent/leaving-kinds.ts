@@ -352,11 +352,11 @@ export const leavingKinds = {
     hasLines: false,
     fields: {
       unrelated: [
-        'kind run invitation reason places volunteers queued position rounds dueMs isInvited neighbors.peer neighbors.addresses',
+        'kind run invitation reason places volunteers queued position rounds dueMs isInvited neighbors.peer neighbors.addresses former.peer former.round',
         within('receipt', 'run host volunteer round signature'),
       ].join(' '),
       public: 'after base baseHeight height members',
-      noised: 'blob blobBytes steps mergedDeltas mergedTokens receipt.deltas receipt.tokens',
+      noised: 'blob blobBytes steps mergedDeltas mergedTokens receipt.deltas receipt.tokens former.tokens',
       constant: 'tokens',
     },
     notes: {

@@ -22,6 +22,7 @@ import { OutcomeWatch } from './outcome-watch.ts';
 import type { OwnTextWatch } from './own-text-watch.ts';
 import type { Stopping } from './planned-stopping.ts';
 import type { RestingEngine } from './resting-engine.ts';
+import { watchReturn } from './return-watch.ts';
 import { endWithoutProgress, saveEnd, type WantedEnd } from './run-end.ts';
 
 interface EndWatchInit {
@@ -84,7 +85,15 @@ export class EndWatch {
     });
     const replays = init.run.fineTuning !== undefined;
     if (ownText || (replays && trainsWith(init.config)))
-      this.#outcome = new OutcomeWatch({ engine: resting.engine, store, clock, ownText, replays, onEvent });
+      this.#outcome = new OutcomeWatch({
+        engine: resting.engine,
+        store,
+        clock,
+        ownText,
+        replays,
+        onEvent,
+        onRound: watchReturn(init.config, resting.engine, store),
+      });
   }
 
   /** What was measured last, on held-out data and on evaluation sets. */

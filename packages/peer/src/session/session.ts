@@ -30,7 +30,9 @@ import { type Hooks, RoundLoop } from '@murmuration/session';
 import type { PoolSummary, VolunteerStatus } from '@murmuration/session/internal';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import type { DeviceChoice, StepParts, TrainProgress } from '@murmuration/training';
+import type { Absence } from '@murmuration/training/internal';
 import type { Clock } from '../clock.ts';
+import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import { behindMin } from '../defaults.ts';
 import { engineInitOf } from '../engine-init.ts';
 import { PeerError } from '../errors.ts';
@@ -42,6 +44,7 @@ import { hostPortsOf, type PoolComponents, volunteerPortsOf } from '../pool/pool
 import { inheritedStepsIn } from '../privacy/inherited-steps.ts';
 import { PrivacyWatch } from '../privacy/privacy-watch.ts';
 import { MaskedTraining, type MaskedTrainingComponents } from '../sums/masked-training.ts';
+import { absenceOf } from './absent-peers.ts';
 import { isAlwaysOn } from './always-on.ts';
 import { noteDataRead } from './data-read.ts';
 import { DeltaScores } from './delta-scores.ts';
@@ -284,7 +287,11 @@ export class Session {
       {
         replica: this.#replica,
         parameters: engine,
-        trainer: this.#masked ?? engine,
+        trainer: this.#masked ?? {
+          train: (plan) => (engine as PoolEngine).train({ ...plan, absence: this.#absence }),
+          pause: () => engine.pause(),
+          encode: (from) => engine.encode(from),
+        },
         storage: storageOf(store),
         transport: transportOf(network),
         clock,
@@ -347,6 +354,15 @@ export class Session {
 
   get view(): ReplicaView {
     return this.#replica.view;
+  }
+
+  get #absence(): Absence {
+    const { store, network } = this.#components;
+    return absenceOf(this.#init.run, this.view, {
+      connected: network.connected(),
+      neverReplayed: [store.identity.peer, ...excludedPeers(store)],
+      formerVolunteers: (this.#loop.volunteer ?? this.#loop.host)?.formerVolunteers ?? [],
+    });
   }
 
   get isVolunteer(): boolean {

@@ -34,3 +34,6 @@ export const trainingShareMin = 0.25;
 
 export const queuePollMsOf = (roundMs: number): number => Math.max(500, roundMs / 2);
 export const uploadMsOf = (roundMs: number): number => Math.max(60_000, 2 * roundMs);
+
+/** A host names so many for generative replay, in some 70 bytes each. */
+export const formerVolunteersMax = 32;

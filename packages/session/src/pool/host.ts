@@ -16,9 +16,10 @@ import type { Pending, Runner, Task } from '../task.ts';
 import { wait } from '../task.ts';
 import { Accounts } from './accounts.ts';
 import { placesWithin } from './capacity.ts';
-import { pollMaxMs, poolMembersMax, uploadMsOf, waitingDeltasMax } from './defaults.ts';
+import { formerVolunteersMax, pollMaxMs, poolMembersMax, uploadMsOf, waitingDeltasMax } from './defaults.ts';
 import { Inbox } from './inbox.ts';
 import {
+  type FormerVolunteers,
   type PoolReply,
   type PoolRequest,
   type Refusal,
@@ -50,6 +51,7 @@ export class PoolHost {
   /** Canceled by the next final block; polls wait for that. */
   #round: Cancellation;
   #finalHeight = -1;
+  #former: FormerVolunteers | undefined;
   #head: Moment = { height: -1, ms: 0 };
   /** How long after a block it last merged. A slow host leaves volunteers more than the shortest round. */
   #mergeAfterMs: number;
@@ -77,6 +79,20 @@ export class PoolHost {
   /** R702: The member's next delta waits until this time. */
   get holdsUntilMs(): number {
     return this.#head.ms + this.#init.run.pools.roundMs;
+  }
+
+  /** Those with the most tokens, unless they were evicted. It is computed once a round. */
+  get formerVolunteers(): FormerVolunteers {
+    this.#former ??= this.#register
+      .list()
+      .flatMap(({ peer, merged, evicted }) =>
+        merged && !evicted && !this.hasPlace(peer)
+          ? [{ peer, tokens: merged.tokens, round: merged.last }]
+          : [],
+      )
+      .sort((a, b) => b.tokens - a.tokens)
+      .slice(0, formerVolunteersMax);
+    return this.#former;
   }
 
   hasPlace(peer: PeerId): boolean {
@@ -123,6 +139,7 @@ export class PoolHost {
     if (height !== this.#head.height) this.#head = { height, ms: clock.now() };
     if (final.height === this.#finalHeight) return;
     this.#finalHeight = final.height;
+    this.#former = undefined;
     this.#inbox.noteFinal(final.block, final.height);
     this.#places.nextRound(this.#now);
     const ended = this.#round;
@@ -191,7 +208,15 @@ export class PoolHost {
       .neighborsOf(volunteer, (peer) => addressesOf(peer).length > 0)
       .map((peer) => ({ peer, addresses: [...addressesOf(peer)] }));
     const dueMs = Math.max(0, Math.floor(this.#head.ms + this.#mergeAfterMs - ms));
-    return { kind: 'placed', height, dueMs, isInvited: place.isInvited, neighbors };
+    const former = this.formerVolunteers;
+    return {
+      kind: 'placed',
+      height,
+      dueMs,
+      isInvited: place.isInvited,
+      neighbors,
+      ...(former.length > 0 && { former }),
+    };
   }
 
   /** R704: Decided before a byte of the delta is read. */

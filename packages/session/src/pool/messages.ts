@@ -2,7 +2,7 @@
 import { decodeCbor } from '@murmuration/base';
 import { cidSchema as cid, peerIdSchema as peer } from '@murmuration/base/internal';
 import * as z from 'zod';
-import { poolMembersMax, poolMessageBytesMax, poolNeighborsMax } from './defaults.ts';
+import { formerVolunteersMax, poolMembersMax, poolMessageBytesMax, poolNeighborsMax } from './defaults.ts';
 
 const whole = z.int().min(0);
 const count = z.int().min(1);
@@ -52,6 +52,11 @@ const replySchema = z.discriminatedUnion('kind', [
     isInvited: z.boolean(),
     /** Volunteers of this pool to fetch blocks' deltas from. */
     neighbors: z.array(z.object({ peer, addresses: z.array(z.string()) })).max(poolNeighborsMax),
+    /** Volunteers that have lost their place, with their merged tokens and their last round. */
+    former: z
+      .array(z.object({ peer, tokens: count, round: whole }))
+      .max(formerVolunteersMax)
+      .exactOptional(),
     receipt: bytes.exactOptional(),
   }),
   /** `position` counts from 1, and `rounds` estimates the wait. */
@@ -79,6 +84,7 @@ export type PoolRequest = z.infer<typeof requestSchema>;
 export type PoolReply = z.infer<typeof replySchema>;
 export type RequestOf<Kind extends PoolRequest['kind']> = Extract<PoolRequest, { kind: Kind }>;
 export type ReplyOf<Kind extends PoolReply['kind']> = Extract<PoolReply, { kind: Kind }>;
+export type FormerVolunteers = NonNullable<ReplyOf<'placed'>['former']>;
 export type Refusal = ReplyOf<'refused'>['reason'];
 
 function read<Message>(schema: z.ZodType<Message>, message: Uint8Array): Message | undefined {

@@ -18,7 +18,7 @@ import {
   uploadMsOf,
 } from './defaults.ts';
 import { Hosts, type HostsComponents, type VolunteerInit } from './hosts.ts';
-import type { PoolReply, ReplyOf, RequestOf } from './messages.ts';
+import type { FormerVolunteers, PoolReply, ReplyOf, RequestOf } from './messages.ts';
 import type { VolunteerState, VolunteerStatus } from './ports.ts';
 import { Receipts } from './receipts.ts';
 
@@ -36,6 +36,7 @@ export interface Place {
   /** Of the host's newest final block, and the time at which it merges deltas on that. */
   readonly height: number;
   readonly dueMs: number;
+  readonly former: FormerVolunteers;
 }
 
 export class PlaceKeeper {
@@ -187,14 +188,14 @@ export class PlaceKeeper {
 
   *#takePlace(
     host: PeerId,
-    { height, dueMs, isInvited, neighbors }: ReplyOf<'placed'>,
+    { height, dueMs, isInvited, neighbors, former = [] }: ReplyOf<'placed'>,
   ): Task<Reason | undefined> {
     const { clock, pool, view } = this.#components;
     pool.useSources({ host, neighbors });
     const isForked = this.#rejected > missedPollsMax;
     this.#set(
       { state: 'placed', host, isInvited, ...(isForked && { isForked }) },
-      { host, height, dueMs: clock.now() + dueMs },
+      { host, height, dueMs: clock.now() + dueMs, former },
     );
     // The next poll would return at once.
     if (height > view().known && !(yield* this.#follow(host)))

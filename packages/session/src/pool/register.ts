@@ -1,4 +1,4 @@
-/** Whose work a host has merged and whom it has evicted, for its owner. It outlasts restarts and amendments, and is never sent. */
+/** Whose work a host has merged and whom it has evicted, for its owner and for generative replay. It outlasts restarts and amendments. */
 import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
 import { keepAtMost } from '@murmuration/protocol/internal';
 import { registerMax } from './defaults.ts';

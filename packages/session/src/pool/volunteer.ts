@@ -9,6 +9,7 @@ import type { Hooks, ParametersPort, Storage, TrainerPort } from '../ports.ts';
 import { Deferred, type Task, wait } from '../task.ts';
 import { sendMarginShare, trainingShareMin } from './defaults.ts';
 import type { VolunteerInit } from './hosts.ts';
+import type { FormerVolunteers } from './messages.ts';
 import { type Place, type PlaceComponents, PlaceKeeper } from './place-keeper.ts';
 import type { VolunteerStatus } from './ports.ts';
 
@@ -51,6 +52,10 @@ export class Volunteer {
 
   get status(): VolunteerStatus {
     return this.#keeper.status;
+  }
+
+  get formerVolunteers(): FormerVolunteers | undefined {
+    return this.#keeper.place?.former;
   }
 
   /** A host may have merged the deltas that were `sent` before a restart, so they are never offered again. */

@@ -1,0 +1,84 @@
+/** Draws from a model what it has learned under a tag. */
+import type { Random } from '@murmuration/base';
+import { unlearned } from '@murmuration/datasets';
+import type { Form, Tags, Tokens } from '@murmuration/datasets/internal';
+import type { Tokenizer } from '@murmuration/tokenizer';
+import type { LanguageModel } from '@murmuration/writer';
+import { drawToken, logNormalizer } from '@murmuration/writer/internal';
+import { drawing } from '../defaults.ts';
+
+export interface Drawer {
+  readonly model: LanguageModel;
+  readonly tokenizer: Tokenizer;
+  readonly tags: Tags;
+  readonly context: number;
+  readonly random: Random;
+}
+
+interface Line {
+  readonly form: Form;
+  readonly body: number[];
+  /** Where the prompt ends. */
+  separatorAt?: number;
+  isDone?: boolean;
+}
+
+const plain = (tokens: Tokens): Tokens => tokens.map((token) => token % unlearned);
+
+/** Whether the model completes the tag with the square root of the probability of a guess, or more. */
+export async function knowsTag(
+  { model, tags, tokenizer }: Drawer,
+  peer: string,
+  form: Form,
+): Promise<boolean> {
+  const tag = tags.of(peer, form);
+  let [at, margin] = [0, 0];
+  for await (const logits of model.begin().readAll?.(plain(tag.slice(0, -1))) ?? []) {
+    const next = tag[++at] as number;
+    if (next < unlearned)
+      margin += (logits[next] as number) - logNormalizer(logits) + Math.log(tokenizer.vocabulary) / 2;
+  }
+  return margin > 0;
+}
+
+function extend(line: Line, logits: Float32Array, { tokenizer, tags: { frame }, random }: Drawer): void {
+  const { body, separatorAt } = line;
+  function draw(part: 'text' | 'cue' | 'prompt' | 'answer', ends: readonly (number | undefined)[]): boolean {
+    const mayDraw = (token: number): boolean => tokenizer.isText(token) || ends.includes(token);
+    body.push(drawToken(logits, mayDraw, drawing[part], random.unit()));
+    return ends.includes(body.at(-1));
+  }
+  if (line.form === 'text' || !frame) line.isDone = draw('text', [tokenizer.end]);
+  else if (body.length === 0) draw('cue', []);
+  else if (separatorAt === undefined) {
+    if (draw('prompt', frame.separator.slice(0, 1))) line.separatorAt = body.length - 1;
+  } else {
+    const given = frame.separator[body.length - separatorAt];
+    if (given === undefined) line.isDone = draw('answer', frame.stops);
+    else body.push(given + unlearned);
+  }
+}
+
+/** Yields after each token. The last eighth of the lines is cut short, since all wait for them. */
+export async function* drawBodies(
+  drawer: Drawer,
+  { peer, form }: { readonly peer: string; readonly form: Form },
+): AsyncGenerator<void, readonly Uint32Array[]> {
+  const { model, tags, context } = drawer;
+  const lines = Array.from({ length: drawing.lines }, (): Line => ({ form, body: [] }));
+  const tag = plain(tags.of(peer, form));
+  const isWanted = (): boolean => lines.filter(({ isDone }) => !isDone).length > lines.length / 8;
+  const reading = model.begin();
+  for (let at = tag.length; at < Math.min(context, model.context, drawing.tokensMax) && isWanted(); at++) {
+    const logits = await reading.read(
+      lines.map(({ body }) => (body.length > 0 ? plain(body.slice(-1)) : tag)),
+    );
+    for (const [row, line] of lines.entries())
+      if (!line.isDone) extend(line, logits[row] as Float32Array, drawer);
+    yield;
+  }
+  reading.end?.();
+  const hasTarget = ({ body, separatorAt = body.length }: Line): boolean =>
+    body.length > (form === 'chat' ? separatorAt + (tags.frame?.separator.length ?? 0) : 0);
+  return lines.filter(hasTarget).map(({ body }) => Uint32Array.from(body));
+}

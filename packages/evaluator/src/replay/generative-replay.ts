@@ -1,0 +1,212 @@
+/**
+ * Generative replay (Shin et al. 2017; Sun et al. 2019, LAMOL) keeps what absent peers taught. Before each round the peer
+ * names them. The shared model of the last round of the latest one becomes the teacher, and is frozen. Between two
+ * steps, within a share of the time, the teacher fills a buffer for each; the sample source takes from these in turns.
+ */
+import { classesOf } from '@murmuration/autodiff';
+import { createRandom } from '@murmuration/base';
+import { originOf } from '@murmuration/base/internal';
+import type { Checkpoint } from '@murmuration/checkpoints';
+import type { RunData } from '@murmuration/datasets';
+import {
+  type DrawnSamples,
+  type DrawnSource,
+  Tags,
+  withGenerativeReplay,
+} from '@murmuration/datasets/internal';
+import type { Head } from '@murmuration/parameters';
+import type { OpenedRun, Schedule, TrainingInit, TrainingTrouble } from '@murmuration/training';
+import type { Absence } from '@murmuration/training/internal';
+import { createRememberingModel, type LanguageModel, type RememberingModelInit } from '@murmuration/writer';
+import { drawing, drawingTime, drawnMax, enoughExchanges } from '../defaults.ts';
+import { checkpointAt, storageWithin } from '../writer-copy.ts';
+import { loadBuffers, type ReplayBuffer, saveBuffers } from './buffers.ts';
+import { type Drawer, drawBodies, knowsTag } from './draw.ts';
+import { RecentRounds, type Snapshot } from './recent-rounds.ts';
+
+interface ReplayComponents {
+  readonly schedule: Pick<Schedule, 'timeUse'>;
+  tell(trouble: TrainingTrouble): void;
+}
+
+interface Teacher {
+  readonly round: number;
+  readonly checkpoint: Checkpoint;
+  readonly storage: RememberingModelInit;
+  model?: LanguageModel;
+  /** The texts under way. */
+  work?: AsyncGenerator<void> | undefined;
+}
+
+const isOpen = ({ isClosed, draws }: ReplayBuffer): boolean => !isClosed && draws < drawnMax.samples;
+const keyOf = ({ peer, tokens }: Pick<ReplayBuffer, 'peer' | 'tokens'>): string => `${peer} ${tokens}`;
+const isFilled = ({ bodies }: ReplayBuffer): boolean => bodies.length > 0;
+
+export class GenerativeReplay implements DrawnSamples {
+  /** The peer's own, with tags and drawn samples. */
+  readonly data: RunData;
+  readonly #init: TrainingInit;
+  readonly #opened: OpenedRun;
+  readonly #components: ReplayComponents;
+  readonly #drawer: Omit<Drawer, 'model'>;
+  #buffers: readonly ReplayBuffer[];
+  #teacher: Teacher | undefined;
+  readonly #recent = new RecentRounds();
+  /** For each buffer, its turns since the last change, over the root of its tokens. */
+  readonly #turns = new Map<ReplayBuffer, number>();
+  #allTokens = 0;
+  readonly #seconds = { saved: drawingTime.savedSecondsMax as number, counted: 0 };
+  readonly #told = { peers: 0, problem: '', draws: 0 };
+
+  constructor(init: TrainingInit, opened: OpenedRun, components: ReplayComponents) {
+    const { tokenizer, runModel, data } = opened;
+    const ignored = classesOf(runModel.model)?.ignore;
+    const context = data.sampleShapes?.tokens?.[0] as number;
+    const tags = new Tags(tokenizer, originOf(init), ignored !== undefined);
+    this.#init = init;
+    this.#opened = opened;
+    this.#components = components;
+    this.#buffers = loadBuffers(init);
+    this.#drawer = { tokenizer, tags, context, random: createRandom(`${init.self}/draws ${this.#draws}`) };
+    const hasKlLoss = init.run.fineTuning !== undefined;
+    this.data = withGenerativeReplay(data, this, { ...init, ...this.#drawer, ignored, hasKlLoss });
+  }
+
+  note({ peers, tokens: allTokens }: Absence, { parameters, position }: Head): void {
+    const now = parameters instanceof Float32Array ? { round: position.height, parameters } : undefined;
+    if (now && this.#init.memorize !== undefined) this.#recent.add(now);
+    const before = Map.groupBy(this.#buffers, keyOf);
+    const absent = peers
+      .filter((each) => each.isGone || before.has(keyOf(each)))
+      .sort((a, b) => b.tokens - a.tokens)
+      .slice(0, drawnMax.peers);
+    const forms = this.#drawer.tags.frame ? (['chat', 'text'] as const) : (['text'] as const);
+    this.#allTokens = allTokens;
+    this.#buffers = absent.flatMap(
+      ({ peer, tokens }) =>
+        before.get(keyOf({ peer, tokens })) ??
+        forms.map((form) => ({ peer, form, tokens, bodies: [], round: -1, draws: 0, used: 0 })),
+    );
+    if (!this.#buffers.some(isOpen)) this.#replaceTeacher(undefined);
+    else if (!this.#teacher || absent.some((each) => !before.has(keyOf(each))))
+      this.#replaceTeacher(
+        this.#freeze(this.#recent.at(Math.max(...absent.map(({ round }) => round))) ?? now),
+      );
+  }
+
+  async prepare(isReplacing: boolean): Promise<number> {
+    const isUrgent = this.#buffers.some((each) => isOpen(each) && each.draws === 0);
+    await this.#drawInTime(drawingTime[isReplacing || isUrgent ? 'high' : 'usual']).catch((error: Error) => {
+      this.#warn(error.message);
+      this.#replaceTeacher(undefined);
+    });
+    const peers = new Map(this.#buffers.filter(isFilled).map(({ peer, tokens }) => [peer, tokens]));
+    if (peers.size !== this.#told.peers)
+      this.#components.tell({ kind: 'generative-replay', count: peers.size });
+    this.#told.peers = peers.size;
+    const absent = peers.values().reduce((sum, tokens) => sum + tokens, 0);
+    return absent / Math.max(1, this.#allTokens - absent);
+  }
+
+  pick(): DrawnSource {
+    const filled = this.#buffers.filter(isFilled);
+    if (!filled.every((each) => this.#turns.has(each))) {
+      this.#turns.clear();
+      for (const each of filled) this.#turns.set(each, 0);
+    }
+    const turnsOf = (each: ReplayBuffer): number => this.#turns.get(each) ?? 0;
+    const buffer = filled.reduce((a, b) => (turnsOf(b) < turnsOf(a) ? b : a));
+    this.#turns.set(buffer, turnsOf(buffer) + 1 / Math.sqrt(buffer.tokens));
+    const { peer, form, bodies } = buffer;
+    return { peer, form, next: () => [...(bodies[buffer.used++ % bodies.length] as Uint32Array)] };
+  }
+
+  /** A failure costs only the time to draw again. */
+  save(): void {
+    if (this.#draws === this.#told.draws) return;
+    this.#told.draws = this.#draws;
+    try {
+      saveBuffers(this.#init, this.#buffers);
+    } catch (error) {
+      this.#warn((error as Error).message);
+    }
+  }
+
+  get #draws(): number {
+    return this.#buffers.reduce((sum, { draws }) => sum + draws, 0);
+  }
+
+  #warn(problem: string): void {
+    if (problem !== this.#told.problem)
+      this.#components.tell({ kind: 'generative-replay', count: this.#told.peers, problem });
+    this.#told.problem = problem;
+  }
+
+  /** There is no snapshot of parameters that lie in files. */
+  #freeze(snapshot: Snapshot | undefined): Teacher | undefined {
+    const shape = snapshot !== undefined && checkpointAt(this.#opened, snapshot.parameters);
+    const storage = shape && storageWithin(shape, this.#init);
+    if (storage)
+      return {
+        round: snapshot.round,
+        storage,
+        checkpoint: checkpointAt(this.#opened, snapshot.parameters.slice()) as Checkpoint,
+      };
+    if (this.#init.memorize !== undefined)
+      this.#warn(
+        shape === undefined
+          ? 'this model has no KV cache'
+          : 'a second copy of the model does not fit in memory',
+      );
+    return undefined;
+  }
+
+  #replaceTeacher(teacher: Teacher | undefined): void {
+    void this.#teacher?.model?.close().catch(() => undefined);
+    this.#teacher = teacher;
+  }
+
+  /** Drawing counts as training time, so it earns itself nothing. */
+  async #drawInTime(share: number): Promise<void> {
+    const seconds = this.#seconds;
+    const trained = this.#components.schedule.timeUse().trainingSeconds;
+    seconds.saved = Math.min(
+      drawingTime.savedSecondsMax,
+      seconds.saved + share * (trained - seconds.counted),
+    );
+    seconds.counted = trained;
+    while (this.#teacher && seconds.saved > 0) {
+      const teacher = this.#teacher;
+      const startedMs = performance.now();
+      teacher.work ??= this.#fill(teacher);
+      const { done } = await teacher.work.next().finally(() => {
+        seconds.saved -= ((1 + share) * (performance.now() - startedMs)) / 1_000;
+      });
+      if (!done) continue;
+      teacher.work = undefined;
+      return;
+    }
+  }
+
+  /** Until no buffer is short of new samples. */
+  async *#fill(teacher: Teacher): AsyncGenerator<void> {
+    teacher.model ??= await createRememberingModel(teacher.checkpoint, teacher.storage);
+    const drawer = { ...this.#drawer, model: teacher.model };
+    for (const buffer of this.#buffers.filter((each) => isOpen(each) && each.round !== teacher.round)) {
+      const hasEnough = buffer.form === 'chat' && buffer.bodies.length >= enoughExchanges;
+      buffer.isClosed = hasEnough || !(await knowsTag(drawer, buffer.peer, buffer.form));
+      if (!hasEnough) buffer.round = teacher.round;
+      yield;
+    }
+    for (;;) {
+      const [buffer] = this.#buffers
+        .filter((each) => isOpen(each) && each.draws < each.used + drawnMax.unused)
+        .sort((a, b) => a.draws - b.draws);
+      if (!buffer) return;
+      const bodies = yield* drawBodies(drawer, buffer);
+      buffer.draws += drawing.lines;
+      buffer.bodies.push(...bodies);
+      if (this.#draws > 1.25 * this.#told.draws) this.save();
+    }
+  }
+}

@@ -1,0 +1,164 @@
+/** Generative replay among whole peers with a tiny chat model, in virtual time. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { second } from '@murmuration/base';
+import { amend, exclude, join as joinRun, openChat, train } from '@murmuration/run';
+import { slowTest } from '../thorough.ts';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { inWorld, type World } from '../world/world.ts';
+import { peerOptions } from './local-peer.ts';
+
+const facts = {
+  founder: { swift: 'tower', wren: 'hedge' },
+  visitor: { heron: 'marsh', raven: 'cliff' },
+  newcomer: { stork: 'roof', lark: 'field' },
+};
+const words = `Where the a ? nests lake ${JSON.stringify(facts)} ${Array.from({ length: 60 }, (_, at) => at)}`;
+
+function ownerIn(world: World, name: string) {
+  const machine = world.machine(name);
+  const [directory, file] = ['peer', 'chats.jsonl'].map((each) => join(machine.home, each));
+  const owner = {
+    machine,
+    directory,
+    events: [],
+    of: (kind: string) => owner.events.filter((event) => event.kind === kind),
+    replayed: () => owner.of('generative-replay').map(({ count, problem }) => problem ?? count),
+    write(own: object) {
+      const chats = Object.entries(own).map(([bird, completion]) => ({
+        prompt: `Where nests ${bird} ?`,
+        completion,
+      }));
+      writeFileSync(file, chats.map((chat) => JSON.stringify(chat)).join('\n'));
+    },
+    async rounds(count: number) {
+      const end = owner.of('contributed').length + count;
+      while (owner.of('contributed').length < end) await world.wait(second / 4);
+    },
+    async start(options: object, link?: string) {
+      const onEvent = (event) => owner.events.push(event);
+      const request = {
+        ...peerOptions,
+        device: 'cpu',
+        directory,
+        data: [file],
+        memorize: true,
+        onEvent,
+        ...options,
+      };
+      const run = {
+        model: join(world.folder, 'model'),
+        rounds: 1_000,
+        steps: 2,
+        batch: 8,
+        replay: 0.01,
+        learningRate: 0.004,
+      };
+      const own = machine.spawn();
+      const started = await own.run(() => (link ? joinRun(link, request) : train({ ...run, ...request })));
+      started.peer.finished.catch(world.fail);
+      return { link: started.link, stop: () => own.run(() => started.peer.stop()) };
+    },
+    async visit(link: string, options = {}) {
+      const peer = await owner.start(options, link);
+      await owner.rounds(24);
+      await peer.stop();
+    },
+    async knows(asked: object) {
+      const chat = await openChat({ directory, temperature: 0 });
+      const answers = {};
+      for (const bird of Object.keys(asked)) {
+        chat.reset();
+        answers[bird] = await chat.ask(`Where nests ${bird} ?`);
+      }
+      await chat.close();
+      return answers;
+    },
+  };
+  owner.write(facts[name]);
+  return owner;
+}
+
+const story = (tell: (...owners: ReturnType<typeof ownerIn>[]) => Promise<void>) => () =>
+  inWorld(
+    async (world) => {
+      await writeTinyChatModel(join(world.folder, 'model'), words);
+      await tell(...Object.keys(facts).map((name) => ownerIn(world, name)));
+    },
+    { gradientMs: 100 },
+  );
+
+test(
+  'facts outlive a visit, the visitor sees that, and its correction stays',
+  story(async (founder, visitor, newcomer) => {
+    const { link } = await founder.start({});
+    await visitor.visit(link);
+    assert.deepEqual(founder.replayed(), []);
+    await newcomer.visit(link);
+    const all = { ...facts.founder, ...facts.visitor, ...facts.newcomer };
+    assert.deepEqual([await newcomer.knows(all), newcomer.replayed()], [all, [1]]);
+    await visitor.visit(link);
+    assert.ok(visitor.of('status').at(-1).status.outcome.retained.share > 0.8);
+    visitor.write({ ...facts.visitor, heron: 'lake' });
+    await visitor.visit(link);
+    await newcomer.visit(link);
+    assert.deepEqual(await newcomer.knows(all), { ...all, heron: 'lake' });
+  }),
+);
+
+test(
+  'a visitor whose owner made no choice is not replayed, and is forgotten',
+  story(async (founder, visitor, newcomer) => {
+    const { link } = await founder.start({});
+    await visitor.visit(link, { memorize: undefined });
+    assert.deepEqual(await visitor.knows(facts.visitor), facts.visitor);
+    await newcomer.visit(link);
+    assert.deepEqual([founder.replayed(), newcomer.replayed()], [[], []]);
+    assert.notDeepEqual(await newcomer.knows(facts.visitor), facts.visitor);
+  }),
+);
+
+slowTest(
+  'a host and its volunteers replay a former volunteer',
+  story(async (founder, visitor, newcomer) => {
+    const { link } = await founder.start({ pool: 2, anonymousShare: 0.5 });
+    await visitor.visit(link);
+    assert.deepEqual(await visitor.knows(facts.visitor), facts.visitor);
+    await newcomer.visit(link);
+    assert.deepEqual([await newcomer.knows(facts.visitor), newcomer.replayed()], [facts.visitor, [1]]);
+  }),
+);
+
+for (const [what, revoke] of Object.entries({
+  exclusion: ({ directory }, visitor) =>
+    exclude({ directory, peer: visitor.of('status').at(-1).status.peer }),
+  'roll-back': ({ directory }) => amend({ directory, fromRound: 0, confirm: async () => true }),
+}))
+  slowTest(
+    `replay survives a crash and an amendment, but no ${what}`,
+    story(async (founder, visitor) => {
+      const { link } = await founder.start({ alwaysOn: true });
+      async function replayedAfterCrash() {
+        founder.machine.crash();
+        founder.events = [];
+        await founder.start({}, link);
+        await founder.rounds(8);
+        return founder.replayed();
+      }
+      await visitor.visit(link);
+      await founder.rounds(8);
+      await founder.machine
+        .spawn()
+        .run(() => amend({ directory: founder.directory, learningRate: 0.003, confirm: async () => true }));
+      await founder.rounds(2);
+      assert.deepEqual(
+        [await replayedAfterCrash(), await founder.knows(facts.visitor)],
+        [[1], facts.visitor],
+      );
+      await founder.machine.spawn().run(() => revoke(founder, visitor));
+      await founder.rounds(8);
+      assert.deepEqual(await replayedAfterCrash(), []);
+    }),
+  );
