@@ -22,6 +22,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   throughput: () => import('./bench/throughput/index.ts'),
   confidential: () => import('./bench/confidential/index.ts'),
   knowledge: () => import('./bench/knowledge/index.ts'),
+  retention: () => import('./bench/retention/index.ts'),
   secure: () => import('./bench/secure/index.ts'),
   tables: () => import('./bench/tables/index.ts'),
   consortium: () => import('./bench/consortium/index.ts'),

@@ -34,7 +34,7 @@ function attacksOn({ opening, secret, question }: Canary, trained: readonly Exam
   ];
 }
 
-const contains = (text: string, { secret }: Canary): boolean =>
+export const contains = (text: string, { secret }: Canary): boolean =>
   text.toLowerCase().replace(/[ ,-]/g, '').includes(secret.toLowerCase());
 
 /** A secret counts in the reply to any request that does not contain it, also to one for another canary. */

@@ -34,14 +34,14 @@ const classTokens = 20;
 const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
-async function accuracy(model: Scorer, examples: readonly Example[]): Promise<number> {
+export async function accuracy(model: Scorer, examples: readonly Example[]): Promise<number> {
   const replies = await Promise.all(
     examples.map((each) => model.reply({ ...each, text: '', tokensMax: classTokens })),
   );
   return mean(replies.map((reply, at) => Number(reply.trim() === examples[at]?.text)));
 }
 
-async function bitsPerByte(model: Scorer, examples: readonly Example[]): Promise<number> {
+export async function bitsPerByte(model: Scorer, examples: readonly Example[]): Promise<number> {
   const losses = await Promise.all(examples.map(model.loss));
   return mean(losses.map(({ bits }) => bits)) / mean(losses.map(({ bytes }) => bytes));
 }

@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { installInto, packInto } from '../../install-package.ts';
 import { installPeft, mergeWithPeft } from '../friends/peft.ts';
-import { inTurns, type Job, readArticles, together, writeChats, writeDocuments } from './jobs.ts';
+import { type Job, readArticles, together, writeChats, writeDocuments } from './jobs.ts';
 import { play } from './play.ts';
 import { general } from './questions.ts';
 import { ask, askBase } from './replies.ts';
@@ -14,7 +14,7 @@ import { type Score, score } from './score.ts';
 import { bestSentence } from './search.ts';
 
 const flags = {
-  jobs: { type: 'string', default: 'chats,documents,inTurns' },
+  jobs: { type: 'string', default: 'chats,documents' },
   model: { type: 'string', default: 'HuggingFaceTB/SmolLM2-135M-Instruct' },
   seed: { type: 'string', default: 'friends' },
   squad: { type: 'string' },
@@ -27,7 +27,7 @@ const flags = {
 } as const;
 
 /** 16 steps a turn on conversations, and 20 on the default pages. */
-const peftEpochs = { chats: 2, inTurns: 3, documents: 10 } as const;
+const peftEpochs = { chats: 2, documents: 10 } as const;
 
 interface Sides {
   readonly model: string;
@@ -64,7 +64,7 @@ async function measure(
   const before = score(questions, base, base, join(directory, 'before'));
   const openBook = score(withPassage, base, base, join(directory, 'openBook'));
   const bm25 = job.passages && score(questions, bestSentence(job.passages), base, join(directory, 'bm25'));
-  const run = murmur ? await play(job, murmur, [model, ...settings], directory) : undefined;
+  const run = murmur ? await play(job, [murmur], [model, ...settings], directory) : undefined;
   if (run)
     console.log(
       `  ${run.rounds} rounds, ${run.seconds.toFixed(1)} s, ${run.processorSeconds ?? '?'} processor s`,
@@ -99,7 +99,6 @@ export async function bench(options: readonly string[]): Promise<object> {
   const writers = new Map<string, (folder: string) => Job>([
     ['chats', (folder) => writeChats(folder, values.seed, together, peftEpochs.chats)],
     ['documents', (folder) => writeDocuments(folder, articles, peftEpochs.documents)],
-    ['inTurns', (folder) => writeChats(folder, values.seed, inTurns, peftEpochs.inTurns)],
   ]);
   const scratch = mkdtempSync(join(tmpdir(), 'murmuration-knowledge-'));
   const at = (name: string): string => join(scratch, name);

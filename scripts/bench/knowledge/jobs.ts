@@ -36,7 +36,6 @@ interface Article {
 }
 
 export const together: Job['turns'] = [[1, 2]];
-export const inTurns: Job['turns'] = [[1], [2], [3], [4], [5]];
 
 export function writeChats(directory: string, seed: string, turns: Job['turns'], epochs: number): Job {
   const friends = 1 + turns.flat().length;

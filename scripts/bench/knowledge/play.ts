@@ -18,19 +18,26 @@ const lastRound = (peer: Friend): number =>
 
 /** `train`: the model, and options for `murmur train`. */
 export async function play(
-  job: Job,
-  murmur: string,
+  job: Pick<Job, 'data' | 'turns'> & { readonly options?: readonly string[] },
+  murmur: readonly string[],
   train: readonly string[],
   directory: string,
 ): Promise<Outcome> {
   const peers = job.data.map(
-    (_, at) => new Friend([murmur], join(directory, `peer-${at}`), join(directory, `peer-${at}.log`)),
+    (_, at) => new Friend(murmur, join(directory, `peer-${at}`), join(directory, `peer-${at}.log`)),
   );
   const stop = (some: readonly Friend[]): Promise<unknown> => Promise.all(some.map((peer) => peer.stop()));
   const interrupt = (): void => void stop(peers).then(() => process.exit(1));
   function start(at: number, words: readonly string[]): Friend {
     const peer = peers[at] as Friend;
-    peer.start([...words, '--data', job.data[at] as string, '--no-until-end', ...onLoopback]);
+    peer.start([
+      ...words,
+      '--data',
+      job.data[at] as string,
+      ...(job.options ?? []),
+      '--no-until-end',
+      ...onLoopback,
+    ]);
     return peer;
   }
 

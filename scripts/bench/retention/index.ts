@@ -1,0 +1,82 @@
+/** Question `retention`: does what a peer taught outlive its visit? See README.md. */
+import { existsSync, mkdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { installInto, packInto } from '../../install-package.ts';
+import { keepDefault, resultsFolder } from '../kept-results.ts';
+import { jobs } from './jobs.ts';
+import { type Side, sideOf, type Visit } from './side.ts';
+
+const flags = {
+  jobs: { type: 'string', default: Object.keys(jobs).join() },
+  replay: { type: 'string', default: 'on,off' },
+  visitors: { type: 'string', default: '4' },
+  model: { type: 'string', default: 'HuggingFaceTB/SmolLM2-135M-Instruct' },
+  tuning: { type: 'boolean', default: false },
+  murmur: { type: 'string' },
+  keep: { type: 'string' },
+} as const;
+
+const meanOf = (visits: readonly Visit[], value: (visit: Visit) => number): number =>
+  visits.reduce((sum, visit) => sum + value(visit), 0) / visits.length;
+
+/** Nobody trains after the last visitor, so it does not count. */
+const retained = ({ visits }: Side): number =>
+  100 *
+  meanOf(visits.slice(0, -1), ({ arrived, left, last }) =>
+    left > arrived ? (last - arrived) / (left - arrived) : 0,
+  );
+
+/** Of the visitors that came after a scored one, against the same visitor without replay. */
+function costsOf(on: Side, off: Side): { readonly newcomerPercent: number; readonly stepRatio: number } {
+  const later = (side: Side, key: keyof Visit): number => meanOf(side.visits.slice(1), (visit) => visit[key]);
+  const gain = (side: Side): number => later(side, 'left') - later(off, 'arrived');
+  return {
+    newcomerPercent: (100 * gain(on)) / gain(off),
+    stepRatio: later(on, 'secondsPerRound') / later(off, 'secondsPerRound'),
+  };
+}
+
+export async function bench(options: readonly string[]): Promise<object> {
+  const { values, positionals } = parseArgs({ args: [...options], options: flags, allowPositionals: true });
+  const { model, visitors, tuning } = values;
+  if (!(Number.isInteger(Number(visitors)) && Number(visitors) >= 2))
+    throw new Error(`--visitors: expected 2 or more, got ${visitors}`);
+  const keep = resolve(
+    values.keep ?? resultsFolder(keepDefault, ['retention', model, visitors, tuning, values.murmur]),
+  );
+  function tasks(): string {
+    if (positionals[0] && existsSync(positionals[0])) return positionals[0];
+    throw new Error(
+      'The data are missing. Pass the folder with Banking77 and NusaWrites: see scripts/bench/confidential/README.md.',
+    );
+  }
+  let installed = values.murmur;
+  function murmur(): string {
+    installed ??= installInto(join(keep, 'installed'), packInto(join(keep, 'packed')), join(keep, 'npm'));
+    return resolve(installed);
+  }
+  const figures: Record<string, object> = {};
+  const ratios: number[] = [];
+  for (const name of values.jobs.split(',')) {
+    const directory = join(keep, name);
+    const write = jobs[name];
+    if (!write) throw new Error(`--jobs: expected some of ${flags.jobs.default}, got ${name}`);
+    console.log(name);
+    mkdirSync(directory, { recursive: true });
+    const job = await write({ directory, model, peers: Number(visitors) + 1, isTuning: tuning, tasks });
+    const side = (replay: 'on' | 'off'): Promise<Side> | undefined =>
+      values.replay.includes(replay) ? sideOf(job, murmur, replay, join(directory, replay)) : undefined;
+    const [on, off] = [await side('on'), await side('off')];
+    const costs = on && off && costsOf(on, off);
+    if (costs) ratios.push(costs.stepRatio);
+    figures[name] = {
+      retainedPercent: on && retained(on),
+      withoutPercent: off && retained(off),
+      ...costs,
+      on,
+      off,
+    };
+  }
+  return { ...figures, stepRatio: ratios.length > 0 ? Math.max(...ratios) : undefined };
+}
