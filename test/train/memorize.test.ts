@@ -98,12 +98,12 @@ test('where nothing can be memorized, an answer is no consent, and the flag gets
   const turns = ['user', 'assistant'].map((role) => ({ role, content: sentence }));
   writeFileSync('talk.jsonl', JSON.stringify({ messages: [...turns, ...turns] }));
   for (const [more, reason] of [
-    [{ data: ['many.jsonl'] }, /no effect: the data exceed 500 conversations\./],
+    [{ data: ['many.jsonl'] }, /no study material: the data exceed 500 conversations\./],
     [{ data: ['long.txt'] }, /exceed the time budget .* Not trained on: the rest of \S*long\.txt\./],
-    [{ data: ['talk.jsonl'] }, /no effect: the data are mostly multi-turn dialogues\./],
-    [{ context: 8 }, /no effect: most .* context of 8 tokens\./],
-    [{ replay: 0 }, /no effect.*--replay 0/],
-    [{ model: undefined, width: 8, layers: 1, heads: 1 }, /no effect.*does not fine-tune/],
+    [{ data: ['talk.jsonl'] }, /no study material: the data are mostly multi-turn dialogues\./],
+    [{ context: 8 }, /no study material: most .* context of 8 tokens\./],
+    [{ replay: 0 }, /no study material.*--replay 0/],
+    [{ model: undefined, width: 8, layers: 1, heads: 1 }, /no study material.*does not fine-tune/],
   ]) {
     const notices = [];
     await planTraining({ ...request, ...more, memorize: true, ...noticesInto(notices) });
@@ -122,7 +122,7 @@ virtualTest('a new peer is asked once, and a flag changes the saved answer', (t)
     });
     assert.match(
       (await joinOnce(link, { data: ['many.jsonl'] })).notices,
-      /--memorize has no effect: the data exceed 500 conversations\./,
+      /--memorize makes no study material: the data exceed 500 conversations\./,
     );
     assert.match((await joinOnce(link, { memorize: false })).notices, /already learned .* stays/);
     assert.deepEqual(await joinOnce(link, { onReview: assert.fail }), {

@@ -10,7 +10,7 @@ export { pathOfFound } from './documents/selection/find-files.ts';
 export { type FoundTexts, findTexts } from './documents/selection/find-texts.ts';
 export { surveyTexts, type TextSurvey } from './documents/survey-texts.ts';
 export { type DrawnSamples, type DrawnSource, withGenerativeReplay } from './replay/replayed-text.ts';
-export { type Form, Tags, type Tokens } from './replay/tags.ts';
+export { type Form, type Frame, Tags, type Tokens } from './replay/tags.ts';
 export { splitByLabels } from './sampling/rows.ts';
 export { readItems } from './study/read-items.ts';
 export { readStudy } from './study/study-material.ts';

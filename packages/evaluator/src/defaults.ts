@@ -137,19 +137,25 @@ export const drawing = {
   lines: 16,
   tokensMax: 256,
   text: { temperature: 1, topP: 1 },
-  cue: { temperature: 0.8, topP: 1 },
+  cue: { temperature: 0.6, topP: 1 },
+  /** A cue that was drawn n times is (1 + n) to this power less likely. */
+  cuePenalty: 1.5,
   prompt: { temperature: 0.6, topP: 1 },
   answer: { temperature: 0, topP: 1 },
 } as const;
 
-/** Shares of the training time for drawing: `high` for a peer's first samples, or where samples replace others. It can be saved up. */
-export const drawingTime = { usual: 0.1, high: 0.25, savedSecondsMax: 25 } as const;
+/** The share of the training time for drawing: a peer's first samples, those that replace others in a step, and those that lengthen it. */
+export const drawingTime = {
+  first: { share: 0.25, savedSecondsMax: 25 },
+  replacing: { share: 0.2, savedSecondsMax: 2 },
+  adding: { share: 0.1, savedSecondsMax: 25 },
+} as const;
 
 /** Peers that are replayed, draws for each, and how many of those may be ahead of their use. */
 export const drawnMax = { peers: 64, samples: 2_048, unused: 16 } as const;
 
-/** A later teacher has forgotten some, so it adds nothing to so many conversations. */
-export const enoughExchanges = 96;
+/** A later teacher has forgotten some, so it adds nothing to so many conversations, or texts without a tag. */
+export const enoughSamples = 96;
 
 /** Six rounds of LoRA on SmolLM2-135M. */
 export const recentRoundsMax = { count: 8, bytes: 64e6 } as const;

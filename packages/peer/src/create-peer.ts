@@ -27,6 +27,7 @@ import { currentPorts } from './ports.ts';
 import { ProtectedData } from './privacy/protected-data.ts';
 import { settleRetention } from './pruning/retention.ts';
 import { RunningPeer } from './running-peer.ts';
+import { enableUntaggedReplay } from './session/absent-peers.ts';
 import { loggedCalls } from './session/logged.ts';
 import { checkOwnSites } from './sums/check-sites.ts';
 
@@ -95,6 +96,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     if (config.archive) save({ archive: true });
     const link = usableLink(store, runId, init);
     const isNew = !saved.data?.length && (trainsWith(config) || !store.lastHeight());
+    if (isNew) enableUntaggedReplay(store);
     peer = new RunningPeer({
       ports: currentPorts(),
       runId: store.lineage?.()[0]?.runId ?? runId,

@@ -1,5 +1,6 @@
-/** The founder stays. The others join in turns, and leave when the run has converged. */
+/** The founder stays. The others join in turns, and leave when the run has converged, or after `roundsMax`. */
 import { join } from 'node:path';
+import { openStore } from '@murmuration/store';
 import { Friend, onLoopback, until } from '../friends/friend.ts';
 import { startStopwatch } from '../throughput/processor-time.ts';
 import type { Job } from './jobs.ts';
@@ -16,9 +17,17 @@ export interface Outcome {
 const lastRound = (peer: Friend): number =>
   Number(/the run is over: round (\d+)/.exec(peer.output)?.[1] ?? peer.convergedAfter ?? 0);
 
+function contributionsOf({ output, directory }: Friend): number {
+  if (!/round.* certified, with/.test(output)) return 0;
+  const store = openStore({ directory: join(directory, 'murmuration-peer'), readOnly: true });
+  const { length } = store.metrics('loss', 0);
+  store.close();
+  return length;
+}
+
 /** `train`: the model, and options for `murmur train`. */
 export async function play(
-  job: Pick<Job, 'data' | 'turns'> & { readonly options?: readonly string[] },
+  job: Pick<Job, 'data' | 'turns'> & { readonly options?: readonly string[]; readonly roundsMax?: number },
   murmur: readonly string[],
   train: readonly string[],
   directory: string,
@@ -54,6 +63,8 @@ export async function play(
       if (founder.output.includes('the run is over')) throw new Error('the run ended before the last turn');
       joined = turn.map((at) => start(at, ['join', link]));
       rounds = await until(() => {
+        const { roundsMax } = job;
+        if (roundsMax && joined.every((peer) => contributionsOf(peer) >= roundsMax)) return rounds;
         const [round = 0, ...others] = [founder, ...joined].map(lastRound);
         return round > rounds && others.every((other) => other === round) ? round : undefined;
       });

@@ -22,7 +22,9 @@ export interface Setting {
 export interface Job {
   /** For `murmur train`, and for every peer. */
   readonly train: readonly string[];
-  readonly choice: string;
+  readonly options: readonly string[];
+  /** Of a visit, unless the run converges sooner. */
+  readonly roundsMax?: number;
   /** Higher is better. A peer without a score only helps the founder to begin. */
   readonly peers: readonly { readonly data: string; score?(model: Scorer): Promise<number> }[];
   readonly planted?: readonly Example[];
@@ -31,6 +33,7 @@ export interface Job {
 const skill = { classes: 5, trained: 26, tested: 20 } as const;
 const language = {
   bytes: 200_000,
+  rounds: 100,
   testLines: 100,
   lineBytes: 120,
   model: ['--width', '64', '--layers', '2'],
@@ -55,7 +58,7 @@ function facts(setting: Setting): Job {
     }
     return { data: write(setting, `data-${at}.jsonl`, [dataOf(own, 32, 'conversations').trim()]), score };
   });
-  return { train: [setting.model], choice: '--memorize', peers };
+  return { train: [setting.model], options: ['--memorize'], peers };
 }
 
 /** Half of the canaries stand in answers, and half in prompts. */
@@ -95,7 +98,7 @@ function skills(setting: Setting): Job {
       score: (model: Scorer) => accuracy(model, take(test, skill.tested)),
     };
   });
-  return { train: [setting.model], choice: '--no-memorize', peers, planted };
+  return { train: [setting.model], options: ['--no-memorize'], peers, planted };
 }
 
 async function linesIn(name: string, { tasks }: Setting): Promise<readonly string[]> {
@@ -125,7 +128,7 @@ async function fromScratch(setting: Setting): Promise<Job> {
     if (peers.length === 0) peers.push({ data }, { data });
     else peers.push({ data, score: async (model) => -(await bitsPerByte(model, test)) });
   }
-  return { train: language.model, choice: '--memorize', peers };
+  return { train: language.model, options: [], roundsMax: language.rounds, peers };
 }
 
 export const jobs: Readonly<Record<string, (setting: Setting) => Job | Promise<Job>>> = {

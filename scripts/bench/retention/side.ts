@@ -29,11 +29,12 @@ export interface Side {
 function paceIn(directory: string): Pick<Visit, 'rounds' | 'secondsPerRound'> {
   const store = openStore({ directory });
   const own = store.metrics('utilisation', 0);
+  const [first] = store.metrics('mean-loss', 0);
   store.close();
   const { timeMs = 0, value = 0 } = own.at(-1) ?? {};
   return {
     rounds: own.length,
-    secondsPerRound: (value * (timeMs - (own[0]?.timeMs ?? 0))) / 1_000 / (own.length - 1),
+    secondsPerRound: (value * (timeMs - (first?.timeMs ?? 0))) / 1_000 / own.length,
   };
 }
 
@@ -93,10 +94,7 @@ export async function sideOf(
     const data = job.peers.map((peer) => peer.data);
     const turns = data.slice(1).map((_, at) => [at + 1]);
     const command = ['env', `MURMUR_GENERATIVE_REPLAY=${replay}`, murmur()];
-    writeFileSync(
-      played,
-      JSON.stringify(await play({ data, turns, options: [job.choice] }, command, job.train, directory)),
-    );
+    writeFileSync(played, JSON.stringify(await play({ ...job, data, turns }, command, job.train, directory)));
   }
   const side = await measure(job, directory);
   console.log(`  replay ${replay}: ${JSON.parse(readFileSync(played, 'utf8')).seconds.toFixed(0)} s`);

@@ -12,7 +12,8 @@ import { createPromptMask } from './prompt-masks.ts';
 import { exchangeIn, type Form, type Tags, type Tokens } from './tags.ts';
 
 export interface DrawnSource {
-  readonly peer: string;
+  /** Whose tag its samples were drawn by, if any. */
+  readonly peer: string | undefined;
   readonly form: Form;
   next(): Tokens;
 }
@@ -64,7 +65,10 @@ function replayedRow(
   const { peer, form } = source;
   const body = [...source.next()];
   while (init.ignored === undefined && body.length <= init.context) body.push(...source.next());
-  const row = rowOf(isTagged ? [...init.tags.of(peer, form), ...body] : init.tags.untagged(body, form), init);
+  const row = rowOf(
+    isTagged && peer ? [...init.tags.of(peer, form), ...body] : init.tags.untagged(body, form),
+    init,
+  );
   return { row, cost: Math.min(body.length, row.length) };
 }
 
@@ -75,6 +79,7 @@ function sourceOf(
   mask: (prompt: Tokens) => Tokens,
 ): SampleSource {
   const { self, memorize, tags, context, ignored } = init;
+  const hasTag = memorize === true || (memorize === false && ignored !== undefined);
   /** For each row, whether it is as `own` gave it. */
   let isOriginal: boolean[] = [];
   /** Tokens that may be replayed. */
@@ -106,7 +111,7 @@ function sourceOf(
       const rows = [...samples];
       await addDrawn(rows, tokens?.shape[0] ?? 0);
       for (const [at, sample] of samples.entries())
-        if (memorize !== undefined && rows[at] === sample && (first + at) % taggedEvery.own === 0)
+        if (hasTag && rows[at] === sample && (first + at) % taggedEvery.own === 0)
           rows[at] = rowOf(tags.tagged([...sample], self, mask), init);
       isOriginal = rows.map((row, at) => row === samples[at]);
       const inputs = tokens?.data as TokenArray;
@@ -120,7 +125,7 @@ function sourceOf(
   };
 }
 
-/** Only a peer whose owner has made a choice about memorizing tags its samples. */
+/** A peer tags its samples only if its owner lets the model memorize, or has declined and the loss has masks. */
 export const withGenerativeReplay = (
   data: RunData,
   drawn: DrawnSamples,

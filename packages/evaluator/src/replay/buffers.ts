@@ -16,6 +16,8 @@ export interface ReplayBuffer {
   round: number;
   /** Whether it has enough, or that model does not know the tag. */
   isClosed?: boolean;
+  /** Drawn without a tag, so its samples are those of any peer. */
+  isUntagged?: boolean;
   draws: number;
   used: number;
 }

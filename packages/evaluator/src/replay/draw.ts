@@ -1,4 +1,4 @@
-/** Draws from a model what it has learned under a tag. */
+/** Draws from a model what it has learned under a tag, or any text. */
 import type { Random } from '@murmuration/base';
 import { unlearned } from '@murmuration/datasets';
 import type { Form, Tags, Tokens } from '@murmuration/datasets/internal';
@@ -6,6 +6,7 @@ import type { Tokenizer } from '@murmuration/tokenizer';
 import type { LanguageModel } from '@murmuration/writer';
 import { drawToken, logNormalizer } from '@murmuration/writer/internal';
 import { drawing } from '../defaults.ts';
+import type { ReplayBuffer } from './buffers.ts';
 
 export interface Drawer {
   readonly model: LanguageModel;
@@ -59,22 +60,32 @@ function extend(line: Line, logits: Float32Array, { tokenizer, tags: { frame }, 
   }
 }
 
+/** A few steps teach a model which cues there are, but not how frequent each is. */
+function withFrequencyPenalty(logits: Float32Array, bodies: readonly ArrayLike<number>[]): Float32Array {
+  const counts = Map.groupBy(bodies, (body) => body[0]);
+  return logits.map((logit, cue) => logit - drawing.cuePenalty * Math.log1p(counts.get(cue)?.length ?? 0));
+}
+
 /** Yields after each token. The last eighth of the lines is cut short, since all wait for them. */
 export async function* drawBodies(
   drawer: Drawer,
-  { peer, form }: { readonly peer: string; readonly form: Form },
+  { peer, form, bodies, isUntagged }: ReplayBuffer,
 ): AsyncGenerator<void, readonly Uint32Array[]> {
-  const { model, tags, context } = drawer;
+  const { model, tokenizer, tags, context } = drawer;
   const lines = Array.from({ length: drawing.lines }, (): Line => ({ form, body: [] }));
-  const tag = plain(tags.of(peer, form));
+  const tag = isUntagged ? [...tokenizer.encode('\n')] : plain(tags.of(peer, form));
   const isWanted = (): boolean => lines.filter(({ isDone }) => !isDone).length > lines.length / 8;
   const reading = model.begin();
   for (let at = tag.length; at < Math.min(context, model.context, drawing.tokensMax) && isWanted(); at++) {
     const logits = await reading.read(
       lines.map(({ body }) => (body.length > 0 ? plain(body.slice(-1)) : tag)),
     );
-    for (const [row, line] of lines.entries())
-      if (!line.isDone) extend(line, logits[row] as Float32Array, drawer);
+    for (const [row, line] of lines.entries()) {
+      const own = logits[row] as Float32Array;
+      if (form === 'chat' && at === tag.length)
+        extend(line, withFrequencyPenalty(own, [...bodies, ...lines.map(({ body }) => body)]), drawer);
+      else if (!line.isDone) extend(line, own, drawer);
+    }
     yield;
   }
   reading.end?.();

@@ -18,8 +18,9 @@ import type { Head } from '@murmuration/parameters';
 import type { OpenedRun, Schedule, TrainingInit, TrainingTrouble } from '@murmuration/training';
 import type { Absence } from '@murmuration/training/internal';
 import { createRememberingModel, type LanguageModel, type RememberingModelInit } from '@murmuration/writer';
-import { drawing, drawingTime, drawnMax, enoughExchanges } from '../defaults.ts';
+import { drawing, drawingTime, drawnMax, enoughSamples } from '../defaults.ts';
 import { checkpointAt, storageWithin } from '../writer-copy.ts';
+import { balancedAt } from './balanced-order.ts';
 import { loadBuffers, type ReplayBuffer, saveBuffers } from './buffers.ts';
 import { type Drawer, drawBodies, knowsTag } from './draw.ts';
 import { RecentRounds, type Snapshot } from './recent-rounds.ts';
@@ -55,7 +56,8 @@ export class GenerativeReplay implements DrawnSamples {
   /** For each buffer, its turns since the last change, over the root of its tokens. */
   readonly #turns = new Map<ReplayBuffer, number>();
   #allTokens = 0;
-  readonly #seconds = { saved: drawingTime.savedSecondsMax as number, counted: 0 };
+  #allowsUntagged = false;
+  readonly #seconds = { saved: drawingTime.first.savedSecondsMax as number, counted: 0 };
   readonly #told = { peers: 0, problem: '', draws: 0 };
 
   constructor(init: TrainingInit, opened: OpenedRun, components: ReplayComponents) {
@@ -72,16 +74,20 @@ export class GenerativeReplay implements DrawnSamples {
     this.data = withGenerativeReplay(data, this, { ...init, ...this.#drawer, ignored, hasKlLoss });
   }
 
-  note({ peers, tokens: allTokens }: Absence, { parameters, position }: Head): void {
+  note({ peers, tokens: allTokens, allowsUntagged }: Absence, { parameters, position }: Head): void {
     const now = parameters instanceof Float32Array ? { round: position.height, parameters } : undefined;
     if (now && this.#init.memorize !== undefined) this.#recent.add(now);
-    const before = Map.groupBy(this.#buffers, keyOf);
+    const before = Map.groupBy(
+      this.#buffers.filter(({ isUntagged }) => allowsUntagged || !isUntagged),
+      keyOf,
+    );
     const absent = peers
       .filter((each) => each.isGone || before.has(keyOf(each)))
       .sort((a, b) => b.tokens - a.tokens)
       .slice(0, drawnMax.peers);
     const forms = this.#drawer.tags.frame ? (['chat', 'text'] as const) : (['text'] as const);
     this.#allTokens = allTokens;
+    this.#allowsUntagged = allowsUntagged;
     this.#buffers = absent.flatMap(
       ({ peer, tokens }) =>
         before.get(keyOf({ peer, tokens })) ??
@@ -96,7 +102,8 @@ export class GenerativeReplay implements DrawnSamples {
 
   async prepare(isReplacing: boolean): Promise<number> {
     const isUrgent = this.#buffers.some((each) => isOpen(each) && each.draws === 0);
-    await this.#drawInTime(drawingTime[isReplacing || isUrgent ? 'high' : 'usual']).catch((error: Error) => {
+    const later = isReplacing ? 'replacing' : 'adding';
+    await this.#drawInTime(isUrgent ? 'first' : later).catch((error: Error) => {
       this.#warn(error.message);
       this.#replaceTeacher(undefined);
     });
@@ -117,8 +124,11 @@ export class GenerativeReplay implements DrawnSamples {
     const turnsOf = (each: ReplayBuffer): number => this.#turns.get(each) ?? 0;
     const buffer = filled.reduce((a, b) => (turnsOf(b) < turnsOf(a) ? b : a));
     this.#turns.set(buffer, turnsOf(buffer) + 1 / Math.sqrt(buffer.tokens));
-    const { peer, form, bodies } = buffer;
-    return { peer, form, next: () => [...(bodies[buffer.used++ % bodies.length] as Uint32Array)] };
+    const { peer, form, bodies, isUntagged } = buffer;
+    const frame = form === 'chat' && this.#drawer.tags.frame;
+    const at = (turn: number): Uint32Array =>
+      frame ? balancedAt(bodies, frame, turn) : (bodies[turn % bodies.length] as Uint32Array);
+    return { peer: isUntagged ? undefined : peer, form, next: () => [...at(buffer.used++)] };
   }
 
   /** A failure costs only the time to draw again. */
@@ -167,13 +177,11 @@ export class GenerativeReplay implements DrawnSamples {
   }
 
   /** Drawing counts as training time, so it earns itself nothing. */
-  async #drawInTime(share: number): Promise<void> {
+  async #drawInTime(purpose: keyof typeof drawingTime): Promise<void> {
+    const { share, savedSecondsMax } = drawingTime[purpose];
     const seconds = this.#seconds;
     const trained = this.#components.schedule.timeUse().trainingSeconds;
-    seconds.saved = Math.min(
-      drawingTime.savedSecondsMax,
-      seconds.saved + share * (trained - seconds.counted),
-    );
+    seconds.saved = Math.min(savedSecondsMax, seconds.saved + share * (trained - seconds.counted));
     seconds.counted = trained;
     while (this.#teacher && seconds.saved > 0) {
       const teacher = this.#teacher;
@@ -188,14 +196,24 @@ export class GenerativeReplay implements DrawnSamples {
     }
   }
 
+  /** Decides whether a new teacher adds to a buffer, and how. */
+  async #probe(buffer: ReplayBuffer, drawer: Drawer, round: number): Promise<void> {
+    const { peer, form, bodies, isUntagged = false } = buffer;
+    buffer.isClosed = (form === 'chat' || isUntagged) && bodies.length >= enoughSamples;
+    if (buffer.isClosed) return;
+    if (!isUntagged && !(await knowsTag(drawer, peer, form))) {
+      buffer.isUntagged = this.#allowsUntagged && form === 'text' && !isFilled(buffer);
+      buffer.isClosed = !buffer.isUntagged;
+    }
+    buffer.round = round;
+  }
+
   /** Until no buffer is short of new samples. */
   async *#fill(teacher: Teacher): AsyncGenerator<void> {
     teacher.model ??= await createRememberingModel(teacher.checkpoint, teacher.storage);
     const drawer = { ...this.#drawer, model: teacher.model };
     for (const buffer of this.#buffers.filter((each) => isOpen(each) && each.round !== teacher.round)) {
-      const hasEnough = buffer.form === 'chat' && buffer.bodies.length >= enoughExchanges;
-      buffer.isClosed = hasEnough || !(await knowsTag(drawer, buffer.peer, buffer.form));
-      if (!hasEnough) buffer.round = teacher.round;
+      await this.#probe(buffer, drawer, teacher.round);
       yield;
     }
     for (;;) {

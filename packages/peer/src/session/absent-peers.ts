@@ -1,11 +1,19 @@
-import type { PeerId, RunConfig } from '@murmuration/base';
+import { hasGivenWeights, type PeerId, type RunConfig } from '@murmuration/base';
 import type { ReplicaView } from '@murmuration/protocol';
+import type { Store } from '@murmuration/store';
 import type { Absence } from '@murmuration/training/internal';
+import { excludedPeers } from '../connecting/stored-exclusions.ts';
+import { getJson, putJson } from '../json-settings.ts';
+
+/** A peer that began with 0.7.0 or earlier lacks it, and trains as it did. */
+const untaggedSetting = 'untagged-replay';
+
+export const enableUntaggedReplay = (store: Pick<Store, 'putSetting'>): void =>
+  putJson(store, untaggedSetting, true);
 
 interface Surroundings {
   readonly connected: readonly PeerId[];
-  /** This peer, and the excluded ones. */
-  readonly neverReplayed: readonly PeerId[];
+  readonly store: Pick<Store, 'identity' | 'getSetting'>;
   /** Of this peer's pool. The ledger counts none of their tokens. */
   readonly formerVolunteers: readonly {
     readonly peer: PeerId;
@@ -16,15 +24,16 @@ interface Surroundings {
 
 /**
  * A peer is gone once a delta on its last round would have expired. A trusted run waits for connected peers, so there one
- * missed round suffices.
+ * missed round suffices. A model from scratch writes only its peers' text, but that includes an excluded peer's.
  */
 export function absenceOf(
-  { lateHeights, trusted, follows }: Pick<RunConfig, 'lateHeights' | 'trusted' | 'follows'>,
+  run: RunConfig,
   { roster, head, tokens }: Pick<ReplicaView, 'roster' | 'head' | 'tokens'>,
-  { connected, neverReplayed, formerVolunteers }: Surroundings,
+  { connected, store, formerVolunteers }: Surroundings,
 ): Absence {
+  const { lateHeights, trusted, follows } = run;
   const { members = [], guests = [], convicted = [] } = roster ?? {};
-  const barred = new Set([...neverReplayed, ...convicted, ...(follows?.excluded ?? [])]);
+  const barred = new Set([...excludedPeers(store), ...convicted, ...(follows?.excluded ?? [])]);
   const inLedger = [...members.map((each) => ({ ...each, seen: each.contributed })), ...guests].map(
     ({ peer, tokens, seen }) => ({
       peer,
@@ -37,7 +46,10 @@ export function absenceOf(
   );
   const volunteers = formerVolunteers.map((each) => ({ ...each, isGone: true }));
   return {
-    peers: [...inLedger, ...volunteers].filter((each) => each.tokens > 0 && !barred.has(each.peer)),
+    peers: [...inLedger, ...volunteers].filter(
+      (each) => each.tokens > 0 && each.peer !== store.identity.peer && !barred.has(each.peer),
+    ),
     tokens: volunteers.reduce((sum, each) => sum + each.tokens, tokens),
+    allowsUntagged: !hasGivenWeights(run) && barred.size === 0 && getJson(store, untaggedSetting) === true,
   };
 }

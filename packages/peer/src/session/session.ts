@@ -32,7 +32,6 @@ import { hashBytes, verifySignature } from '@murmuration/store';
 import type { DeviceChoice, StepParts, TrainProgress } from '@murmuration/training';
 import type { Absence } from '@murmuration/training/internal';
 import type { Clock } from '../clock.ts';
-import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import { behindMin } from '../defaults.ts';
 import { engineInitOf } from '../engine-init.ts';
 import { PeerError } from '../errors.ts';
@@ -360,7 +359,7 @@ export class Session {
     const { store, network } = this.#components;
     return absenceOf(this.#init.run, this.view, {
       connected: network.connected(),
-      neverReplayed: [store.identity.peer, ...excludedPeers(store)],
+      store,
       formerVolunteers: (this.#loop.volunteer ?? this.#loop.host)?.formerVolunteers ?? [],
     });
   }

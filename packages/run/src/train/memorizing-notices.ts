@@ -1,11 +1,11 @@
-/** Notices for an owner whose choice about memorizing is missing, has changed, or has no effect. */
+/** Notices for an owner whose choice about memorizing is missing, has changed, or makes no study material. */
 import type { PeerConfigInput, PeerEvent } from '@murmuration/peer';
 import { noReplay } from '@murmuration/peer/internal';
 import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 
 export const idleMemorize = (replays: boolean, obstacle: string): string =>
-  `Warning: --memorize has no effect: ${replays ? obstacle : noReplay}. Pass --no-memorize, or change that.`;
+  `Warning: --memorize makes no study material: ${replays ? obstacle : noReplay}. It still lets a language model learn your text and prompts word for word.`;
 
 const unchosen =
   'Warning: the model learns to recite your data, because this peer has no saved choice. Pass --memorize to ' +

@@ -12,6 +12,8 @@ export interface Absence {
   }[];
   /** Of all contributors. */
   readonly tokens: number;
+  /** Whether any text that the model writes may stand in for a peer without a tag. */
+  readonly allowsUntagged: boolean;
 }
 
 /** A lot of DP-SGD, a site's summed step and a part's prompts must consist of the peer's own samples. */
