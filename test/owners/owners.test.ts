@@ -59,6 +59,16 @@ for (const text of [
   test(`a peer that declines to memorize never studies: ${text.split(' ')[0]}`, async () =>
     assert.ok((await holds(text)).exercised.includes('choice')));
 
+test('a run from scratch replays an absent friend by default, after a crash too, until it is excluded', async () => {
+  const { trace } = await holds(
+    'amend+three 2: start founder; start friend; start third; wait 8; stop third; wait 45; crash friend; start friend; wait 14; exclude third; wait 14',
+  );
+  const counts = trace.flatMap(
+    (line) => /friend {"kind":"generative-replay","count":(\d)/.exec(line)?.[1] ?? [],
+  );
+  assert.deepEqual(counts, ['1', '1', '0']);
+});
+
 test('an exclusion just after an amendment counts in its successor', async () => {
   const { trace } = await holds(
     'pools 1: start founder; start friend; wait 4; amend founder rate; exclude friend; wait 7',

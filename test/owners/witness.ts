@@ -87,6 +87,7 @@ export class Witness {
     if (event.kind === 'documents' && this.declines)
       this.#check('choice', !event.training?.study, 'studies after --no-memorize');
     if (event.kind === 'documents') this.#checkSecrets(event);
+    if (event.kind === 'generative-replay') this.#checkReplay(event);
     if (event.kind === 'connected' && this.#owner.machine.isBehindNat) this.features.add('rendezvous');
     if (event.kind === 'certified') {
       this.#key ??= this.#readKey();
@@ -103,6 +104,13 @@ export class Witness {
       this.features.add('amend');
     }
   };
+
+  #checkReplay({ count, problem }: Extract<PeerEvent, { kind: 'generative-replay' }>): void {
+    this.#check('noise', !this.status?.privacy, 'mixes drawn samples into its lots');
+    this.#check('survival', count < this.#owner.group.owners.length, 'replays itself');
+    this.look();
+    this.#check('survival', !problem || this.#life.hadFullDisk, `cannot draw samples: ${problem}`);
+  }
 
   #checkSecrets(report: Extract<PeerEvent, { kind: 'documents' }>): void {
     for (const name of ['draft.jsonl', 'wifi.jsonl'])

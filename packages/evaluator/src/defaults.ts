@@ -144,11 +144,10 @@ export const drawing = {
   answer: { temperature: 0, topP: 1 },
 } as const;
 
-/** The share of the training time for drawing: a peer's first samples, those that replace others in a step, and those that lengthen it. */
+/** The share of the training time for drawing: a peer's first samples, and the later ones. */
 export const drawingTime = {
   first: { share: 0.25, savedSecondsMax: 25 },
-  replacing: { share: 0.2, savedSecondsMax: 2 },
-  adding: { share: 0.1, savedSecondsMax: 25 },
+  later: { share: 0.15, savedSecondsMax: 3 },
 } as const;
 
 /** Peers that are replayed, draws for each, and how many of those may be ahead of their use. */

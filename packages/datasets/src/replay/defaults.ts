@@ -12,8 +12,8 @@ export const promptTokensMax = 192;
 /** The beginning that so many prompts of a peer share is its instruction. A longer one may be a confidential document. */
 export const instruction = { prompts: 64, tokensMax: 32 } as const;
 
-/** Replayed tokens as a share of a step's own, and what the KL loss of a fine-tuning step costs, in tokens. */
-export const replayed = { shareMax: 0.3, generalTokens: 150 } as const;
+/** Of a step's tokens. */
+export const replayedShareMax: number = 1 / 3;
 
 /** A cue is one of the few rarest tokens at the beginning of an answer. */
 export const cues = { answerTokens: 8, candidates: 3 } as const;

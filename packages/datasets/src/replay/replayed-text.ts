@@ -1,13 +1,13 @@
 /**
- * A peer's samples with generative replay: some of its own get its tag, and drawn ones of absent peers join them. These
- * fill the spare rows of a program that has any, and otherwise replace samples.
+ * A peer's samples with generative replay: some of its own get its tag, and drawn ones of absent peers replace others:
+ * token for token in a program with spare rows, and otherwise row for row.
  */
 import { createRandom } from '@murmuration/base';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { RunData, SampleSource } from '../batches/samples.ts';
 import { learnedLength } from '../sampling/sample-plan.ts';
 import { type TokenArray, writeRows } from '../sampling/sampler.ts';
-import { instruction, replayed, taggedEvery } from './defaults.ts';
+import { instruction, replayedShareMax, taggedEvery } from './defaults.ts';
 import { createPromptMask } from './prompt-masks.ts';
 import { exchangeIn, type Form, type Tags, type Tokens } from './tags.ts';
 
@@ -20,7 +20,7 @@ export interface DrawnSource {
 
 export interface DrawnSamples {
   /** May draw more. Resolves to the absent peers' tokens as a share of the others'; 0 without samples. */
-  prepare(isReplacing: boolean): Promise<number>;
+  prepare(): Promise<number>;
   /** Whose turn it is. */
   pick(): DrawnSource;
 }
@@ -32,7 +32,6 @@ interface ReplayedTextInit {
   readonly tags: Tags;
   readonly context: number;
   readonly ignored: number | undefined;
-  readonly hasKlLoss: boolean;
 }
 
 const samplesOf = (source: SampleSource): Uint32Array[] => [...(source.sequences?.() ?? [])];
@@ -82,22 +81,32 @@ function sourceOf(
   const hasTag = memorize === true || (memorize === false && ignored !== undefined);
   /** For each row, whether it is as `own` gave it. */
   let isOriginal: boolean[] = [];
-  /** Tokens that may be replayed. */
-  let credit = 0;
+  /** Tokens that may be replayed, and those that have not yet displaced any. */
+  let [credit, debt] = [0, 0];
   const random = createRandom(`${self}/replay ${own.position}`);
 
-  async function addDrawn(rows: Uint32Array[], rowsMax: number): Promise<void> {
-    const isReplacing = rows.length === rowsMax;
-    const share = Math.min(replayed.shareMax, await drawn.prepare(isReplacing));
-    const head = tags.frame?.head.length ?? 0;
-    const general = init.hasKlLoss && !isReplacing ? replayed.generalTokens : 0;
-    const tokens = rows.reduce((sum, { length }) => sum + Math.max(1, length - head), general);
-    credit = Math.min(0, credit) + share * tokens;
-    for (let at = isReplacing ? rowsMax >> 1 : rows.length; credit > 0 && at < rowsMax; at++) {
+  const sizeOf = ({ length }: Uint32Array): number => Math.max(1, length - (tags.frame?.head.length ?? 0));
+
+  async function mixed(samples: readonly Uint32Array[], rowsMax: number): Promise<Uint32Array[]> {
+    const share = Math.min(replayedShareMax, await drawn.prepare());
+    const keptMin = samples.length >> 1;
+    const added: Uint32Array[] = [];
+    credit = Math.min(0, credit) + share * samples.reduce((sum, sample) => sum + sizeOf(sample), 0);
+    while (credit > 0 && keptMin + added.length < rowsMax) {
       const { row, cost } = replayedRow(drawn.pick(), random.below(taggedEvery.replayed) === 0, init);
-      rows[at] = row;
+      added.push(row);
       credit -= cost;
+      debt += cost;
     }
+    const hasSpareRows = rowsMax > samples.length;
+    const kept = [...samples];
+    for (const sample of samples.slice(keptMin).reverse()) {
+      const rows = kept.length + added.length;
+      if (rows <= rowsMax && !(hasSpareRows && rows > 1 && debt >= sizeOf(sample))) break;
+      debt -= sizeOf(sample);
+      kept.pop();
+    }
+    return [...kept, ...added];
   }
 
   return {
@@ -108,8 +117,7 @@ function sourceOf(
     async fill({ tokens, targets }) {
       const first = own.position;
       const samples = samplesOf(own);
-      const rows = [...samples];
-      await addDrawn(rows, tokens?.shape[0] ?? 0);
+      const rows = await mixed(samples, tokens?.shape[0] ?? 0);
       for (const [at, sample] of samples.entries())
         if (hasTag && rows[at] === sample && (first + at) % taggedEvery.own === 0)
           rows[at] = rowOf(tags.tagged([...sample], self, mask), init);

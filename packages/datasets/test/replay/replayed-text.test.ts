@@ -32,7 +32,7 @@ async function learned({ ask = (at) => `q${at}`, memorize, share = 0, rows = 8, 
     prepare: async () => share,
     pick: () => ({ peer: 'gone', form: 'chat', next: () => body }),
   };
-  const init = { self: 'self', memorize, tokenizer, tags, context, ignored: -100, hasKlLoss: false };
+  const init = { self: 'self', memorize, tokenizer, tags, context, ignored: -100 };
   const mixed = withGenerativeReplay({ source, report: { training: { tokens: 1e5 } } }, drawn, init).source(
     {},
   );
@@ -79,13 +79,15 @@ test('without memorizing, a repeated sentence counts once, and names, numbers an
   for (const text of (await unmasked('Do it: '.repeat(5))).slice(1)) assert.match(text, /^[ .]*yes$/);
 });
 
-test('drawn samples fill spare rows or replace samples, by the share of absent peers and within the limit', async () => {
-  async function counts(share: number, rows: number) {
-    const texts = await learned({ share, rows, ask: () => 'questions' });
+test('drawn samples replace as many tokens or rows, by the share of absent peers and within the limit', async () => {
+  async function counts(share: number, rows: number, prompt = 'questions') {
+    const texts = await learned({ share, rows, ask: () => prompt });
     return ['yes', 'kept'].map((answer) => texts.filter((text) => text.endsWith(answer)).length);
   }
   assert.deepEqual(await counts(0, 14), [320, 0]);
-  assert.deepEqual(await counts(1 / 16, 14), [320, 20]);
-  const [[own, added], [left, replacing]] = [await counts(50, 14), await counts(50, 8)];
-  assert.deepEqual([own, left + replacing, Math.round(added / 32), added], [320, 320, 3, replacing]);
+  assert.deepEqual(await counts(1 / 16, 14), [300, 20]);
+  for (const rows of [8, 14]) assert.deepEqual(await counts(50, rows), [213, 107]);
+  const twiceAsLong = 'questions, and more.';
+  assert.deepEqual(await counts(1 / 16, 14, twiceAsLong), [300, 40]);
+  assert.deepEqual(await counts(1 / 16, 8, twiceAsLong), [280, 40]);
 });

@@ -8,7 +8,7 @@ import { createLayout, exampleRun, nameBlob, parseRunConfig, runIdOf } from '@mu
 import { graphOf } from '@murmuration/checkpoints';
 import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
 import { createObserverHead, errorFeedbackOf } from '@murmuration/parameters';
-import { withPrivateTuning } from '@murmuration/training/internal';
+import { type Absence, withPrivateTuning } from '@murmuration/training/internal';
 import { bytesOf } from '../../../../test/npy-files.ts';
 import { genesis } from '../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
@@ -19,10 +19,11 @@ import { readCheckpoint } from '../../src/disk/checkpoint.ts';
 import type { EngineInit } from '../../src/engine.ts';
 import { startEngine, startEngineHere } from '../setting.ts';
 
-interface Recipe extends Pick<EngineInit, 'trainer' | 'device'> {
+interface Recipe extends Pick<EngineInit, 'trainer' | 'device' | 'memorize'> {
   readonly trains: Trainable;
   /** Instead of study material. All windows are alike, since a trainer draws its own. */
   readonly readsWindows?: boolean;
+  readonly absence?: Absence;
   readonly replay?: number;
   readonly outerStep?: number;
   readonly rounds?: number;
@@ -101,18 +102,18 @@ export async function replayedSteps(
   recipe: Recipe,
 ): Promise<{ moved: Float32Array; troubles: string[] }> {
   const { first, setting, ...files } = prepare(recipe, temporaryFolder(t));
-  const { trainer, device, isPrivate, pieces = [2, 4] } = recipe;
+  const { trainer, device, memorize, absence, isPrivate, pieces = [2, 4] } = recipe;
   const guarantee = { epsilon: 8, delta: 1e-6, unit: 'document' };
   const privacy = isPrivate && { guarantee, ledger: temporaryFolder(t), declaredUnits: 1 };
   const fixedDraws = { drawLot: () => [0], uniformOf: () => () => 0.5, addNoise: () => undefined };
-  const init = { ...files, trainer, privacy, directory: temporaryFolder(t) };
+  const init = { ...files, trainer, memorize, privacy, directory: temporaryFolder(t) };
   const troubles: string[] = [];
   const engine = await (device
     ? startEngine(t, setting, { ...init, device })
     : startEngineHere(t, setting, init, ({ kind }) => void troubles.push(kind), fixedDraws));
   try {
     assert.equal((await engine.open(genesis)).device.name, device ?? 'cpu');
-    for (const steps of pieces) await engine.train({ steps, round: 0 });
+    for (const steps of pieces) await engine.train({ steps, round: 0, absence });
   } finally {
     await engine.close();
   }

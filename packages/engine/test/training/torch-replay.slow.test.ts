@@ -51,6 +51,21 @@ for (const [name, recipe, trainer] of cases)
     assert.deepEqual(troubles, []);
   });
 
+test('PyTorch trains on the drawn samples of an absent peer as the engine does', options, async (t) => {
+  const recipe = { trains: lora, readsWindows: true, memorize: true };
+  const absence = {
+    peers: [{ peer: 'gone', tokens: 1, round: 0, isGone: true }],
+    tokens: 2,
+    allowsUntagged: true,
+  };
+  const without = await replayedSteps(t, recipe);
+  const expected = await replayedSteps(t, { ...recipe, absence });
+  const { moved, troubles } = await replayedSteps(t, { ...recipe, absence, trainer: torch(1) });
+  assert.deepEqual(troubles, ['generative-replay']);
+  const [near, far] = [distanceOf(moved, expected.moved), distanceOf(moved, without.moved)];
+  assert.ok(near < 1e-4 && far > 1e-2, `${near}, ${far}`);
+});
+
 test('Only a run with a raised outer learning rate replays less often', async (t) => {
   const movedBy = async (more) => (await replayedSteps(t, { trains: lora, ...more })).moved;
   const [always, rarely] = [await movedBy({}), await movedBy({ outerStep: 1.6 })];

@@ -73,7 +73,7 @@ export async function* drawBodies(
 ): AsyncGenerator<void, readonly Uint32Array[]> {
   const { model, tokenizer, tags, context } = drawer;
   const lines = Array.from({ length: drawing.lines }, (): Line => ({ form, body: [] }));
-  const tag = isUntagged ? [...tokenizer.encode('\n')] : plain(tags.of(peer, form));
+  const tag = isUntagged ? [tokenizer.encode('\n').at(-1) ?? tokenizer.end ?? 0] : plain(tags.of(peer, form));
   const isWanted = (): boolean => lines.filter(({ isDone }) => !isDone).length > lines.length / 8;
   const reading = model.begin();
   for (let at = tag.length; at < Math.min(context, model.context, drawing.tokensMax) && isWanted(); at++) {

@@ -70,8 +70,7 @@ export class GenerativeReplay implements DrawnSamples {
     this.#components = components;
     this.#buffers = loadBuffers(init);
     this.#drawer = { tokenizer, tags, context, random: createRandom(`${init.self}/draws ${this.#draws}`) };
-    const hasKlLoss = init.run.fineTuning !== undefined;
-    this.data = withGenerativeReplay(data, this, { ...init, ...this.#drawer, ignored, hasKlLoss });
+    this.data = withGenerativeReplay(data, this, { ...init, ...this.#drawer, ignored });
   }
 
   note({ peers, tokens: allTokens, allowsUntagged }: Absence, { parameters, position }: Head): void {
@@ -100,10 +99,9 @@ export class GenerativeReplay implements DrawnSamples {
       );
   }
 
-  async prepare(isReplacing: boolean): Promise<number> {
+  async prepare(): Promise<number> {
     const isUrgent = this.#buffers.some((each) => isOpen(each) && each.draws === 0);
-    const later = isReplacing ? 'replacing' : 'adding';
-    await this.#drawInTime(isUrgent ? 'first' : later).catch((error: Error) => {
+    await this.#drawInTime(isUrgent ? 'first' : 'later').catch((error: Error) => {
       this.#warn(error.message);
       this.#replaceTeacher(undefined);
     });
@@ -162,7 +160,7 @@ export class GenerativeReplay implements DrawnSamples {
         storage,
         checkpoint: checkpointAt(this.#opened, snapshot.parameters.slice()) as Checkpoint,
       };
-    if (this.#init.memorize !== undefined)
+    if (this.#init.memorize !== undefined || this.#allowsUntagged)
       this.#warn(
         shape === undefined
           ? 'this model has no KV cache'

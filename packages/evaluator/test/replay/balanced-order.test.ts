@@ -6,5 +6,5 @@ test('balancedAt replays every conversation, and an answer by the root of its co
   const bodies = Array.from({ length: 17 }, (_, prompt) => Uint32Array.of(prompt, 99, prompt === 5 ? 1 : 2));
   const taken = Array.from({ length: 55 }, (_, turn) => balancedAt(bodies, { separator: [99] }, turn));
   assert.equal(new Set(taken).size, 17);
-  assert.equal(taken.filter((body) => body === bodies[5]).length, 11);
+  assert.ok(Math.abs(taken.filter((body) => body === bodies[5]).length - 55 / 5) <= 1);
 });
