@@ -61,7 +61,7 @@ for (const text of [
 
 test('a run from scratch replays an absent friend by default, after a crash too, until it is excluded', async () => {
   const { trace } = await holds(
-    'amend+three 2: start founder; start friend; start third; wait 8; stop third; wait 45; crash friend; start friend; wait 14; exclude third; wait 14',
+    'amend+three 2: start founder; start friend; start third; wait 8; stop third; wait 20; crash friend; start friend; wait 14; exclude third; wait 14',
   );
   const counts = trace.flatMap(
     (line) => /friend {"kind":"generative-replay","count":(\d)/.exec(line)?.[1] ?? [],

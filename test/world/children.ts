@@ -74,7 +74,9 @@ export function simulateChildren(
   calls.replace(runtime().InferenceSession, 'create', (caller, real) => async (...inputs) => {
     const session = await real(...inputs);
     const run = session.run.bind(session);
-    const hasGradients = session.outputNames.includes('engine.noTensor') && session.outputNames.length > 2;
+    const outputs = session.outputNames;
+    const hasGradients =
+      outputs.includes('engine.noTensor') && outputs.length > 2 && !outputs.includes('logits');
     const delayMs = hasGradients ? gradientMs : 1;
     session.run = (...feeds: unknown[]) =>
       new Promise<void>((resolve) => caller.after(delayMs, resolve)).then(() => run(...feeds));

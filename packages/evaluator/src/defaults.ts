@@ -147,7 +147,7 @@ export const drawing = {
 /** The share of the training time for drawing: a peer's first samples, and the later ones. */
 export const drawingTime = {
   first: { share: 0.25, savedSecondsMax: 25 },
-  later: { share: 0.15, savedSecondsMax: 3 },
+  later: { share: 0.12, savedSecondsMax: 3 },
 } as const;
 
 /** Peers that are replayed, draws for each, and how many of those may be ahead of their use. */

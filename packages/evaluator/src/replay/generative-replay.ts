@@ -18,11 +18,12 @@ import type { Head } from '@murmuration/parameters';
 import type { OpenedRun, Schedule, TrainingInit, TrainingTrouble } from '@murmuration/training';
 import type { Absence } from '@murmuration/training/internal';
 import { createRememberingModel, type LanguageModel, type RememberingModelInit } from '@murmuration/writer';
-import { drawing, drawingTime, drawnMax, enoughSamples } from '../defaults.ts';
+import { drawing, drawnMax, enoughSamples } from '../defaults.ts';
 import { checkpointAt, storageWithin } from '../writer-copy.ts';
 import { balancedAt } from './balanced-order.ts';
 import { loadBuffers, type ReplayBuffer, saveBuffers } from './buffers.ts';
 import { type Drawer, drawBodies, knowsTag } from './draw.ts';
+import { DrawingBudget, type Purpose } from './drawing-budget.ts';
 import { RecentRounds, type Snapshot } from './recent-rounds.ts';
 
 interface ReplayComponents {
@@ -57,7 +58,7 @@ export class GenerativeReplay implements DrawnSamples {
   readonly #turns = new Map<ReplayBuffer, number>();
   #allTokens = 0;
   #allowsUntagged = false;
-  readonly #seconds = { saved: drawingTime.first.savedSecondsMax as number, counted: 0 };
+  readonly #budget = new DrawingBudget();
   readonly #told = { peers: 0, problem: '', draws: 0 };
 
   constructor(init: TrainingInit, opened: OpenedRun, components: ReplayComponents) {
@@ -100,8 +101,7 @@ export class GenerativeReplay implements DrawnSamples {
   }
 
   async prepare(): Promise<number> {
-    const isUrgent = this.#buffers.some((each) => isOpen(each) && each.draws === 0);
-    await this.#drawInTime(isUrgent ? 'first' : 'later').catch((error: Error) => {
+    await this.#drawInTime().catch((error: Error) => {
       this.#warn(error.message);
       this.#replaceTeacher(undefined);
     });
@@ -174,20 +174,17 @@ export class GenerativeReplay implements DrawnSamples {
     this.#teacher = teacher;
   }
 
-  /** Drawing counts as training time, so it earns itself nothing. */
-  async #drawInTime(purpose: keyof typeof drawingTime): Promise<void> {
-    const { share, savedSecondsMax } = drawingTime[purpose];
-    const seconds = this.#seconds;
-    const trained = this.#components.schedule.timeUse().trainingSeconds;
-    seconds.saved = Math.min(savedSecondsMax, seconds.saved + share * (trained - seconds.counted));
-    seconds.counted = trained;
-    while (this.#teacher && seconds.saved > 0) {
+  get #purpose(): Purpose {
+    return this.#buffers.some((each) => isOpen(each) && each.draws === 0) ? 'first' : 'later';
+  }
+
+  async #drawInTime(): Promise<void> {
+    this.#budget.earn(this.#components.schedule.timeUse().trainingSeconds);
+    while (this.#teacher && this.#budget.allows(this.#purpose)) {
       const teacher = this.#teacher;
-      const startedMs = performance.now();
-      teacher.work ??= this.#fill(teacher);
-      const { done } = await teacher.work.next().finally(() => {
-        seconds.saved -= ((1 + share) * (performance.now() - startedMs)) / 1_000;
-      });
+      const work = teacher.work ?? this.#fill(teacher);
+      teacher.work = work;
+      const { done } = await this.#budget.spend(this.#purpose, () => work.next());
       if (!done) continue;
       teacher.work = undefined;
       return;
