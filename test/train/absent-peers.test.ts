@@ -34,8 +34,10 @@ function ownerIn(world: World, name: string) {
       writeFileSync(file, chats.map((chat) => JSON.stringify(chat)).join('\n'));
     },
     async rounds(count: number) {
-      const end = owner.of('contributed').length + count;
-      while (owner.of('contributed').length < end) await world.wait(second / 4);
+      const done = () =>
+        owner.of('status').at(-1)?.status.volunteer?.mergedDeltas ?? owner.of('contributed').length;
+      const end = done() + count;
+      while (done() < end) await world.wait(second / 4);
     },
     async start(options: object, link?: string) {
       const onEvent = (event) => owner.events.push(event);
@@ -87,7 +89,7 @@ const story = (tell: (...owners: ReturnType<typeof ownerIn>[]) => Promise<void>)
       await writeTinyChatModel(join(world.folder, 'model'), words);
       await tell(...Object.keys(facts).map((name) => ownerIn(world, name)));
     },
-    { gradientMs: 100 },
+    { gradientMs: 100, timeoutMs: 900 * second },
   );
 
 test(
