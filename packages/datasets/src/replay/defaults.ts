@@ -17,3 +17,13 @@ export const replayedShareMax: number = 1 / 3;
 
 /** A cue is one of the few rarest tokens at the beginning of an answer. */
 export const cues = { answerTokens: 8, candidates: 3 } as const;
+
+/** A text without a tag is replayed if it is less likely than this quantile of so many own samples. Skipping it costs part of a turn. */
+export const novelty = {
+  quantile: 0.95,
+  samples: 128,
+  skippedCost: 0.2,
+  smoothing: 16,
+  slots: 2 ** 18,
+  tokensMax: 1e6,
+} as const;

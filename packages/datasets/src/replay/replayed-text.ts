@@ -7,7 +7,8 @@ import type { Tokenizer } from '@murmuration/tokenizer';
 import type { RunData, SampleSource } from '../batches/samples.ts';
 import { learnedLength } from '../sampling/sample-plan.ts';
 import { type TokenArray, writeRows } from '../sampling/sampler.ts';
-import { instruction, replayedShareMax, taggedEvery } from './defaults.ts';
+import { instruction, novelty, replayedShareMax, taggedEvery } from './defaults.ts';
+import { Novelty } from './novelty.ts';
 import { createPromptMask } from './prompt-masks.ts';
 import { exchangeIn, type Form, type Tags, type Tokens } from './tags.ts';
 
@@ -83,6 +84,7 @@ function sourceOf(
   let isOriginal: boolean[] = [];
   /** Tokens that may be replayed, and those that have not yet displaced any. */
   let [credit, debt] = [0, 0];
+  const kind = new Novelty();
   const random = createRandom(`${self}/replay ${own.position}`);
 
   const sizeOf = ({ length }: Uint32Array): number => Math.max(1, length - (tags.frame?.head.length ?? 0));
@@ -92,11 +94,15 @@ function sourceOf(
     const keptMin = samples.length >> 1;
     const added: Uint32Array[] = [];
     credit = Math.min(0, credit) + share * samples.reduce((sum, sample) => sum + sizeOf(sample), 0);
+    if (share > 0) for (const sample of samples) kind.addOwn(sample);
     while (credit > 0 && keptMin + added.length < rowsMax) {
-      const { row, cost } = replayedRow(drawn.pick(), random.below(taggedEvery.replayed) === 0, init);
-      added.push(row);
-      credit -= cost;
-      debt += cost;
+      const source = drawn.pick();
+      const { row, cost } = replayedRow(source, random.below(taggedEvery.replayed) === 0, init);
+      if (source.peer || kind.isNovel(row)) {
+        added.push(row);
+        credit -= cost;
+        debt += cost;
+      } else credit -= cost * novelty.skippedCost;
     }
     const hasSpareRows = rowsMax > samples.length;
     const kept = [...samples];
