@@ -25,6 +25,7 @@ time, exits immediately.`;
 
 export const environmentVariables: string = `## Environment variables
 
+- \`MURMUR_GENERATIVE_REPLAY\`: \`off\` disables this peer's [generative replay](../guides/generative-replay.md), and its tag.
 - \`MURMUR_KEY\`: the API key of \`murmur serve\`, like \`--key\`.
 - \`MURMUR_PRIVACY_LEDGER\`: the directory of the privacy ledger. The default is \`murmuration/privacy\` in
   \`$XDG_STATE_HOME\` or \`~/.local/state\` (macOS: \`~/Library/Application Support\`; Windows: \`%LOCALAPPDATA%\`).
