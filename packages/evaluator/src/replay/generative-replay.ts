@@ -175,7 +175,9 @@ export class GenerativeReplay implements DrawnSamples {
   }
 
   get #purpose(): Purpose {
-    return this.#buffers.some((each) => isOpen(each) && each.draws === 0) ? 'first' : 'later';
+    const open = this.#buffers.filter(isOpen);
+    if (open.some(({ draws }) => draws === 0)) return 'first';
+    return open.some(({ isUntagged }) => isUntagged) ? 'untagged' : 'later';
   }
 
   async #drawInTime(): Promise<void> {
