@@ -22,6 +22,7 @@ export { EpochSteps, LedgerProver } from './ledger/share-prover.ts';
 export { encodeState } from './ledger/state-bytes.ts';
 export { storedBase } from './ledger/stored-base.ts';
 export { isOfOtherRun } from './machine/receiving/receive.ts';
+export type { RosterView } from './replica-view.ts';
 export { isBlockFull } from './size-limits.ts';
 export { restartHeightMax } from './start.ts';
 export {

@@ -18,6 +18,7 @@ import { isOriented, witnessedFinal } from './machine/peers/peer-activity.ts';
 import { endNow } from './machine/work/endings.ts';
 import { hasTurn, waitingOwn } from './machine/work/own-contributions.ts';
 import { renewalsOf } from './machine/work/waiting-changes.ts';
+import type { LedgerState } from './state.ts';
 
 function phaseOf(machine: Machine): ReplicaView['phase'] {
   if (!machine.started) return 'starting';
@@ -33,7 +34,12 @@ function phaseOf(machine: Machine): ReplicaView['phase'] {
 const isIntroduced = (machine: Machine): boolean =>
   isMember(machine) ? machine.peers.heard || membersOf(machine).length === 1 : isOriented(machine);
 
-export function viewOf(machine: Machine): ReplicaView {
+export interface RosterView extends ReplicaView {
+  /** At `head`. */
+  readonly roster?: Pick<LedgerState, 'members' | 'guests' | 'convicted'>;
+}
+
+export function viewOf(machine: Machine): RosterView {
   const head = headOf(machine).block;
   const { members, guests, convicted } = headOf(machine).state;
   const final = machine.chain.settled.block;

@@ -1,6 +1,7 @@
-/** The replay buffers of absent peers, and their file. It is a cache: what it lacks is drawn again. */
+/** The replay buffers of absent peers, and their file. It is a cache: what it lacks is drawn again. Gzip's checksum detects damage. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { decodeKeptCbor, encodeCbor } from '@murmuration/base';
 import type { Form } from '@murmuration/datasets/internal';
 import { writeWholeFile } from '@murmuration/files';
@@ -36,7 +37,7 @@ export function readBuffers(directory: string): {
   readonly buffers: readonly ReplayBuffer[];
 } {
   try {
-    const { runId, buffers } = decodeKeptCbor(readFileSync(fileIn({ directory }))) as Stored;
+    const { runId, buffers } = decodeKeptCbor(gunzipSync(readFileSync(fileIn({ directory })))) as Stored;
     const tokensOf = (bytes: Uint8Array): Uint32Array => new Uint32Array(new Uint8Array(bytes).buffer);
     return { runId, buffers: buffers.map((each) => ({ ...each, bodies: each.bodies.map(tokensOf) })) };
   } catch {
@@ -60,5 +61,8 @@ export function saveBuffers(place: Place, buffers: readonly ReplayBuffer[]): voi
       bodies: each.bodies.map(({ buffer }) => new Uint8Array(buffer)),
     })),
   };
-  writeWholeFile(fileIn(place), encodeCbor(stored), { temporary: `${fileIn(place)}.tmp`, mode: 0o600 });
+  writeWholeFile(fileIn(place), gzipSync(encodeCbor(stored), { level: 0 }), {
+    temporary: `${fileIn(place)}.tmp`,
+    mode: 0o600,
+  });
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { truncateSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
@@ -23,6 +23,10 @@ test('loadBuffers keeps what was drawn from rounds that still count', (t) => {
   assert.deepEqual(load('second', { run: 'first', height: 10 }), buffers);
   assert.deepEqual(load('second', { run: 'first', height: 10, back: 8 }), [buffers[0]]);
   assert.deepEqual(load('third', { run: 'second', height: 20 }), []);
-  truncateSync(join(directory, 'replay-buffers'), 20);
-  assert.deepEqual(load('first'), []);
+  const file = join(directory, 'replay-buffers');
+  const whole = readFileSync(file);
+  for (const damaged of [whole.subarray(0, 20), whole.with(whole.indexOf(Buffer.of(3, 0, 0, 0)), 4)]) {
+    writeFileSync(file, damaged);
+    assert.deepEqual(load('first'), []);
+  }
 });

@@ -1,5 +1,5 @@
 import { hasGivenWeights, type PeerId, type RunConfig } from '@murmuration/base';
-import type { ReplicaView } from '@murmuration/protocol';
+import type { RosterView } from '@murmuration/protocol/internal';
 import type { Store } from '@murmuration/store';
 import type { Absence } from '@murmuration/training/internal';
 import { excludedPeers } from '../connecting/stored-exclusions.ts';
@@ -28,7 +28,7 @@ interface Surroundings {
  */
 export function absenceOf(
   run: RunConfig,
-  { roster, head, tokens }: Pick<ReplicaView, 'roster' | 'head' | 'tokens'>,
+  { roster, head, tokens }: Pick<RosterView, 'roster' | 'head' | 'tokens'>,
   { connected, store, formerVolunteers }: Surroundings,
 ): Absence {
   const { lateHeights, trusted, follows } = run;

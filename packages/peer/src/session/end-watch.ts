@@ -22,7 +22,7 @@ import { OutcomeWatch } from './outcome-watch.ts';
 import type { OwnTextWatch } from './own-text-watch.ts';
 import type { Stopping } from './planned-stopping.ts';
 import type { RestingEngine } from './resting-engine.ts';
-import { watchReturn } from './return-watch.ts';
+import { ReturnWatch } from './return-watch.ts';
 import { endWithoutProgress, saveEnd, type WantedEnd } from './run-end.ts';
 
 interface EndWatchInit {
@@ -59,6 +59,7 @@ export class EndWatch {
   readonly #components: EndWatchComponents;
   readonly #heldOut: HeldOutLoss;
   readonly #outcome: OutcomeWatch | undefined;
+  readonly #return: ReturnWatch | undefined;
   #isMeasuringFinal = false;
   #settledMs = Number.NEGATIVE_INFINITY;
   /** The event `ended`, while it waits for the outcome. */
@@ -83,17 +84,11 @@ export class EndWatch {
       stopping,
       onEvent,
     });
+    if ((init.samples?.kind ?? 'text') === 'text')
+      this.#return = new ReturnWatch({ config: init.config, engine: resting.engine, store });
     const replays = init.run.fineTuning !== undefined;
     if (ownText || (replays && trainsWith(init.config)))
-      this.#outcome = new OutcomeWatch({
-        engine: resting.engine,
-        store,
-        clock,
-        ownText,
-        replays,
-        onEvent,
-        onRound: watchReturn(init.config, resting.engine, store),
-      });
+      this.#outcome = new OutcomeWatch({ engine: resting.engine, store, clock, ownText, replays, onEvent });
   }
 
   /** What was measured last, on held-out data and on evaluation sets. */
@@ -102,7 +97,8 @@ export class EndWatch {
   }
 
   get outcome(): OutcomeWatch['status'] {
-    return this.#outcome?.status;
+    const retained = this.#return?.retained;
+    return retained ? { ...this.#outcome?.status, retained } : this.#outcome?.status;
   }
 
   /** A peer stops soon after this event, so the outcome is measured first. */
@@ -185,6 +181,7 @@ export class EndWatch {
     const isCurrent = (): boolean => view().head.height === round && !isBusy?.();
     if (!this.#outcome || !this.#init.measures) return true;
     this.#isMeasuringFinal = true;
+    await this.#return?.settled(round);
     await this.#outcome.measureFinal(round, isCurrent);
     this.#isMeasuringFinal = false;
     if (this.outcome?.recall && stopping?.noteFinalRecall(this.outcome.recall.share)) wake?.();
@@ -227,6 +224,7 @@ export class EndWatch {
     const { status } = this.#heldOut;
     if (status && occasion === 'due') this.#components.stopping?.noteLoss(status.loss, status.recall);
     if (occasion) this.#judge(height);
+    await this.#return?.settled(height);
     await this.#outcome?.settled(height);
   }
 

@@ -12,8 +12,6 @@ interface OutcomeWatchComponents {
   readonly clock: Clock;
   readonly engine: Pick<Engine, 'evaluate' | 'evaluateKept'>;
   readonly store: Pick<Store, 'metrics' | 'putMetric' | 'getSetting'>;
-  /** Measures `retained`, if this peer has just returned. */
-  onRound?(round: number): Promise<void>;
   readonly ownText?: OwnTextWatch | undefined;
   /** Only a run with replay measures `kept`. */
   readonly replays: boolean;
@@ -42,17 +40,11 @@ export class OutcomeWatch {
     const outcome = outcomeOf(store);
     // Study material has no held-out text.
     const gain = !outcome?.recall && gainOf(store);
-    const retained = store.metrics('retained', 1).at(-1);
-    this.#status = {
-      ...outcome,
-      ...(gain && { gain }),
-      ...(retained && { retained: { round: retained.height, share: retained.value } }),
-    };
+    this.#status = { ...outcome, ...(gain && { gain }) };
   }
 
   /** The engine stands at this round until the promise resolves. */
   async settled(round: number): Promise<void> {
-    await this.#components.onRound?.(round);
     const isDue = this.#components.clock.now() - this.#keptMs >= keptEveryMs;
     if (isDue) await this.#measureKept(round);
     this.#read();
@@ -68,7 +60,6 @@ export class OutcomeWatch {
   async #complete(round: number, isCurrent: () => boolean): Promise<void> {
     this.#finalRound = round;
     const { engine, store } = this.#components;
-    await this.#components.onRound?.(round);
     if (this.#status?.kept?.round !== round) {
       this.#components.onEvent?.({ kind: 'measuring', round });
       await this.#measureKept(round);

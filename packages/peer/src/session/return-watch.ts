@@ -3,20 +3,33 @@ import type { Engine } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { absentRoundsMin } from '../defaults.ts';
 import { measuredCurve } from '../measured-rounds.ts';
-import { putOutcome } from '../outcome.ts';
+import { type Outcome, putOutcome } from '../outcome.ts';
 import { measuredBytes } from './held-out-loss.ts';
 import { measureLoss } from './measure-loss.ts';
 
-/** The function is called with each round at which the engine stands, but not while it catches up. */
-export function watchReturn(
-  config: Parameters<typeof measureLoss>[1]['config'],
-  engine: Pick<Engine, 'evaluate'>,
-  store: Pick<Store, 'metrics' | 'putMetric' | 'getSetting' | 'lastHeight'>,
-): (round: number) => Promise<void> {
-  let followed = store.lastHeight() ?? 0;
-  return async (round) => {
-    const hasReturned = round >= followed + absentRoundsMin;
-    followed = round;
+interface ReturnWatchComponents {
+  readonly config: Parameters<typeof measureLoss>[1]['config'];
+  readonly engine: Pick<Engine, 'evaluate'>;
+  readonly store: Pick<Store, 'metrics' | 'putMetric' | 'getSetting' | 'lastHeight'>;
+}
+
+export class ReturnWatch {
+  retained: Outcome['retained'];
+  readonly #components: ReturnWatchComponents;
+  #followed: number;
+
+  constructor(components: ReturnWatchComponents) {
+    const saved = components.store.metrics('retained', 1).at(-1);
+    this.retained = saved && { round: saved.height, share: saved.value };
+    this.#components = components;
+    this.#followed = components.store.lastHeight() ?? 0;
+  }
+
+  /** For each round at which the engine stands, but not while it catches up. */
+  async settled(round: number): Promise<void> {
+    const { config, engine, store } = this.#components;
+    const hasReturned = round >= this.#followed + absentRoundsMin;
+    this.#followed = round;
     const contributed = hasReturned && store.metrics('loss', 1).at(-1)?.height;
     if (!contributed || round < contributed + absentRoundsMin) return;
     const { rounds, sample } = measuredCurve(store, undefined, 0, contributed);
@@ -25,7 +38,8 @@ export function watchReturn(
     const now = await measureLoss(engine, { config, set: undefined, bytesMax: measuredBytes(store) }).catch(
       () => undefined,
     );
-    if (now?.sample === sample)
-      putOutcome(store, 'retained', round, Math.max(0, first.loss - now.loss) / (first.loss - left.loss));
-  };
+    if (now?.sample !== sample) return;
+    this.retained = { round, share: Math.max(0, first.loss - now.loss) / (first.loss - left.loss) };
+    putOutcome(store, 'retained', round, this.retained.share);
+  }
 }

@@ -11,7 +11,7 @@ import type {
   LedgerEntry,
 } from '../block.ts';
 import type { Evaluations } from '../ledger/evaluations.ts';
-import type { LedgerState, RunEnd } from '../state.ts';
+import type { RunEnd } from '../state.ts';
 import type { Report } from './report.ts';
 
 export type Role = 'member' | 'guest' | 'observer';
@@ -214,8 +214,6 @@ export interface ReplicaView {
   readonly voters: readonly PeerId[];
   /** Of a trusted run: the other peers that the ledger knows. */
   readonly guests?: readonly { readonly peer: PeerId }[];
-  /** At `head`. */
-  readonly roster?: Pick<LedgerState, 'members' | 'guests' | 'convicted'>;
   /** Newest block that is applied (notarized or final). */
   readonly head: { readonly block: BlockId; readonly height: number };
   /** The newest final block of the regular chain and its state root. */
