@@ -25,6 +25,9 @@ const audiences: Readonly<Record<DataReview['audience'], string>> = {
 export const canAsk = ({ json, whileStdinOpen }: PeerOptions): boolean =>
   Boolean(process.stdin.isTTY && process.stdout.isTTY) && !json && !whileStdinOpen && !process.env.CI;
 
+const ofPrompts =
+  'The model also learns to write prompts and text in your style, so that your contribution outlasts your visit.';
+
 const say = (text: string): void => sayWrapped(text, 0);
 
 function sayList(title: string, items: readonly string[]): void {
@@ -56,9 +59,10 @@ export function printReview({ files, study, obstacle, audience, ...survey }: Dat
   if (!study) return;
   sayWrapped('--memorize     It learns facts, and these people can read your sentences.', 15);
   sayWrapped(
-    '--no-memorize  It learns language, style and skill. It is not trained to recite, but only --privacy gives a guarantee.\n',
+    '--no-memorize  It learns language, style and skill. It is not trained to recite, but only --privacy gives a guarantee.',
     15,
   );
+  say(`${ofPrompts}\n`);
 }
 
 const flagOf = (memorize: boolean): string => (memorize ? '--memorize' : '--no-memorize');
@@ -95,7 +99,7 @@ export async function askToMemorize(
 ): Promise<boolean> {
   if (!review.study) {
     say(
-      `Saving --no-memorize, because ${review.obstacle}. It also applies to later data.${isPrivate ? '' : ' To teach facts, pass --memorize.'}\n`,
+      `Saving --no-memorize, because ${review.obstacle}. It also applies to later data.${isPrivate ? '' : ` To teach facts, pass --memorize. ${ofPrompts} MURMUR_GENERATIVE_REPLAY=off prevents that.`}\n`,
     );
     return false;
   }

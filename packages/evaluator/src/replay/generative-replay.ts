@@ -76,7 +76,7 @@ export class GenerativeReplay implements DrawnSamples {
 
   note({ peers, tokens: allTokens, allowsUntagged }: Absence, { parameters, position }: Head): void {
     const now = parameters instanceof Float32Array ? { round: position.height, parameters } : undefined;
-    if (now && this.#init.memorize !== undefined) this.#recent.add(now);
+    if (now && (allowsUntagged || this.#init.memorize !== undefined)) this.#recent.add(now);
     const before = Map.groupBy(
       this.#buffers.filter(({ isUntagged }) => allowsUntagged || !isUntagged),
       keyOf,
@@ -129,7 +129,7 @@ export class GenerativeReplay implements DrawnSamples {
     return { peer: isUntagged ? undefined : peer, form, next: () => [...at(buffer.used++)] };
   }
 
-  /** A failure costs only the time to draw again. */
+  /** After a failure, a restarted peer draws again. */
   save(): void {
     if (this.#draws === this.#told.draws) return;
     this.#told.draws = this.#draws;

@@ -39,7 +39,8 @@ export class ReturnWatch {
       () => undefined,
     );
     if (now?.sample !== sample) return;
-    this.retained = { round, share: Math.max(0, first.loss - now.loss) / (first.loss - left.loss) };
+    const share = (first.loss - now.loss) / (first.loss - left.loss);
+    this.retained = { round, share: Math.min(1, Math.max(0, share)) };
     putOutcome(store, 'retained', round, this.retained.share);
   }
 }

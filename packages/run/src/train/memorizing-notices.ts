@@ -5,7 +5,7 @@ import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 
 export const idleMemorize = (replays: boolean, obstacle: string): string =>
-  `Warning: --memorize makes no study material: ${replays ? obstacle : noReplay}. It still lets a language model learn your text and prompts word for word.`;
+  `Warning: --memorize makes no study material: ${replays ? obstacle : noReplay}. It still tags text for generative replay, so that others can draw it from the model.`;
 
 const unchosen =
   'Warning: the model learns to recite your data, because this peer has no saved choice. Pass --memorize to ' +
