@@ -7,7 +7,7 @@ import type { Tokenizer } from '@murmuration/tokenizer';
 import type { RunData, SampleSource } from '../batches/samples.ts';
 import { learnedLength } from '../sampling/sample-plan.ts';
 import { type TokenArray, writeRows } from '../sampling/sampler.ts';
-import { instruction, novelty, replayedShareMax, taggedEvery } from './defaults.ts';
+import { instruction, novelty, replayedShareMax, taggedEarly, taggedEvery } from './defaults.ts';
 import { Novelty } from './novelty.ts';
 import { createPromptMask } from './prompt-masks.ts';
 import { exchangeIn, type Form, type Tags, type Tokens } from './tags.ts';
@@ -61,15 +61,21 @@ function replayedRow(
   source: DrawnSource,
   isTagged: boolean,
   init: ReplayedTextInit,
+  mask: (prompt: Tokens) => Tokens,
 ): { readonly row: Uint32Array; readonly cost: number } {
   const { peer, form } = source;
   const body = [...source.next()];
   while (init.ignored === undefined && body.length <= init.context) body.push(...source.next());
   const row = rowOf(
-    isTagged && peer ? [...init.tags.of(peer, form), ...body] : init.tags.untagged(body, form),
+    isTagged && peer ? init.tags.retagged(body, peer, form, mask) : init.tags.untagged(body, form),
     init,
   );
   return { row, cost: Math.min(body.length, row.length) };
+}
+
+function isTaggedAt(position: number, { memorize }: ReplayedTextInit): boolean {
+  if (memorize) return position % taggedEvery.own === 0;
+  return position % (position < taggedEarly.samples ? taggedEarly.every : taggedEarly.laterEvery) === 0;
 }
 
 function sourceOf(
@@ -97,7 +103,7 @@ function sourceOf(
     if (share > 0) for (const sample of samples) kind.addOwn(sample);
     while (credit > 0 && keptMin + added.length < rowsMax) {
       const source = drawn.pick();
-      const { row, cost } = replayedRow(source, random.below(taggedEvery.replayed) === 0, init);
+      const { row, cost } = replayedRow(source, random.below(taggedEvery.replayed) === 0, init, mask);
       if (source.peer || kind.isNovel(row)) {
         added.push(row);
         credit -= cost;
@@ -125,7 +131,7 @@ function sourceOf(
       const samples = samplesOf(own);
       const rows = await mixed(samples, tokens?.shape[0] ?? 0);
       for (const [at, sample] of samples.entries())
-        if (hasTag && rows[at] === sample && (first + at) % taggedEvery.own === 0)
+        if (hasTag && rows[at] === sample && isTaggedAt(first + at, init))
           rows[at] = rowOf(tags.tagged([...sample], self, mask), init);
       isOriginal = rows.map((row, at) => row === samples[at]);
       const inputs = tokens?.data as TokenArray;
