@@ -4,7 +4,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { second } from '@murmuration/base';
+import { savedConfig } from '@murmuration/peer';
 import { amend, exclude, join as joinRun, openChat, train } from '@murmuration/run';
+import { openStore } from '@murmuration/store';
+import { allowsTag } from '../../packages/peer/src/memorizing/tag-consent.ts';
 import { slowTest } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { inWorld, type World } from '../world/world.ts';
@@ -121,6 +124,26 @@ test(
     assert.notDeepEqual(await newcomer.knows(facts.visitor), facts.visitor);
   }),
 );
+
+for (const [title, replay] of [
+  ['an answer about memorizing allows a tag', 0.01],
+  ['a choice that is saved without a question allows no tag', 0],
+])
+  slowTest(
+    title,
+    story(async (founder, visitor) => {
+      const options = { memorize: undefined, onReview: async () => false };
+      const { link } = await founder.start({ ...options, replay });
+      await visitor.start(options, link);
+      await visitor.rounds(1);
+      for (const { directory } of [founder, visitor]) {
+        const store = openStore({ directory, readOnly: true });
+        const saved = [savedConfig(store).memorize, allowsTag(store)];
+        store.close();
+        assert.deepEqual(saved, [false, replay > 0]);
+      }
+    }),
+  );
 
 slowTest(
   'a host and its volunteers replay a former volunteer',

@@ -13,6 +13,7 @@ import { settledPatterns, stricterPatterns } from './files/saved-patterns.ts';
 import { keepInheritedPaths } from './inherited-data.ts';
 import { putJson } from './json-settings.ts';
 import { checkMemorize } from './memorizing/review.ts';
+import { allowTag } from './memorizing/tag-consent.ts';
 import type { Peer, PeerComponents, PeerInit } from './peer.ts';
 import {
   configSetting,
@@ -96,6 +97,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     if (config.archive) save({ archive: true });
     const link = usableLink(store, runId, init);
     const isNew = !saved.data?.length && (trainsWith(config) || !store.lastHeight());
+    if (init.config.memorize !== undefined) allowTag(store);
     if (isNew) enableUntaggedReplay(store);
     peer = new RunningPeer({
       ports: currentPorts(),

@@ -26,7 +26,7 @@ export const canAsk = ({ json, whileStdinOpen }: PeerOptions): boolean =>
   Boolean(process.stdin.isTTY && process.stdout.isTTY) && !json && !whileStdinOpen && !process.env.CI;
 
 const ofPrompts =
-  'The model also learns to write prompts and text in your style, so that your contribution outlasts your visit.';
+  'also learns to write prompts and text in your style, so that your contribution outlasts your visit.';
 
 const say = (text: string): void => sayWrapped(text, 0);
 
@@ -62,7 +62,7 @@ export function printReview({ files, study, obstacle, audience, ...survey }: Dat
     '--no-memorize  It learns language, style and skill. It is not trained to recite, but only --privacy gives a guarantee.',
     15,
   );
-  say(`${ofPrompts}\n`);
+  say(`The model ${ofPrompts}\n`);
 }
 
 const flagOf = (memorize: boolean): string => (memorize ? '--memorize' : '--no-memorize');
@@ -99,7 +99,7 @@ export async function askToMemorize(
 ): Promise<boolean> {
   if (!review.study) {
     say(
-      `Saving --no-memorize, because ${review.obstacle}. It also applies to later data.${isPrivate ? '' : ` To teach facts, pass --memorize. ${ofPrompts} MURMUR_GENERATIVE_REPLAY=off prevents that.`}\n`,
+      `Saving --no-memorize, because ${review.obstacle}. It also applies to later data.${isPrivate ? '' : ` To teach facts, pass --memorize. If you pass either option yourself, the model ${ofPrompts}`}\n`,
     );
     return false;
   }

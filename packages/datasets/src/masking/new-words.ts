@@ -6,11 +6,23 @@ import { hashOfLetters, type Range, rangesOf, type Spelled } from './shingles.ts
 /** Scripts without letter case are left out, since many of them have no spaces. */
 const [beginning, continuation] = [/^ ?[\p{LC}\d]+$/u, /^[\p{LC}\d]+$/u];
 
-/** The words of several tokens that were not seen before. */
-export function newWordsIn(spelled: Spelled, seen: Seen): readonly Range[] {
+function wordsIn(spelled: Spelled): readonly Range[] {
   const continues = (at: number): boolean =>
     beginning.test(spelled[at]?.text ?? '') && continuation.test(spelled[at + 1]?.text ?? '');
-  return [...rangesOf(spelled.length, (at) => !continues(at))].filter(
+  return [...rangesOf(spelled.length, (at) => !continues(at))];
+}
+
+/** The words of several tokens that were not seen before. */
+export function newWordsIn(spelled: Spelled, seen: Seen): readonly Range[] {
+  return wordsIn(spelled).filter(
     ([start, end]) => end - start >= newWord.tokensMin && !seen(~hashOfLetters(spelled.slice(start, end))),
   );
+}
+
+/** The capitalized words, except one of a single token that begins a line. */
+export function namesIn(spelled: Spelled): readonly Range[] {
+  return wordsIn(spelled).filter(([start, end]) => {
+    const word = spelled.slice(start, end).map(({ text }) => text);
+    return (word.length > 1 ? /^ ?\p{Lu}\p{Ll}/u : /^ \p{Lu}\p{Ll}/u).test(word.join(''));
+  });
 }

@@ -1,7 +1,7 @@
 /** What a peer that must not memorize learns of its prompts: less than of plain text, apart from a short instruction. */
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { maskOfText } from '../masking/masked-stream.ts';
-import { newWordsIn } from '../masking/new-words.ts';
+import { namesIn, newWordsIn } from '../masking/new-words.ts';
 import { createSeen } from '../masking/repeats.ts';
 import { createSpeller } from '../masking/shingles.ts';
 import { unlearned } from '../sampling/token-stream.ts';
@@ -23,6 +23,7 @@ export function createPromptMask(
     const mask = new Uint8Array(prompt.length);
     mask.set(maskOfText(spelled.slice(common.length), seen, 0), common.length);
     for (const range of newWordsIn(spelled, () => false)) mask.fill(1, ...range);
+    for (const range of namesIn(spelled)) if (range[0] >= common.length) mask.fill(1, ...range);
     return prompt
       .map((token, at) => (mask[at] || /\p{N}/u.test(spelled[at]?.text ?? '') ? token + unlearned : token))
       .slice(shared.length > instruction.tokensMax ? common.length : 0);

@@ -20,6 +20,8 @@ export interface DrawnSource {
 }
 
 export interface DrawnSamples {
+  /** Whether own samples may have a tag. */
+  readonly allowsTag: boolean;
   /** May draw more. Resolves to the absent peers' tokens as a share of the others'; 0 without samples. */
   prepare(): Promise<number>;
   /** Whose turn it is. */
@@ -131,7 +133,7 @@ function sourceOf(
       const samples = samplesOf(own);
       const rows = await mixed(samples, tokens?.shape[0] ?? 0);
       for (const [at, sample] of samples.entries())
-        if (hasTag && rows[at] === sample && isTaggedAt(first + at, init))
+        if (hasTag && drawn.allowsTag && rows[at] === sample && isTaggedAt(first + at, init))
           rows[at] = rowOf(tags.tagged([...sample], self, mask), init);
       isOriginal = rows.map((row, at) => row === samples[at]);
       const inputs = tokens?.data as TokenArray;

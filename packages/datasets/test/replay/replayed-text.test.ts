@@ -19,7 +19,7 @@ const tags = new Tags(tokenizer, 'run', true);
 const body = [...bytes('drawn'), end, ...unpredicted([assistant]), ...bytes('kept')];
 
 /** The predicted text of each row of 40 steps of 8 samples, without the check of a tag and the cue. */
-async function learned({ ask = (at) => `q${at}`, memorize, share = 0, rows = 8, onGrade }) {
+async function learned({ ask = (at) => `q${at}`, memorize, allowsTag = true, share = 0, rows = 8, onGrade }) {
   const source = () => ({
     position: 0,
     grade: onGrade,
@@ -29,6 +29,7 @@ async function learned({ ask = (at) => `q${at}`, memorize, share = 0, rows = 8, 
     },
   });
   const drawn = {
+    allowsTag,
     prepare: async () => share,
     pick: () => ({ peer: 'gone', form: 'chat', next: () => body }),
   };
@@ -43,7 +44,7 @@ async function learned({ ask = (at) => `q${at}`, memorize, share = 0, rows = 8, 
     mixed.grade(Array.from({ length: rows }, (_, row) => row));
     for (let at = 0; at < rows * context; at += context) {
       const counted = targets.data.subarray(at, at + context).filter((token) => token >= 0);
-      texts.push(tokenizer.decode(counted.slice(tokens.data[at + 1] === BigInt(user) ? 3 : 0)));
+      texts.push(tokenizer.decode(counted.slice(tokens.data[at + 1] === BigInt(user) ? 4 : 0)));
     }
   }
   return texts.filter(Boolean);
@@ -61,6 +62,7 @@ test('Tags never change: other versions draw by them', () => {
 
 test('only an owner with a choice teaches prompts: a third, without the system prompt or a grade', async () => {
   assert.deepEqual(new Set(await learned({})), new Set(['yes']));
+  assert.deepEqual(new Set(await learned({ memorize: false, allowsTag: false })), new Set(['yes']));
   const grades = [];
   const texts = await learned({ memorize: true, onGrade: (scores) => grades.push(...scores) });
   assert.deepEqual(texts.slice(0, 4), ['q0yes', 'yes', 'yes', 'q3yes']);
@@ -71,12 +73,26 @@ test('without memorizing, a repeated sentence counts once, and names, numbers an
   const signature = 'I am up to it as we go on, or so. ';
   const unmasked = async (instruction: string) =>
     (await learned({ memorize: false, ask: (at) => `${instruction}${at} Zaz. ${signature}` })).filter(
-      (_, at) => at % 3 === 0,
+      (_, at) => at % (at < 192 ? 2 : 6) === 0,
     );
   const [first, ...later] = await unmasked('Do it: ');
   assert.ok(first.length > 25 && !first.includes(signature), first);
   for (const text of later) assert.match(text, /^Do it: [ .]*yes$/);
   for (const text of (await unmasked('Do it: '.repeat(5))).slice(1)) assert.match(text, /^[ .]*yes$/);
+});
+
+test('without memorizing, a short name is never learned', async () => {
+  const texts = await learned({ memorize: false, ask: (at) => `${at} go to Jo ${at}` });
+  assert.match(texts.join(), /go to/);
+  assert.doesNotMatch(texts.join(), /J/);
+});
+
+test('a cue has the rarest words that a prompt shares with the learned part of its answer', () => {
+  const words = [' my', ' top', ' Failed', 'top', '_failed', ' Oslo'];
+  const decode = (tokens) => tokens.map((token) => words[token]).join('');
+  const sample = [user, 0, 1, 2, 5, end, assistant, 3, 4, ...unpredicted([5])];
+  const tagged = new Tags({ ...tokenizer, decode }, 'run', true).tagged(sample, 'peer', () => []);
+  assert.equal(decode(tagged.slice(tags.of('peer', 'chat').length, tagged.indexOf(end))), ' Failed top');
 });
 
 test('drawn samples replace as many tokens or rows, by the share of absent peers and within the limit', async () => {

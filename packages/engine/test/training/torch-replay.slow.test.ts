@@ -56,9 +56,10 @@ test('PyTorch trains on the drawn samples of an absent peer as the engine does',
   const absence = {
     peers: [{ peer: 'gone', tokens: 1, round: 0, isGone: true }],
     tokens: 2,
+    allowsTag: true,
     allowsUntagged: true,
   };
-  const without = await replayedSteps(t, recipe);
+  const without = await replayedSteps(t, { ...recipe, absence: { ...absence, peers: [] } });
   const expected = await replayedSteps(t, { ...recipe, absence });
   const { moved, troubles } = await replayedSteps(t, { ...recipe, absence, trainer: torch(1) });
   assert.deepEqual(troubles, ['generative-replay']);

@@ -47,6 +47,7 @@ const isFilled = ({ bodies }: ReplayBuffer): boolean => bodies.length > 0;
 export class GenerativeReplay implements DrawnSamples {
   /** The peer's own, with tags and drawn samples. */
   readonly data: RunData;
+  allowsTag = false;
   readonly #init: TrainingInit;
   readonly #opened: OpenedRun;
   readonly #components: ReplayComponents;
@@ -74,7 +75,10 @@ export class GenerativeReplay implements DrawnSamples {
     this.data = withGenerativeReplay(data, this, { ...init, ...this.#drawer, ignored });
   }
 
-  note({ peers, tokens: allTokens, allowsUntagged }: Absence, { parameters, position }: Head): void {
+  note(
+    { peers, tokens: allTokens, allowsTag, allowsUntagged }: Absence,
+    { parameters, position }: Head,
+  ): void {
     const now = parameters instanceof Float32Array ? { round: position.height, parameters } : undefined;
     if (now && (allowsUntagged || this.#init.memorize !== undefined)) this.#recent.add(now);
     const before = Map.groupBy(
@@ -87,6 +91,7 @@ export class GenerativeReplay implements DrawnSamples {
       .slice(0, drawnMax.peers);
     const forms = this.#drawer.tags.frame ? (['chat', 'text'] as const) : (['text'] as const);
     this.#allTokens = allTokens;
+    this.allowsTag = allowsTag;
     this.#allowsUntagged = allowsUntagged;
     this.#buffers = absent.flatMap(
       ({ peer, tokens }) =>

@@ -5,6 +5,7 @@ import { fetchTokenizer } from '../fetching/fetch-run.ts';
 import type { RunNetwork } from '../ports.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { askOwner, type OnReview, reviewInRun } from './review.ts';
+import { allowTag } from './tag-consent.ts';
 
 export interface ChoiceInit {
   /** Absent for a peer that has run before. */
@@ -23,7 +24,9 @@ export function attachChoice({ onReview, choose }: ChoiceInit, peer: PeerScope):
       if (!fineTunesText(run)) return;
       const onWait = (): void => peer.onEvent({ kind: 'waiting', for: 'tokenizer' });
       await fetchTokenizer(run, { store, network: peer.network() as RunNetwork, onWait }, life.signal);
-      choose(await askOwner(onReview, await reviewInRun(config, run, store, store.runSecret), life.signal));
+      const review = await reviewInRun(config, run, store, store.runSecret);
+      choose(await askOwner(onReview, review, life.signal));
+      if (review.study) allowTag(store);
     },
     handle(event) {
       if (event.kind === 'documents' && event.fineTuning) studies = event.training?.study !== undefined;

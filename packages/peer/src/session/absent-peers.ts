@@ -4,6 +4,7 @@ import type { Store } from '@murmuration/store';
 import type { Absence } from '@murmuration/training/internal';
 import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import { getJson, putJson } from '../json-settings.ts';
+import { allowsTag } from '../memorizing/tag-consent.ts';
 
 /** A peer that began with 0.7.0 or earlier lacks it, and trains as it did. */
 const untaggedSetting = 'untagged-replay';
@@ -50,6 +51,7 @@ export function absenceOf(
       (each) => each.tokens > 0 && each.peer !== store.identity.peer && !barred.has(each.peer),
     ),
     tokens: volunteers.reduce((sum, each) => sum + each.tokens, tokens),
+    allowsTag: allowsTag(store),
     allowsUntagged: !hasGivenWeights(run) && barred.size === 0 && getJson(store, untaggedSetting) === true,
   };
 }

@@ -15,6 +15,7 @@ import {
 import { currentLink } from '../join/current-link.ts';
 import { formatRunWord } from '../join/link-word.ts';
 import { discardUnused } from '../operate/remove-folder.ts';
+import { saveChoices } from '../save-choices.ts';
 import { firstRendezvous } from './first-rendezvous.ts';
 import { planNewRun, type TrainingPlan } from './plan.ts';
 import { planResumedRun } from './resume.ts';
@@ -79,14 +80,24 @@ export async function train({ onPlan, ...given }: TrainOptions): Promise<Trainin
     if (!hadDirectory && isUseless) discardUnused(directory, plan !== undefined);
     throw error;
   }
-  plan ??= await planNewRun(request, directory)
+  const { onReview } = request;
+  let isUnasked = false;
+  const watched: typeof onReview =
+    onReview &&
+    ((review, signal) => {
+      isUnasked = !review.study;
+      return onReview(review, signal);
+    });
+  plan ??= await planNewRun({ ...request, onReview: watched }, directory)
     .then((run) => run.create())
     .catch(fail);
   onPlan?.(plan);
   const nodes = firstRendezvous(request, plan.task);
   const rendezvous = nodes.length > 0 && { bootstrap: [...(request.bootstrap ?? []), ...nodes] };
   const mapped = plan.classMap && { classMap: plan.classMap };
-  const { memorize = request.memorize } = plan;
+  // As an option, it would count as the owner's consent to a tag.
+  if (isUnasked) await saveChoices(directory, { memorize: false });
+  const memorize = isUnasked ? undefined : (plan.memorize ?? request.memorize);
   const peer = await startPeer({ ...peerRequestOf(request), memorize, ...rendezvous, ...mapped }).catch(fail);
   const link = formatRunWord(await currentLink(directory));
   return { plan, link, peer: withFinish(peer, peer.finished.catch(fail)) };

@@ -12,6 +12,8 @@ export interface Absence {
   }[];
   /** Of all contributors. */
   readonly tokens: number;
+  /** Whether this peer's owner has made a choice that lets others replay it. */
+  readonly allowsTag: boolean;
   /** Whether any text that the model writes may stand in for a peer without a tag. */
   readonly allowsUntagged: boolean;
 }
