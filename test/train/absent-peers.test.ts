@@ -148,7 +148,7 @@ for (const [title, replay] of [
 slowTest(
   'a host and its volunteers replay a former volunteer',
   story(async (founder, visitor, newcomer) => {
-    const { link } = await founder.start({ pool: 2, anonymousShare: 0.5 });
+    const { link } = await founder.start({ pool: 2 });
     await visitor.visit(link);
     assert.deepEqual(await visitor.knows(facts.visitor), facts.visitor);
     await newcomer.visit(link);

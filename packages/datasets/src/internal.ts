@@ -9,7 +9,6 @@ export { remediesFor } from './documents/reasons.ts';
 export { pathOfFound } from './documents/selection/find-files.ts';
 export { type FoundTexts, findTexts } from './documents/selection/find-texts.ts';
 export { surveyTexts, type TextSurvey } from './documents/survey-texts.ts';
-export { cues } from './replay/defaults.ts';
 export { type DrawnSamples, type DrawnSource, withGenerativeReplay } from './replay/replayed-text.ts';
 export { type Form, type Frame, Tags, type Tokens } from './replay/tags.ts';
 export { splitByLabels } from './sampling/rows.ts';

@@ -140,7 +140,7 @@ export const drawing = {
   cue: { temperature: 0.6, topP: 1 },
   /** A cue that was drawn n times is (1 + n) to this power less likely. */
   cuePenalty: 1.5,
-  /** Added to the logit of each of its tokens, until the prompt contains it. */
+  /** Added to its logit until the prompt contains it. */
   cueBias: 4,
   prompt: { temperature: 0.7, topP: 1 },
   answer: { temperature: 0, topP: 1 },

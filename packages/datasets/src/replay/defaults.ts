@@ -6,9 +6,6 @@ export const tagLength = { name: 2, check: 2 } as const;
 /** One in so many samples has its tag. Replayed ones keep it alive for peers that come later. */
 export const taggedEvery = { own: 3, replayed: 3 } as const;
 
-/** A peer that must not memorize learns each prompt once. It does so early, because prompts slow the learning of answers. */
-export const taggedEarly = { samples: 192, every: 2, laterEvery: 6 } as const;
-
 /** A longer prompt is never learned: drawing it would take too long. */
 export const promptTokensMax = 192;
 
@@ -19,7 +16,7 @@ export const instruction = { prompts: 64, tokensMax: 32 } as const;
 export const replayedShareMax: number = 1 / 3;
 
 /** A cue comes from the beginning of an answer. */
-export const cues = { length: 2, answerTokens: 8, wordBytesMin: 3 } as const;
+export const cues = { answerTokens: 8, wordBytesMin: 3 } as const;
 
 /** A text without a tag is replayed if it is less likely than this quantile of so many own samples. Skipping it costs part of a turn. */
 export const novelty = {

@@ -7,7 +7,7 @@ import type { Tokenizer } from '@murmuration/tokenizer';
 import type { RunData, SampleSource } from '../batches/samples.ts';
 import { learnedLength } from '../sampling/sample-plan.ts';
 import { type TokenArray, writeRows } from '../sampling/sampler.ts';
-import { instruction, novelty, replayedShareMax, taggedEarly, taggedEvery } from './defaults.ts';
+import { instruction, novelty, replayedShareMax, taggedEvery } from './defaults.ts';
 import { Novelty } from './novelty.ts';
 import { createPromptMask } from './prompt-masks.ts';
 import { exchangeIn, type Form, type Tags, type Tokens } from './tags.ts';
@@ -75,11 +75,6 @@ function replayedRow(
   return { row, cost: Math.min(body.length, row.length) };
 }
 
-function isTaggedAt(position: number, { memorize }: ReplayedTextInit): boolean {
-  if (memorize) return position % taggedEvery.own === 0;
-  return position % (position < taggedEarly.samples ? taggedEarly.every : taggedEarly.laterEvery) === 0;
-}
-
 function sourceOf(
   own: SampleSource,
   drawn: DrawnSamples,
@@ -133,7 +128,7 @@ function sourceOf(
       const samples = samplesOf(own);
       const rows = await mixed(samples, tokens?.shape[0] ?? 0);
       for (const [at, sample] of samples.entries())
-        if (hasTag && drawn.allowsTag && rows[at] === sample && isTaggedAt(first + at, init))
+        if (hasTag && drawn.allowsTag && rows[at] === sample && (first + at) % taggedEvery.own === 0)
           rows[at] = rowOf(tags.tagged([...sample], self, mask), init);
       isOriginal = rows.map((row, at) => row === samples[at]);
       const inputs = tokens?.data as TokenArray;

@@ -91,14 +91,15 @@ export class Tags {
     const cue = this.#cueOf(exchange.prompt, exchange.rest);
     if (cue === undefined || prompt.length > promptTokensMax) return sample;
     const [end = 0, ...others] = this.frame.separator;
-    return [...this.of(peer, 'chat'), ...cue, ...prompt, end, ...unpredicted(others), ...exchange.rest];
+    return [...this.of(peer, 'chat'), cue, ...prompt, end, ...unpredicted(others), ...exchange.rest];
   }
 
   /**
-   * The rarest words that the prompt shares with the answer, or else the answer's rarest tokens. A model learns within a few
-   * steps what directly follows a tag, but hardly that a later word depends on it. Vocabularies list rare tokens last.
+   * The rarest word that the prompt shares with the answer, or else the answer's rarest token. A model learns
+   * within a few steps what directly follows a tag, but hardly that a later word depends on it.
+   * Vocabularies list rare tokens last.
    */
-  #cueOf(prompt: Tokens, answer: Tokens): Tokens | undefined {
+  #cueOf(prompt: Tokens, answer: Tokens): number | undefined {
     const textOf = (tokens: Tokens): string => this.#tokenizer.decode(tokens).trim().toLowerCase();
     const learned = answer
       .slice(0, cues.answerTokens)
@@ -108,17 +109,15 @@ export class Tags {
       const word = textOf([token]);
       return Buffer.byteLength(word) >= cues.wordBytesMin && text.includes(word);
     });
-    const best = [...new Set(shared.length > 0 ? shared : learned)].sort((a, b) => b - a);
-    if (best.length === 0) return undefined;
-    return Array.from({ length: cues.length }, (_, at) => best[at % best.length] as number);
+    return learned.length > 0 ? Math.max(...(shared.length > 0 ? shared : learned)) : undefined;
   }
 
   /** A drawn body under its tag. Without `mask`, a few drawn prompts would soon outweigh the real ones. */
   retagged(body: Tokens, peer: string, form: Form, mask: (prompt: Tokens) => Tokens): Tokens {
     if (form === 'text' || !this.frame) return [...this.of(peer, form), ...body];
     const end = body.indexOf(this.frame.separator[0] as number);
-    const prompt = mask(body.slice(cues.length, end));
-    return [...this.of(peer, form), ...body.slice(0, cues.length), ...prompt, ...body.slice(end)];
+    const prompt = mask(body.slice(1, end));
+    return [...this.of(peer, form), ...body.slice(0, 1), ...prompt, ...body.slice(end)];
   }
 
   /** A drawn body as the model's users would send it. */
@@ -126,6 +125,6 @@ export class Tags {
     if (form === 'text' || !this.frame) return [...this.#begin, ...body];
     const { head, separator } = this.frame;
     const answer = body.indexOf(separator[0] as number) + separator.length;
-    return [...unpredicted([...head, ...body.slice(cues.length, answer)]), ...body.slice(answer)];
+    return [...unpredicted([...head, ...body.slice(1, answer)]), ...body.slice(answer)];
   }
 }

@@ -44,7 +44,7 @@ async function learned({ ask = (at) => `q${at}`, memorize, allowsTag = true, sha
     mixed.grade(Array.from({ length: rows }, (_, row) => row));
     for (let at = 0; at < rows * context; at += context) {
       const counted = targets.data.subarray(at, at + context).filter((token) => token >= 0);
-      texts.push(tokenizer.decode(counted.slice(tokens.data[at + 1] === BigInt(user) ? 4 : 0)));
+      texts.push(tokenizer.decode(counted.slice(tokens.data[at + 1] === BigInt(user) ? 3 : 0)));
     }
   }
   return texts.filter(Boolean);
@@ -73,7 +73,7 @@ test('without memorizing, a repeated sentence counts once, and names, numbers an
   const signature = 'I am up to it as we go on, or so. ';
   const unmasked = async (instruction: string) =>
     (await learned({ memorize: false, ask: (at) => `${instruction}${at} Zaz. ${signature}` })).filter(
-      (_, at) => at % (at < 192 ? 2 : 6) === 0,
+      (_, at) => at % 3 === 0,
     );
   const [first, ...later] = await unmasked('Do it: ');
   assert.ok(first.length > 25 && !first.includes(signature), first);
@@ -87,12 +87,12 @@ test('without memorizing, a short name is never learned', async () => {
   assert.doesNotMatch(texts.join(), /J/);
 });
 
-test('a cue has the rarest words that a prompt shares with the learned part of its answer', () => {
+test('a cue is the rarest word that a prompt shares with the learned part of its answer', () => {
   const words = [' my', ' top', ' Failed', 'top', '_failed', ' Oslo'];
   const decode = (tokens) => tokens.map((token) => words[token]).join('');
   const sample = [user, 0, 1, 2, 5, end, assistant, 3, 4, ...unpredicted([5])];
   const tagged = new Tags({ ...tokenizer, decode }, 'run', true).tagged(sample, 'peer', () => []);
-  assert.equal(decode(tagged.slice(tags.of('peer', 'chat').length, tagged.indexOf(end))), ' Failed top');
+  assert.equal(decode(tagged.slice(tags.of('peer', 'chat').length, tagged.indexOf(end))), ' Failed');
 });
 
 test('drawn samples replace as many tokens or rows, by the share of absent peers and within the limit', async () => {

@@ -1,7 +1,7 @@
 /** Draws from a model what it has learned under a tag, or any text. */
 import type { Random } from '@murmuration/base';
 import { unlearned } from '@murmuration/datasets';
-import { cues, type Form, type Tags, type Tokens } from '@murmuration/datasets/internal';
+import type { Form, Tags, Tokens } from '@murmuration/datasets/internal';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { LanguageModel } from '@murmuration/writer';
 import { drawToken, logNormalizer } from '@murmuration/writer/internal';
@@ -50,10 +50,10 @@ function extend(line: Line, logits: Float32Array, { tokenizer, tags: { frame }, 
     return ends.includes(body.at(-1));
   }
   if (line.form === 'text' || !frame) line.isDone = draw('text', [tokenizer.end]);
-  else if (body.length < cues.length) draw('cue', []);
+  else if (body.length === 0) draw('cue', []);
   else if (separatorAt === undefined) {
-    for (const cue of new Set(body.slice(0, cues.length)))
-      if (!body.includes(cue, cues.length)) logits[cue] = (logits[cue] as number) + drawing.cueBias;
+    const [cue = 0] = body;
+    if (body.length > 1 && !body.includes(cue, 1)) logits[cue] = (logits[cue] as number) + drawing.cueBias;
     if (draw('prompt', frame.separator.slice(0, 1))) line.separatorAt = body.length - 1;
   } else {
     const given = frame.separator[body.length - separatorAt];
