@@ -140,6 +140,8 @@ export const drawing = {
   cue: { temperature: 0.6, topP: 1 },
   /** A cue that was drawn n times is (1 + n) to this power less likely. */
   cuePenalty: 1.5,
+  /** Below this share of the best cue's probability a token gets the highest penalty, or a large buffer would fill with noise. */
+  cueMinP: 0.02,
   /** Added to its logit until the prompt contains it. */
   cueBias: 4,
   prompt: { temperature: 0.7, topP: 1 },

@@ -22,7 +22,7 @@ export function newWordsIn(spelled: Spelled, seen: Seen): readonly Range[] {
 /** The capitalized words, except one of a single token that begins a line. */
 export function namesIn(spelled: Spelled): readonly Range[] {
   return wordsIn(spelled).filter(([start, end]) => {
-    const word = spelled.slice(start, end).map(({ text }) => text);
+    const word = spelled.slice(start, end).map((each) => each?.text);
     return (word.length > 1 ? /^ ?\p{Lu}\p{Ll}/u : /^ \p{Lu}\p{Ll}/u).test(word.join(''));
   });
 }

@@ -65,7 +65,10 @@ function extend(line: Line, logits: Float32Array, { tokenizer, tags: { frame }, 
 /** A few steps teach a model which cues there are, but not how frequent each is. */
 function withFrequencyPenalty(logits: Float32Array, bodies: readonly ArrayLike<number>[]): Float32Array {
   const counts = Map.groupBy(bodies, (body) => body[0]);
-  return logits.map((logit, cue) => logit - drawing.cuePenalty * Math.log1p(counts.get(cue)?.length ?? 0));
+  const lowest = logits.reduce((a, b) => Math.max(a, b)) + Math.log(drawing.cueMinP);
+  const countOf = (logit: number, cue: number): number =>
+    (logit < lowest ? bodies : counts.get(cue))?.length ?? 0;
+  return logits.map((logit, cue) => logit - drawing.cuePenalty * Math.log1p(countOf(logit, cue)));
 }
 
 /** Yields after each token. The last eighth of the lines is cut short, since all wait for them. */

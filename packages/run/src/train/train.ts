@@ -82,13 +82,13 @@ export async function train({ onPlan, ...given }: TrainOptions): Promise<Trainin
   }
   const { onReview } = request;
   let isUnasked = false;
-  const watched: typeof onReview =
-    onReview &&
-    ((review, signal) => {
+  const watched: Pick<Request, 'onReview'> | undefined = onReview && {
+    onReview(review, signal) {
       isUnasked = !review.study;
       return onReview(review, signal);
-    });
-  plan ??= await planNewRun({ ...request, onReview: watched }, directory)
+    },
+  };
+  plan ??= await planNewRun({ ...request, ...watched }, directory)
     .then((run) => run.create())
     .catch(fail);
   onPlan?.(plan);
