@@ -66,9 +66,9 @@ function ownerIn(world: World, name: string) {
       started.peer.finished.catch(world.fail);
       return { link: started.link, stop: () => own.run(() => started.peer.stop()) };
     },
-    async visit(link: string, options = {}) {
+    async visit(link: string, options = {}, rounds = 24) {
       const peer = await owner.start(options, link);
-      await owner.rounds(24);
+      await owner.rounds(rounds);
       await peer.stop();
     },
     async knows(asked: object) {
@@ -149,7 +149,8 @@ slowTest(
   'a host and its volunteers replay a former volunteer',
   story(async (founder, visitor, newcomer) => {
     const { link } = await founder.start({ pool: 2 });
-    await visitor.visit(link);
+    // With a fifth of the weight, 24 rounds teach its facts but not its tag.
+    await visitor.visit(link, {}, 60);
     assert.deepEqual(await visitor.knows(facts.visitor), facts.visitor);
     await newcomer.visit(link);
     assert.deepEqual([await newcomer.knows(facts.visitor), newcomer.replayed()], [facts.visitor, [1]]);
