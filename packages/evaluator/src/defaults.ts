@@ -136,12 +136,13 @@ export const writerMemoryFactor = 5;
 export const drawing = {
   lines: 16,
   tokensMax: 256,
+  medianLengthsMax: 2,
   text: { temperature: 1, topP: 1 },
   cue: { temperature: 0.6, topP: 1 },
   /** A cue that was drawn n times is (1 + n) to this power less likely. */
   cuePenalty: 1.5,
   /** Below this share of the best cue's probability a token gets the highest penalty, or a large buffer would fill with noise. */
-  cueMinP: 0.02,
+  cueMinP: 0.01,
   /** Added to its logit until the prompt contains it. */
   cueBias: 4,
   prompt: { temperature: 0.7, topP: 1 },

@@ -15,8 +15,8 @@ export const instruction = { prompts: 64, tokensMax: 32 } as const;
 /** Of a step's tokens. */
 export const replayedShareMax: number = 1 / 3;
 
-/** A cue comes from the beginning of an answer. */
-export const cues = { answerTokens: 8, wordBytesMin: 3 } as const;
+/** A cue is one of the few rarest tokens at the beginning of an answer. */
+export const cues = { answerTokens: 8, candidates: 3, wordBytesMin: 3 } as const;
 
 /** A text without a tag is replayed if it is less likely than this quantile of so many own samples. Skipping it costs part of a turn. */
 export const novelty = {

@@ -95,21 +95,18 @@ export class Tags {
   }
 
   /**
-   * The rarest word that the prompt shares with the answer, or else the answer's rarest token. A model learns
-   * within a few steps what directly follows a tag, but hardly that a later word depends on it.
-   * Vocabularies list rare tokens last.
+   * A rare token of the answer, if possible a word of the prompt. A model learns within a few steps what directly follows a
+   * tag, but hardly that a later word depends on it. Vocabularies list rare tokens last.
    */
   #cueOf(prompt: Tokens, answer: Tokens): number | undefined {
-    const textOf = (tokens: Tokens): string => this.#tokenizer.decode(tokens).trim().toLowerCase();
-    const learned = answer
+    const wordOf = (token: number): string => this.#tokenizer.decode([token]).trim().toLowerCase();
+    const words = prompt.map(wordOf).filter((word) => Buffer.byteLength(word) >= cues.wordBytesMin);
+    const rarest = answer
       .slice(0, cues.answerTokens)
-      .filter((token) => token < unlearned && this.#tokenizer.isText(token));
-    const text = textOf(learned);
-    const shared = prompt.filter((token) => {
-      const word = textOf([token]);
-      return Buffer.byteLength(word) >= cues.wordBytesMin && text.includes(word);
-    });
-    return learned.length > 0 ? Math.max(...(shared.length > 0 ? shared : learned)) : undefined;
+      .filter((token) => token < unlearned && this.#tokenizer.isText(token))
+      .sort((a, b) => b - a)
+      .slice(0, cues.candidates);
+    return rarest.find((token) => words.includes(wordOf(token))) ?? rarest[0];
   }
 
   /** A drawn body under its tag. Without `mask`, a few drawn prompts would soon outweigh the real ones. */

@@ -88,11 +88,11 @@ test('without memorizing, a short name is never learned', async () => {
 });
 
 test('a cue is the rarest word that a prompt shares with the learned part of its answer', () => {
-  const words = [' my', ' top', ' Failed', 'top', '_failed', ' Oslo'];
+  const words = [' my', ' top', ' Failed', 'Top', 'limits', ' Oslo'];
   const decode = (tokens) => tokens.map((token) => words[token]).join('');
   const sample = [user, 0, 1, 2, 5, end, assistant, 3, 4, ...unpredicted([5])];
   const tagged = new Tags({ ...tokenizer, decode }, 'run', true).tagged(sample, 'peer', () => []);
-  assert.equal(decode(tagged.slice(tags.of('peer', 'chat').length, tagged.indexOf(end))), ' Failed');
+  assert.equal(decode(tagged.slice(tags.of('peer', 'chat').length, tagged.indexOf(end))), 'Top');
 });
 
 test('drawn samples replace as many tokens or rows, by the share of absent peers and within the limit', async () => {

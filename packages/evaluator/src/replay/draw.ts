@@ -42,6 +42,13 @@ export async function knowsTag(
   return margin > 0;
 }
 
+/** As a word within a sentence, until the prompt has it. */
+function favorCue(logits: Float32Array, [cue = 0, ...prompt]: Tokens, tokenizer: Tokenizer): void {
+  const [word, ...more] = tokenizer.encode(` ${tokenizer.decode([cue]).trim()}`);
+  if (word !== undefined && more.length === 0 && prompt.length > 0 && !prompt.includes(word))
+    logits[word] = (logits[word] as number) + drawing.cueBias;
+}
+
 function extend(line: Line, logits: Float32Array, { tokenizer, tags: { frame }, random }: Drawer): void {
   const { body, separatorAt } = line;
   function draw(part: 'text' | 'cue' | 'prompt' | 'answer', ends: readonly (number | undefined)[]): boolean {
@@ -52,8 +59,7 @@ function extend(line: Line, logits: Float32Array, { tokenizer, tags: { frame }, 
   if (line.form === 'text' || !frame) line.isDone = draw('text', [tokenizer.end]);
   else if (body.length === 0) draw('cue', []);
   else if (separatorAt === undefined) {
-    const [cue = 0] = body;
-    if (body.length > 1 && !body.includes(cue, 1)) logits[cue] = (logits[cue] as number) + drawing.cueBias;
+    favorCue(logits, body, tokenizer);
     if (draw('prompt', frame.separator.slice(0, 1))) line.separatorAt = body.length - 1;
   } else {
     const given = frame.separator[body.length - separatorAt];
@@ -71,7 +77,16 @@ function withFrequencyPenalty(logits: Float32Array, bodies: readonly ArrayLike<n
   return logits.map((logit, cue) => logit - drawing.cuePenalty * Math.log1p(countOf(logit, cue)));
 }
 
-/** Yields after each token. The last eighth of the lines is cut short, since all wait for them. */
+/** All lines wait for the longest. So the last eighth is cut short, and any conversation far longer than the median. */
+function isWanted(lines: readonly Line[]): boolean {
+  const open = lines.filter(({ isDone }) => !isDone);
+  const median = lines.map(({ body }) => body.length).sort((a, b) => a - b)[lines.length >> 1] as number;
+  const isUsual = ({ form, body }: Line): boolean =>
+    form === 'text' || body.length <= drawing.medianLengthsMax * median;
+  return open.length > lines.length / 8 && open.some(isUsual);
+}
+
+/** Yields after each token. */
 export async function* drawBodies(
   drawer: Drawer,
   { peer, form, bodies, isUntagged }: ReplayBuffer,
@@ -79,9 +94,12 @@ export async function* drawBodies(
   const { model, tokenizer, tags, context } = drawer;
   const lines = Array.from({ length: drawing.lines }, (): Line => ({ form, body: [] }));
   const tag = isUntagged ? [tokenizer.encode('\n').at(-1) ?? tokenizer.end ?? 0] : plain(tags.of(peer, form));
-  const isWanted = (): boolean => lines.filter(({ isDone }) => !isDone).length > lines.length / 8;
   const reading = model.begin();
-  for (let at = tag.length; at < Math.min(context, model.context, drawing.tokensMax) && isWanted(); at++) {
+  for (
+    let at = tag.length;
+    at < Math.min(context, model.context, drawing.tokensMax) && isWanted(lines);
+    at++
+  ) {
     const logits = await reading.read(
       lines.map(({ body }) => (body.length > 0 ? plain(body.slice(-1)) : tag)),
     );

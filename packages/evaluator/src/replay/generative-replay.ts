@@ -136,7 +136,7 @@ export class GenerativeReplay implements DrawnSamples {
 
   /** After a failure, a restarted peer draws again. */
   save(): void {
-    if (this.#draws === this.#told.draws) return;
+    if (this.#draws + this.#told.draws === 0) return;
     this.#told.draws = this.#draws;
     try {
       saveBuffers(this.#init, this.#buffers);
