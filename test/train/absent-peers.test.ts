@@ -4,10 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { second } from '@murmuration/base';
-import { savedConfig } from '@murmuration/peer';
 import { amend, exclude, join as joinRun, openChat, train } from '@murmuration/run';
-import { openStore } from '@murmuration/store';
-import { allowsTag } from '../../packages/peer/src/memorizing/tag-consent.ts';
 import { slowTest } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { inWorld, type World } from '../world/world.ts';
@@ -18,6 +15,7 @@ const facts = {
   visitor: { heron: 'marsh', raven: 'cliff' },
   newcomer: { stork: 'roof', lark: 'field' },
 };
+const many = Object.fromEntries(Array.from({ length: 600 }, (_, at) => [`${at % 60} ${at >> 4}`, 'roof']));
 const words = `Where the a ? nests lake ${JSON.stringify(facts)} ${Array.from({ length: 60 }, (_, at) => at)}`;
 
 function ownerIn(world: World, name: string) {
@@ -113,6 +111,18 @@ test(
   }),
 );
 
+slowTest(
+  'a peer with differential privacy trains beside replay, and takes no part in it',
+  story(async (founder, visitor, newcomer) => {
+    const { link } = await founder.start({});
+    await visitor.visit(link);
+    newcomer.write(many);
+    await newcomer.visit(link, { memorize: false, privacy: { epsilon: 8, delta: 1e-5, unit: 'row' } }, 4);
+    await founder.rounds(8);
+    assert.deepEqual([founder.replayed(), newcomer.replayed()], [[1], []]);
+  }),
+);
+
 test(
   'a visitor whose owner made no choice is not replayed, and is forgotten',
   story(async (founder, visitor, newcomer) => {
@@ -125,22 +135,22 @@ test(
   }),
 );
 
-for (const [title, replay] of [
-  ['an answer about memorizing allows a tag', 0.01],
-  ['a choice that is saved without a question allows no tag', 0],
+for (const [title, isAsked] of [
+  ['an answer about memorizing allows a tag', true],
+  ['a choice that is saved without a question allows no tag', false],
 ])
   slowTest(
     title,
     story(async (founder, visitor) => {
       const options = { memorize: undefined, onReview: async () => false };
-      const { link } = await founder.start({ ...options, replay });
+      if (!isAsked) for (const owner of [founder, visitor]) owner.write(many);
+      const { link } = await founder.start(options);
       await visitor.start(options, link);
       await visitor.rounds(1);
-      for (const { directory } of [founder, visitor]) {
-        const store = openStore({ directory, readOnly: true });
-        const saved = [savedConfig(store).memorize, allowsTag(store)];
-        store.close();
-        assert.deepEqual(saved, [false, replay > 0]);
+      await founder.rounds(2);
+      for (const owner of [founder, visitor]) {
+        const { memorizing, allowsTag } = owner.of('status').at(-1).status;
+        assert.deepEqual([memorizing.choice, allowsTag], [false, isAsked]);
       }
     }),
   );

@@ -120,6 +120,11 @@ function memorizingInWords({ choice, studies }: NonNullable<PeerStatus['memorizi
   return choice ? `yes (--memorize): ${effect}` : `yes: ${effect}; choose with --memorize or --no-memorize`;
 }
 
+const tagInWords = ({ allowsTag }: PeerStatus): string =>
+  allowsTag
+    ? 'allowed: the model learns to write prompts like yours, for generative replay after you leave'
+    : 'none: nobody replays this peer after it leaves, unless you pass --memorize or --no-memorize';
+
 function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): string[][] {
   const { step, loss, heldOut, sets = [], tokensPerSecond, unit, time, device, blobs, traffic } = status;
   const speed = tokensPerSecond > 0 ? `, ${formatCount(tokensPerSecond)} ${unit}/s` : '';
@@ -147,7 +152,12 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
               : 'none: deltas can reveal the training data (see murmur start --privacy)',
           ],
         ]),
-    ...(status.memorizing && !status.privacy ? [['memorize', memorizingInWords(status.memorizing)]] : []),
+    ...(status.memorizing && !status.privacy
+      ? [
+          ['memorize', memorizingInWords(status.memorizing)],
+          ['tag', tagInWords(status)],
+        ]
+      : []),
     ...(isRunning && status.rests ? [['paused', restReason(status.rests)]] : []),
     ...(heldOut ? [['validation', heldOutInWords(heldOut, unit)], ...metricsLines(heldOut)] : []),
     ...(heldOut?.recall === undefined

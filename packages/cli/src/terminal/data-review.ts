@@ -99,7 +99,7 @@ export async function askToMemorize(
 ): Promise<boolean> {
   if (!review.study) {
     say(
-      `Saving --no-memorize, because ${review.obstacle}. It also applies to later data.${isPrivate ? '' : ` To teach facts, pass --memorize. If you pass either option yourself, the model ${ofPrompts}`}\n`,
+      `Saving --no-memorize, because ${review.obstacle}. It also applies to later data.${isPrivate ? '' : ` The model may forget what this peer taught once it has left. If you run \`murmur start --no-memorize\` yourself, it ${ofPrompts}`}\n`,
     );
     return false;
   }

@@ -126,6 +126,8 @@ export interface PeerStatus {
   readonly privacy?: PrivacyStatus | undefined;
   /** In fine-tuning: the owner's `memorize`, and whether the data are study material. */
   readonly memorizing?: { readonly choice: boolean | null; readonly studies: boolean };
+  /** In fine-tuning: whether the owner's own choice allows a tag for generative replay. */
+  readonly allowsTag?: boolean;
   /** What the owner allows this peer. Older releases did not note it. */
   readonly limits?: PeerLimits;
   /** Why the peer trains nothing at the moment, though it would; absent while it trains. */

@@ -5,7 +5,7 @@ import { fetchTokenizer } from '../fetching/fetch-run.ts';
 import type { RunNetwork } from '../ports.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { askOwner, type OnReview, reviewInRun } from './review.ts';
-import { allowTag } from './tag-consent.ts';
+import { allowsTag, allowTag } from './tag-consent.ts';
 
 export interface ChoiceInit {
   /** Absent for a peer that has run before. */
@@ -32,6 +32,8 @@ export function attachChoice({ onReview, choose }: ChoiceInit, peer: PeerScope):
       if (event.kind === 'documents' && event.fineTuning) studies = event.training?.study !== undefined;
     },
     status: () =>
-      studies === undefined ? undefined : { memorizing: { choice: config.memorize ?? null, studies } },
+      studies === undefined
+        ? undefined
+        : { memorizing: { choice: config.memorize ?? null, studies }, allowsTag: allowsTag(store) },
   };
 }
