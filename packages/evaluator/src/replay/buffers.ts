@@ -1,7 +1,7 @@
-/** The replay buffers of absent peers, and their file. It is a cache: what it lacks is drawn again. Gzip's checksum detects damage. */
+/** The replay buffers of absent peers, and their file. It is a cache: what it lacks is drawn again. A checksum detects damage. */
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync, gzipSync } from 'node:zlib';
 import { decodeKeptCbor, encodeCbor } from '@murmuration/base';
 import type { Form } from '@murmuration/datasets/internal';
 import { writeWholeFile } from '@murmuration/files';
@@ -32,12 +32,19 @@ type Place = Pick<TrainingInit, 'directory' | 'run' | 'runId'>;
 
 const fileIn = ({ directory }: Pick<Place, 'directory'>): string => join(directory, 'replay-buffers');
 
+const checksumBytes = 32;
+const withChecksum = (content: Uint8Array): Buffer =>
+  Buffer.concat([hash('sha256', content, 'buffer'), content]);
+
 export function readBuffers(directory: string): {
   readonly runId?: string;
   readonly buffers: readonly ReplayBuffer[];
 } {
   try {
-    const { runId, buffers } = decodeKeptCbor(gunzipSync(readFileSync(fileIn({ directory })))) as Stored;
+    const file = readFileSync(fileIn({ directory }));
+    const content = file.subarray(checksumBytes);
+    if (!withChecksum(content).equals(file)) return { buffers: [] };
+    const { runId, buffers } = decodeKeptCbor(content) as Stored;
     const tokensOf = (bytes: Uint8Array): Uint32Array => new Uint32Array(new Uint8Array(bytes).buffer);
     return { runId, buffers: buffers.map((each) => ({ ...each, bodies: each.bodies.map(tokensOf) })) };
   } catch {
@@ -61,7 +68,7 @@ export function saveBuffers(place: Place, buffers: readonly ReplayBuffer[]): voi
       bodies: each.bodies.map(({ buffer }) => new Uint8Array(buffer)),
     })),
   };
-  writeWholeFile(fileIn(place), gzipSync(encodeCbor(stored), { level: 0 }), {
+  writeWholeFile(fileIn(place), withChecksum(encodeCbor(stored)), {
     temporary: `${fileIn(place)}.tmp`,
     mode: 0o600,
   });
