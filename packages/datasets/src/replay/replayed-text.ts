@@ -149,7 +149,13 @@ export const withGenerativeReplay = (
   init: ReplayedTextInit,
 ): RunData => ({
   ...data,
-  source: (order) => sourceOf(data.source(order), drawn, init, promptMaskOf(data, init)),
+  source(order) {
+    let mask: ((prompt: Tokens) => Tokens) | undefined;
+    return sourceOf(data.source(order), drawn, init, (prompt) => {
+      mask ??= promptMaskOf(data, init);
+      return mask(prompt);
+    });
+  },
   tokenFile() {
     const file = data.tokenFile?.();
     return file && init.memorize !== undefined ? { ...file, samples: 'given' } : file;
