@@ -149,11 +149,10 @@ export const drawing = {
   answer: { temperature: 0, topP: 1 },
 } as const;
 
-/** The share of the training time for drawing: a peer's first samples, the later ones, and those without a tag, of which most are skipped. */
+/** The share of the training time for drawing: a peer's first samples, and the later ones. */
 export const drawingTime = {
   first: { share: 0.25, savedSecondsMax: 25 },
   later: { share: 0.12, savedSecondsMax: 3 },
-  untagged: { share: 0.25, savedSecondsMax: 1 },
 } as const;
 
 /** Peers that are replayed, draws for each, and how many of those may be ahead of their use. */

@@ -2,20 +2,16 @@ import { drawingTime } from '../defaults.ts';
 
 export type Purpose = keyof typeof drawingTime;
 
-/** Token buckets of seconds, which training fills. */
+/** Two token buckets of seconds, which training fills. */
 export class DrawingBudget {
-  readonly #saved: Record<Purpose, number> = {
-    first: drawingTime.first.savedSecondsMax,
-    later: 0,
-    untagged: 0,
-  };
+  readonly #saved: Record<Purpose, number> = { first: drawingTime.first.savedSecondsMax, later: 0 };
   #counted = 0;
 
   /** `trainingSeconds` is a total, and includes those that were spent here. */
   earn(trainingSeconds: number): void {
     const seconds = Math.max(0, trainingSeconds - this.#counted);
     this.#counted += seconds;
-    for (const purpose of Object.keys(drawingTime) as Purpose[]) {
+    for (const purpose of ['first', 'later'] as const) {
       const { share, savedSecondsMax } = drawingTime[purpose];
       this.#saved[purpose] = Math.min(savedSecondsMax, this.#saved[purpose] + share * seconds);
     }

@@ -180,9 +180,7 @@ export class GenerativeReplay implements DrawnSamples {
   }
 
   get #purpose(): Purpose {
-    const open = this.#buffers.filter(isOpen);
-    if (open.some(({ draws }) => draws === 0)) return 'first';
-    return open.some(({ isUntagged }) => isUntagged) ? 'untagged' : 'later';
+    return this.#buffers.some((each) => isOpen(each) && each.draws === 0) ? 'first' : 'later';
   }
 
   async #drawInTime(): Promise<void> {
