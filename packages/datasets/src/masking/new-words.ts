@@ -19,7 +19,7 @@ export function newWordsIn(spelled: Spelled, seen: Seen): readonly Range[] {
   );
 }
 
-/** The capitalized words, except one of a single token that begins a line. */
+/** The capitalized words, except one of a single token with no space before it, as at the start of a line. */
 export function namesIn(spelled: Spelled): readonly Range[] {
   return wordsIn(spelled).filter(([start, end]) => {
     const word = spelled.slice(start, end).map((each) => each?.text);
