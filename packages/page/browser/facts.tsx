@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { isolated } from './words.ts';
+import { isolated, type Words } from './words.ts';
 
 /** Names and values, one below the other. */
 export function Facts({
@@ -45,3 +45,17 @@ export const Command = ({ text }: { readonly text: string }): preact.JSX.Element
     ])}
   </code>
 );
+
+/** The command that does the same as a view; nothing in the home screen. */
+export const CommandHint = ({
+  text,
+  words,
+}: {
+  readonly text: string;
+  readonly words: Words;
+}): preact.JSX.Element | null =>
+  words.isHome ? null : (
+    <p class="quiet">
+      {words.texts.do.command}: <Command text={text} />
+    </p>
+  );

@@ -1,17 +1,38 @@
 /** The page's language, and how it writes numbers and times. */
-import { ar } from './texts/ar.ts';
-import { en, type Texts } from './texts/en.ts';
-import { fr } from './texts/fr.ts';
-import { hi } from './texts/hi.ts';
+import { ar, arAtHome } from './texts/ar.ts';
+import { en, enAtHome, type HomeWording, type Texts } from './texts/en.ts';
+import { fr, frAtHome } from './texts/fr.ts';
+import { hi, hiAtHome } from './texts/hi.ts';
 
 export const languages: Readonly<Record<string, Texts>> = { en, fr, hi, ar };
+
+const homeWordings: Readonly<Record<string, HomeWording>> = {
+  en: enAtHome,
+  fr: frAtHome,
+  hi: hiAtHome,
+  ar: arAtHome,
+};
+
+function reworded(texts: Texts, { noKey, lost, ...groups }: HomeWording): Texts {
+  const names = Object.keys(groups) as (keyof typeof groups)[];
+  return {
+    ...texts,
+    noKey,
+    lost,
+    ...Object.fromEntries(names.map((name) => [name, { ...texts[name], ...groups[name] }])),
+  };
+}
 
 type Facts = Readonly<Record<string, string | number>>;
 type Forms = string | (Partial<Record<Intl.LDMLPluralRule, string>> & { readonly other: string });
 
 export interface Words {
   readonly language: string;
+  /** Whether the dashboard is in the home screen, where no message names a flag or a command. */
+  readonly isHome: boolean;
   readonly texts: Texts;
+  /** An English remark of the peer. In the home screen it lacks its later clauses that name a flag. */
+  remark(text: string): string;
   /** Fills a text in; `count` chooses among its forms. */
   say(forms: Forms, facts?: Facts): string;
   /** `1.2K`. */
@@ -48,8 +69,9 @@ const unitOf = (seconds: number): (typeof units)[number] =>
 
 const bytesUnits = ['byte', 'kilobyte', 'megabyte', 'gigabyte', 'terabyte'] as const;
 
-export function wordsOf(language: string): Words {
-  const texts = languages[language] ?? en;
+export function wordsOf(language: string, isHome = false): Words {
+  const usual = languages[language] ?? en;
+  const texts = isHome ? reworded(usual, homeWordings[language] ?? enAtHome) : usual;
   const plural = new Intl.PluralRules(language);
   const compact = new Intl.NumberFormat(language, { notation: 'compact', maximumSignificantDigits: 3 });
   const relative = new Intl.RelativeTimeFormat(language, { numeric: 'auto' });
@@ -74,7 +96,9 @@ export function wordsOf(language: string): Words {
   };
   return {
     language,
+    isHome,
     texts,
+    remark: (text) => (isHome ? text.replace(/[,;][^,;]* --[a-z][^,;]*/g, '') : text),
     say,
     count: (value) => compact.format(value),
     number: (value) => whole.format(value),

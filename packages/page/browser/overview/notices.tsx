@@ -86,6 +86,15 @@ function invitations(finding: Finding, store: string): readonly string[] {
   return peers.map((peer) => `murmur invite ${peer}${own === 'guest' ? '' : ` --store ${asWord(store)}`}`);
 }
 
+/** Whether training rests because of a pause or a limit. */
+const isOwnersChoice = (finding: Finding): boolean =>
+  finding.kind === 'resting' &&
+  !['budget-spent', 'recites', 'deltas-expire', 'file-held'].includes(finding.reason);
+
+/** The home screen has a box of its own for these. */
+const isAskedAtHome = (finding: Finding): boolean =>
+  finding.kind === 'amendment' && ['consent', 'link', 'choice'].includes(finding.pending?.needs ?? '');
+
 /** The command that helps, or says more. */
 function remedyOf(finding: Finding, store: string): string | undefined {
   const on = `--store ${asWord(store)}`;
@@ -109,8 +118,7 @@ function remedyOf(finding: Finding, store: string): string | undefined {
     case 'held':
       return `murmur chat ${on}`;
     case 'resting':
-      if (['budget-spent', 'recites', 'deltas-expire', 'file-held'].includes(finding.reason))
-        return `murmur status ${on}`;
+      if (!isOwnersChoice(finding)) return `murmur status ${on}`;
       return `murmur ${finding.reason === 'paused' ? 'resume' : 'limits'} ${on}`;
     default:
       return undefined;
@@ -167,12 +175,18 @@ export function Notices(props: ViewProps): preact.JSX.Element {
     status?.outcome?.recitation?.hasStopped ||
     all.some(({ kind }) => kind === 'damaged' || kind === 'low-recall');
   // Good news is stale once the connection is lost, and misleading beside a warning or before the first round.
-  const findings = found.filter(({ kind, weight }) =>
-    heard.problem || isUnready ? weight !== 'good' : kind !== 'well' || (warnings.length === 0 && round > 0),
-  );
+  const findings = found
+    .filter((finding) => !(words.isHome && isAskedAtHome(finding)))
+    .filter(({ kind, weight }) =>
+      heard.problem || isUnready
+        ? weight !== 'good'
+        : kind !== 'well' || (warnings.length === 0 && round > 0),
+    );
   const goesOn = !findings.some(({ kind }) => kind === 'stalled' || kind === 'alone');
   const commandsOf = (finding: Finding): readonly string[] =>
-    store ? [remedyOf(finding, store) ?? [], waysOn(finding, store), invitations(finding, store)].flat() : [];
+    store && !words.isHome
+      ? [remedyOf(finding, store) ?? [], waysOn(finding, store), invitations(finding, store)].flat()
+      : [];
   return (
     <div aria-live="polite">
       {findings.map((finding) => (
@@ -183,6 +197,7 @@ export function Notices(props: ViewProps): preact.JSX.Element {
               {words.texts.now.waitsFor} {listed(finding.peers, peers)}
             </p>
           )}
+          {words.isHome && isOwnersChoice(finding) && <p>{words.texts.findings.inActions}</p>}
           {commandsOf(finding).map((command) => (
             <div key={command}>
               <Command text={command} />

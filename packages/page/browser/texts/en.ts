@@ -55,6 +55,7 @@ export const en = {
     privacy: 'Only peers with {privacy} can train in this run.',
     stalled: 'No round has been certified{since}.',
     resting: 'Training is paused: {reason}. This peer still votes.',
+    inActions: 'You can change that in the tab “Actions”.',
     held: 'An evaluation result after round {round} is outside a limit that the founders set. Training continues, but releases are on hold until the founders review the model.',
     unreachable:
       'This peer is not reachable from the internet, probably because of NAT or a firewall. To accept inbound connections, forward port {port} on your router to this machine.',
@@ -64,6 +65,16 @@ export const en = {
     back: 'Rolled back to round {round}',
     excluded: 'Excluded: {peers}',
     newSecret: 'New secret: earlier links stopped working',
+    lost: 'This peer loses its certified rounds {from} to {to}. Save the model first if you need it.',
+    lostOne: 'This peer loses its certified round {to}. Save the model first if you need it.',
+    consent: {
+      founders: 'The founders change. They decide who receives your model updates.',
+      spares: 'The spare keys change. Their holders can sign in place of a founder.',
+      invitationSignatures: 'The number of founders who must sign an invitation changes.',
+      weights: 'The weighting of peers changes. The other peers can see about how much data you have.',
+      privacy: 'The run’s rule on differential privacy changes.',
+      rule: 'A rule of the run changes. Ask the founders what that means for your data.',
+    },
     needs: {
       signatures:
         'The amendment takes effect once the peers of the other signing founders are online. Rounds until then are lost.',
@@ -501,3 +512,57 @@ type Widened<T> = T extends string
 
 /** What a file of another language has. */
 export type Texts = Widened<Omit<typeof en, 'direction'>> & { readonly direction: 'ltr' | 'rtl' };
+
+/** What replaces those texts in the home screen, whose users have no terminal. */
+export const enAtHome = {
+  noKey: 'The key in this address is missing or out of date. Open Murmuration again.',
+  lost: 'The connection was lost, and this page is retrying. If that lasts, open Murmuration again.',
+  findings: {
+    reopen:
+      'If the missing members are gone for good, the run can be recovered without them. That needs a terminal: see docs/guides/quorum-recovery.md in the manual.',
+    anew: 'If the missing members are gone for good, a new run can continue from the shared model. That needs a terminal: see docs/guides/quorum-recovery.md in the manual.',
+    privacy: 'Only peers that choose “Differential privacy” can train in this run.',
+  },
+  noTrainer: {
+    invite:
+      'A founder can make a peer with data a member. That needs a terminal: see docs/guides/membership.md in the manual.',
+    ask: 'This peer is a guest, and its deltas count only beside a member’s. If the founder has no data, send it your peer ID from the tab “This peer”, and ask for an invitation as a member. That needs a terminal: see docs/guides/membership.md in the manual.',
+  },
+  reasons: {
+    recites:
+      'the model has begun to recite your text; under “Change files”, add more text, or allow reciting with “Facts, word for word”',
+  },
+  study: {
+    ended:
+      'The study is complete, and you can view its results. That needs a terminal: see docs/guides/multi-center-studies.md in the manual.',
+  },
+  pools: {
+    prove: 'From your hosts’ signed receipts.',
+  },
+  edition: {
+    notOffered:
+      'The part {part} is not in the model. Its founder can add it. That needs a terminal: see docs/guides/parts.md in the manual.',
+  },
+  warnings: {
+    guest:
+      'The weight of guests is capped. A founder can make it a member. That needs a terminal: see docs/guides/membership.md in the manual.',
+    'long-conversations':
+      '{count} of your {of} conversations do not fit the context of {context} tokens, so the model does not see them whole. Shorten them, then stop the run and start it again.',
+    damaged:
+      "The model is damaged: it kept only {share} of the base model's confident predictions. Try a new run with another model, or with gentler training settings. Changing those settings needs a terminal: see docs/guides/learning-from-documents.md in the manual.",
+    'low-recall':
+      'The model has learned little of your data: its recall is only {share}. Check the sample passages under “Change files”, or start a new run with a larger model.',
+    'loss-rising':
+      'The validation loss has risen from {best} after round {round} to {latest}. The model may be overfitting. Add text under “Change files”, or stop the run.',
+  },
+  do: {
+    inviteHow:
+      'Anyone with this link can read the model and change it by training. Send it only to people you trust. They open Murmuration and paste it into their home screen.',
+    reachHow:
+      '{reach}: the run has no known public address. Setting one needs a terminal: see docs/guides/networking-nat.md in the manual.',
+    leaveHow:
+      'Notifies the other peers, so that they do not wait for this peer. The run stays on this machine until you delete it on the home screen.',
+  },
+} as const;
+
+export type HomeWording = Widened<typeof enAtHome>;

@@ -1,4 +1,4 @@
-import type { Texts } from './en.ts';
+import type { HomeWording, Texts } from './en.ts';
 
 export const fr: Texts = {
   name: 'Français',
@@ -52,6 +52,7 @@ export const fr: Texts = {
     privacy: 'Seuls les pairs avec {privacy} peuvent entraîner ce modèle.',
     stalled: "Aucun tour n'a été certifié{since}.",
     resting: "L'entraînement est en pause : {reason}. Ce pair continue de voter.",
+    inActions: 'Vous pouvez changer cela dans l’onglet « Actions ».',
     held: "Un résultat d'évaluation après le tour {round} est hors d'une limite fixée par les fondateurs. L'entraînement continue, mais les publications sont suspendues jusqu'à l'examen du modèle par les fondateurs.",
     unreachable:
       "Ce pair n'est pas joignable depuis Internet, sans doute à cause d'un NAT ou d'un pare-feu. Pour accepter les connexions entrantes, redirigez le port {port} de votre routeur vers cette machine.",
@@ -61,6 +62,17 @@ export const fr: Texts = {
     back: 'Retour au tour {round}',
     excluded: 'Exclus : {peers}',
     newSecret: 'Nouveau secret : les anciens liens ne fonctionnent plus',
+    lost: 'Ce pair perd ses tours certifiés {from} à {to}. Enregistrez d’abord le modèle si vous en avez besoin.',
+    lostOne: 'Ce pair perd son tour certifié {to}. Enregistrez d’abord le modèle si vous en avez besoin.',
+    consent: {
+      founders: 'Les fondateurs changent. Ils décident qui reçoit vos mises à jour du modèle.',
+      spares: 'Les clés de secours changent. Leurs détenteurs peuvent signer à la place d’un fondateur.',
+      invitationSignatures: 'Le nombre de fondateurs qui doivent signer une invitation change.',
+      weights:
+        'La pondération des pairs change. Les autres pairs peuvent voir à peu près combien de données vous avez.',
+      privacy: 'La règle de confidentialité différentielle change.',
+      rule: 'Une règle de l’entraînement change. Demandez aux fondateurs ce que cela implique pour vos données.',
+    },
     needs: {
       signatures:
         'L’amendement prend effet quand les pairs des autres fondateurs signataires sont en ligne. Les tours d’ici là sont perdus.',
@@ -500,5 +512,57 @@ export const fr: Texts = {
       "Prévient les autres pairs, pour qu'ils n'attendent pas ce pair. Le répertoire de données est conservé. Pour le supprimer, lancez la commande avec --delete.",
     sure: 'Oui, quitter',
     left: "Ce pair quitte l'entraînement. Il s'arrête automatiquement dès que les autres ne dépendent plus de lui, en général après un ou deux tours.",
+  },
+};
+
+export const frAtHome: HomeWording = {
+  noKey: 'La clé de cette adresse est absente ou périmée. Ouvrez à nouveau Murmuration.',
+  lost: 'La connexion est perdue, et cette page tente de la rétablir. Si cela dure, ouvrez à nouveau Murmuration.',
+  findings: {
+    reopen:
+      'Si les membres absents sont partis définitivement, l’entraînement peut être rétabli sans eux. Cela demande un terminal : voir docs/guides/quorum-recovery.md dans le manuel.',
+    anew: 'Si les membres absents sont partis définitivement, un nouvel entraînement peut repartir du modèle partagé. Cela demande un terminal : voir docs/guides/quorum-recovery.md dans le manuel.',
+    privacy:
+      'Seuls les pairs qui choisissent « Confidentialité différentielle » peuvent entraîner ce modèle.',
+  },
+  noTrainer: {
+    invite:
+      'Un fondateur peut faire d’un pair avec des données un membre. Cela demande un terminal : voir docs/guides/membership.md dans le manuel.',
+    ask: 'Ce pair est un invité, et ses deltas ne comptent qu’avec celui d’un membre. Si le fondateur n’a pas de données, envoyez-lui votre identifiant (onglet « Ce pair »), et demandez une invitation comme membre. Cela demande un terminal : voir docs/guides/membership.md dans le manuel.',
+  },
+  reasons: {
+    recites:
+      'le modèle commence à réciter votre texte ; dans « Modifier les fichiers », ajoutez du texte, ou autorisez-le avec « Faits, mot pour mot »',
+  },
+  study: {
+    ended:
+      'L’étude est terminée, et vous pouvez afficher ses résultats. Cela demande un terminal : voir docs/guides/multi-center-studies.md dans le manuel.',
+  },
+  pools: {
+    prove: 'D’après les reçus signés de vos hôtes.',
+  },
+  edition: {
+    notOffered:
+      'La partie {part} n’est pas dans le modèle. Son fondateur peut l’ajouter. Cela demande un terminal : voir docs/guides/parts.md dans le manuel.',
+  },
+  warnings: {
+    guest:
+      'Le poids des invités est plafonné. Un fondateur peut en faire un membre. Cela demande un terminal : voir docs/guides/membership.md dans le manuel.',
+    'long-conversations':
+      '{count} de vos {of} conversations dépassent le contexte de {context} tokens : le modèle ne les voit pas en entier. Raccourcissez-les, puis arrêtez et redémarrez l’entraînement.',
+    damaged:
+      'Le modèle est dégradé : il ne conserve que {share} des prédictions sûres du modèle de base. Essayez un nouvel entraînement avec un autre modèle, ou des réglages plus doux. Modifier ces réglages demande un terminal : voir docs/guides/learning-from-documents.md dans le manuel.',
+    'low-recall':
+      'Le modèle a peu appris de vos données : son rappel n’est que de {share}. Vérifiez les extraits dans « Modifier les fichiers », ou créez un entraînement avec un modèle plus grand.',
+    'loss-rising':
+      'La perte de validation est montée de {best} après le tour {round} à {latest}. Le modèle est peut-être en surapprentissage. Ajoutez du texte dans « Modifier les fichiers », ou arrêtez l’entraînement.',
+  },
+  do: {
+    inviteHow:
+      'Toute personne qui a ce lien peut lire le modèle et le modifier en l’entraînant. Ne l’envoyez qu’à des personnes de confiance. Elles ouvrent Murmuration et le collent dans leur écran d’accueil.',
+    reachHow:
+      '{reach} : aucune adresse publique n’est connue pour cet entraînement. En indiquer une demande un terminal : voir docs/guides/networking-nat.md dans le manuel.',
+    leaveHow:
+      'Prévient les autres pairs, pour qu’ils n’attendent pas ce pair. L’entraînement reste sur cette machine jusqu’à ce que vous le supprimiez sur l’écran d’accueil.',
   },
 };

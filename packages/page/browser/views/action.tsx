@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { ActionError } from '../connection.ts';
-import { Command, Said } from '../facts.tsx';
+import { CommandHint, Said } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
 
 /** What must be said before something is done. */
@@ -106,9 +106,7 @@ export function Action(props: ActionProps): preact.JSX.Element {
           {texts.do.cancel}
         </button>
       )}
-      <p class="quiet">
-        {texts.do.command}: <Command text={command} />
-      </p>
+      <CommandHint text={command} words={words} />
       <div aria-live="polite">
         {isBusy && busy && (
           <p>

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { asWord, Command, Said } from '../facts.tsx';
+import { asWord, Command, CommandHint, Said } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
 import { QrCode } from './qr-code.tsx';
 
@@ -9,7 +9,8 @@ interface Invitation {
 }
 
 /** The run's link as text and as a QR code. */
-export function Invite({ heard, words: { texts, say }, connection }: ViewProps): preact.JSX.Element | null {
+export function Invite({ heard, words, connection }: ViewProps): preact.JSX.Element | null {
+  const { texts, say } = words;
   const [answer, show] = useState<Invitation | Error>();
   const [isCopied, note] = useState(false);
   useEffect(() => void connection.act<Invitation>('invite', {}).then(show, show), [connection]);
@@ -25,9 +26,11 @@ export function Invite({ heard, words: { texts, say }, connection }: ViewProps):
   return (
     <>
       <p>{texts.do.inviteHow}</p>
-      <p>
-        <Command text="murmur join LINK --data FILE --nickname NAME" />
-      </p>
+      {!words.isHome && (
+        <p>
+          <Command text="murmur join LINK --data FILE --nickname NAME" />
+        </p>
+      )}
       <code class="link">{link}</code>
       {/* Browsers offer no clipboard to a page that came over a network without encryption. */}
       {isSecureContext && (
@@ -41,9 +44,7 @@ export function Invite({ heard, words: { texts, say }, connection }: ViewProps):
           {say(texts.do.reachHow, { reach: texts.do.reach[reach as keyof typeof texts.do.reach] })}
         </p>
       )}
-      <p class="quiet">
-        {texts.do.command}: <Command text={`murmur link --store ${asWord(heard.picture.store ?? '')}`} />
-      </p>
+      <CommandHint text={`murmur link --store ${asWord(heard.picture.store ?? '')}`} words={words} />
     </>
   );
 }

@@ -1,6 +1,6 @@
 import type { PolicyReport, SentSums } from '@murmuration/run';
 import { useEffect, useState } from 'preact/hooks';
-import { asWord, Command } from '../facts.tsx';
+import { asWord, CommandHint } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
 
 /** What the folder's policy says, one rule a line, as a terminal would have it. */
@@ -40,7 +40,7 @@ function Sent({ sums, words }: Pick<ViewProps, 'words'> & { readonly sums: SentS
         {kinds.map((sum) => (
           <tr key={sum.kind}>
             <th scope="row" lang="en" dir="ltr">
-              {sum.kind} <span class="quiet more">{sum.what}</span>
+              {sum.kind} <span class="quiet more">{words.remark(sum.what)}</span>
             </th>
             <td>{count(sum.times)}</td>
             <td>{bytes(sum.bytes)}</td>
@@ -55,7 +55,7 @@ function Sent({ sums, words }: Pick<ViewProps, 'words'> & { readonly sums: SentS
 /** What has left the peer, and what it may do. */
 export function Leaving(props: ViewProps): preact.JSX.Element {
   const { words, heard } = props;
-  const { leaving, do: actions } = words.texts;
+  const { leaving } = words.texts;
   const sums = useAnswer<SentSums>(props, 'sent');
   const policy = useAnswer<Policy>(props, 'policy');
   const on = `--store ${asWord(heard.picture.store ?? '')}`;
@@ -70,17 +70,13 @@ export function Leaving(props: ViewProps): preact.JSX.Element {
               <li key={rule}>{rule}</li>
             ))}
           </ul>
-          <p class="quiet">
-            {actions.command}: <Command text={`murmur policy ${on}`} />
-          </p>
+          <CommandHint text={`murmur policy ${on}`} words={words} />
         </article>
       )}
       {sums && sums.kinds.length > 0 && (
         <>
           <Sent sums={sums} words={words} />
-          <p class="quiet">
-            {actions.command}: <Command text={`murmur sent ${on}`} />
-          </p>
+          <CommandHint text={`murmur sent ${on}`} words={words} />
         </>
       )}
     </>

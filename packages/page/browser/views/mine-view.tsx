@@ -22,7 +22,7 @@ function DeviceInWords({ device, words }: Pick<ViewProps, 'words'> & { readonly 
       {name === 'cpu' ? mine.processor : say(mine.graphics, { name })} · {why}
       {wish !== name && (
         <p class="quiet" lang="en" dir="ltr">
-          <Said text={reason} />
+          <Said text={words.remark(reason)} />
         </p>
       )}
     </>
@@ -41,9 +41,11 @@ function TrainerInWords({ trainer, words }: Pick<ViewProps, 'words'> & { readonl
       {stopped && (
         <>
           {` · ${say(texts.mine.startedAgain, { time: time(stopped.timeMs) })}`}
-          <p class="quiet" lang="en" dir="ltr">
-            <Said text={stopped.reason} />
-          </p>
+          {!words.isHome && (
+            <p class="quiet" lang="en" dir="ltr">
+              <Said text={stopped.reason} />
+            </p>
+          )}
         </>
       )}
     </>

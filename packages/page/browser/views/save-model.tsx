@@ -39,7 +39,7 @@ export function SaveModel(props: ViewProps): preact.JSX.Element | null {
       done={({ path = '', round = '', next }) => (
         <div class="finding good">
           <p>{say(texts.do.saved, { path, round })}</p>
-          {next && <Command text={next} />}
+          {next && !props.words.isHome && <Command text={next} />}
         </div>
       )}
     >
