@@ -34,6 +34,7 @@ export {
   type DataReview,
   noReplay,
   reviewData,
+  reviewInRun,
 } from './memorizing/review.ts';
 export { type Outcome, outcomeOf } from './outcome.ts';
 export { saveConfig } from './peer-config.ts';
@@ -42,6 +43,7 @@ export { checkHostData } from './pool/check-pool.ts';
 export { volunteersIn } from './pool/pool-ports.ts';
 export { type Ports, withPorts } from './ports.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
+export { stateFolder } from './privacy/ledger-folder.ts';
 export { protectedAmong } from './privacy/protected-data.ts';
 export { protectionWarnings, whyDataAreProtected } from './privacy/why-protected.ts';
 export { bestReplay } from './releases/best-replay.ts';

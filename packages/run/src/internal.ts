@@ -5,6 +5,8 @@ export { temperatureDefault } from './use/use-model.ts';
 /** They load the runtime. */
 export const chatOperations = (): Promise<typeof import('./chat/model-chat.ts')> =>
   import('./chat/model-chat.ts');
+export const reviewOperations = (): Promise<typeof import('./review/operations.ts')> =>
+  import('./review/operations.ts');
 export { summedDataOf } from '@murmuration/secure';
 export { checkReceiptFile } from './audit/proof-file.ts';
 export { proveReceipts } from './audit/prove-receipts.ts';
@@ -25,6 +27,10 @@ export { flagOf, type NamedWeights, type RunSettings } from './create/settings.t
 export { knownOf, type TrainingOptions, trainingRequest } from './create/training-request.ts';
 export { outcomeWarnings } from './monitor/outcome-warnings.ts';
 export { stopHolder } from './operate/stop-peer.ts';
+export type { OfferedModel } from './review/offered-models.ts';
+export type { ReviewedFile } from './review/review-files.ts';
+export type { StartReview } from './review/review-start.ts';
+export type { StartForm } from './review/start-form.ts';
 export { startPeer } from './train/open-training.ts';
 export { savedData } from './train/saved-data.ts';
 export { resultSections } from './use/all-sites/result-sections.ts';

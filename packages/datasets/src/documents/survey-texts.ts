@@ -1,11 +1,12 @@
 import { statSync } from 'node:fs';
 import { type DataSettings, dataSettingsOf } from '@murmuration/base';
+import type { ReadingOptions } from './formats/reading.ts';
 import { readFound } from './read-texts.ts';
 import type { DocumentsReport } from './report.ts';
 import { surveyedBytesMax } from './selection/defaults.ts';
-import { isFilePath } from './selection/find-files.ts';
-import { findTexts } from './selection/find-texts.ts';
-import type { TextTaker } from './text-taker.ts';
+import { isFilePath, pathOfFound } from './selection/find-files.ts';
+import { type FoundTexts, findTexts } from './selection/find-texts.ts';
+import type { ReadFile, TextTaker } from './text-taker.ts';
 
 /** What an owner should know before a start. */
 export interface TextSurvey extends Pick<DocumentsReport, 'findings' | 'findingCounts' | 'warnings'> {
@@ -13,26 +14,47 @@ export interface TextSurvey extends Pick<DocumentsReport, 'findings' | 'findingC
   readonly uncheckedFiles?: number;
 }
 
-const forgetful: TextTaker = { recall: () => undefined, take() {}, keep: () => 0, drop() {} };
+interface FileSurvey extends DocumentsReport {
+  readonly read: readonly ReadFile[];
+  /** The paths of the files beyond `bytesMax`. */
+  readonly unchecked: readonly string[];
+}
+
+export async function surveyFiles(
+  found: FoundTexts,
+  options: ReadingOptions,
+  bytesMax: number,
+): Promise<FileSurvey> {
+  let bytes = 0;
+  const { files = [], unchecked = [] } = Object.groupBy(found.files, (file) => {
+    const size = (isFilePath(file) ? statSync(file, { throwIfNoEntry: false }) : file)?.size ?? 0;
+    if (bytes + size > bytesMax) return 'unchecked';
+    bytes += size;
+    return 'files';
+  });
+  const read: ReadFile[] = [];
+  const taker: TextTaker = {
+    recall: () => undefined,
+    take() {},
+    keep(file) {
+      read.push(file);
+      return 0;
+    },
+    drop() {},
+  };
+  const report = await readFound({ ...found, files, bytes }, taker, options);
+  return { ...report, read, unchecked: unchecked.map(pathOfFound) };
+}
 
 export async function surveyTexts(paths: readonly string[], settings: DataSettings): Promise<TextSurvey> {
-  const found = findTexts(paths, settings);
-  let bytes = 0;
-  const files = found.files.filter((file) => {
-    const size = (isFilePath(file) ? statSync(file, { throwIfNoEntry: false }) : file)?.size ?? 0;
-    const fits = bytes + size <= surveyedBytesMax;
-    if (fits) bytes += size;
-    return fits;
-  });
-  const { findings, findingCounts, warnings } = await readFound(
-    { ...found, files, bytes },
-    forgetful,
+  const { findings, findingCounts, warnings, unchecked } = await surveyFiles(
+    findTexts(paths, settings),
     dataSettingsOf(settings),
+    surveyedBytesMax,
   );
-  const uncheckedFiles = found.files.length - files.length;
   return {
     ...(findings && findingCounts && { findings, findingCounts }),
     ...(warnings && { warnings }),
-    ...(uncheckedFiles > 0 && { uncheckedFiles }),
+    ...(unchecked.length > 0 && { uncheckedFiles: unchecked.length }),
   };
 }

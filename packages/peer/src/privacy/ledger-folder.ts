@@ -16,7 +16,7 @@ export function privacyLedger(
 }
 
 /** Where programs of this system keep what must last. */
-function stateFolder(env: NodeJS.ProcessEnv, platform: NodeJS.Platform, home: string): string {
+export function stateFolder(env: NodeJS.ProcessEnv, platform: NodeJS.Platform, home: string): string {
   if (platform === 'win32') return env.LOCALAPPDATA || join(home, 'AppData', 'Local');
   if (platform === 'darwin') return join(home, 'Library', 'Application Support');
   return env.XDG_STATE_HOME || join(home, '.local', 'state');

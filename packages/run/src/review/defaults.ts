@@ -1,0 +1,14 @@
+import { MiB } from '@murmuration/base';
+
+/** The common choice in published DP-SGD, for which the private recipe was tuned. */
+export const usualGuarantee = { epsilon: 8, delta: 1e-6, unit: 'document' } as const;
+
+/** Their list has about 20 MB. */
+export const listedFilesMax = 200_000;
+/** Under a minute of reading. Further files are listed, but not opened. */
+export const checkedBytesMax: number = 256 * MiB;
+
+export const sampled = { passages: 3, characters: 300 } as const;
+
+/** Of English text; other scripts have fewer. */
+export const bytesPerToken = 4;

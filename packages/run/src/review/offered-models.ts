@@ -1,0 +1,53 @@
+import { machineMemory, memoryShareMax } from '@murmuration/machine';
+import { unknownData } from '../train/recipes/defaults.ts';
+import { planRun } from '../train/recipes/fine-tuning-plan.ts';
+import { typicalModel } from './typical-model.ts';
+
+/** Chat models under Apache 2.0 that download without an account, the fastest first. */
+const models = [
+  {
+    name: 'HuggingFaceTB/SmolLM2-135M-Instruct',
+    weights: 135e6,
+    vocabulary: 49_152,
+    downloadBytes: 0.27e9,
+    isMultilingual: false,
+  },
+  {
+    name: 'HuggingFaceTB/SmolLM2-360M-Instruct',
+    weights: 362e6,
+    vocabulary: 49_152,
+    downloadBytes: 0.73e9,
+    isMultilingual: false,
+  },
+  {
+    name: 'Qwen/Qwen3-0.6B',
+    weights: 596e6,
+    vocabulary: 151_936,
+    downloadBytes: 1.5e9,
+    isMultilingual: true,
+  },
+  {
+    name: 'Qwen/Qwen3-1.7B',
+    weights: 1_721e6,
+    vocabulary: 151_936,
+    downloadBytes: 4.1e9,
+    isMultilingual: true,
+  },
+];
+
+export interface OfferedModel {
+  readonly name: string;
+  readonly downloadBytes: number;
+  readonly memoryBytes: number;
+  readonly isMultilingual: boolean;
+}
+
+/** Those that this machine can fine-tune. */
+export const offeredModels = (machineBytes: number = machineMemory().bytes): readonly OfferedModel[] =>
+  models
+    .map(({ weights, vocabulary, ...offer }) => {
+      const model = typicalModel(weights, vocabulary);
+      const { memoryBytes } = planRun({ model, data: unknownData, threads: 1, machineBytes, given: {} });
+      return { ...offer, memoryBytes };
+    })
+    .filter(({ memoryBytes }) => memoryBytes <= memoryShareMax * machineBytes);

@@ -1,0 +1,3 @@
+export { offeredModels } from './offered-models.ts';
+export { reviewStart } from './review-start.ts';
+export { savedForm, startWith } from './start-form.ts';

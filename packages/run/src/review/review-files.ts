@@ -1,0 +1,108 @@
+import { existsSync } from 'node:fs';
+import type { DataSettings } from '@murmuration/base';
+import { DocumentsError, noText } from '@murmuration/datasets';
+import { findTexts, surveyFiles, type TextSurvey } from '@murmuration/datasets/internal';
+import { listPassages } from '../prepare/list-passages.ts';
+import { checkedBytesMax, listedFilesMax, sampled } from './defaults.ts';
+
+export interface ReviewedFile {
+  readonly path: string;
+  /** Of its text; absent if it is skipped, or was not opened. */
+  readonly bytes?: number;
+  /** Why it is skipped, or with `bytes`, some of its rows. */
+  readonly reason?: string;
+  /** The file that is read in its place. */
+  readonly copyOf?: string;
+}
+
+interface Passage {
+  readonly path: string;
+  readonly text: string;
+}
+
+export interface FilesReview extends TextSurvey {
+  /** Sorted by path. */
+  readonly files: readonly ReviewedFile[];
+  readonly textBytes: number;
+  /** After the filters. */
+  readonly passages: readonly Passage[];
+}
+
+const spread = <Item>(items: readonly Item[], count: number): readonly Item[] =>
+  items.length <= count
+    ? items
+    : Array.from(
+        { length: count },
+        (_, at) => items[Math.floor(((at + 0.5) * items.length) / count)] as Item,
+      );
+
+async function passagesOf(
+  files: readonly { path: string; beginning: string }[],
+  settings: DataSettings,
+): Promise<readonly Passage[]> {
+  const chosen: Passage[] = [];
+  for (const { path, beginning } of files) {
+    const { passages } = await listPassages([path], settings);
+    const texts = spread(passages, Math.ceil(sampled.passages / files.length)).map((passage) =>
+      'turns' in passage ? passage.turns.map(({ content }) => content).join(' → ') : passage.text,
+    );
+    for (const text of texts.length > 0 ? texts : [beginning])
+      chosen.push({
+        path,
+        text: text.length > sampled.characters ? `${text.slice(0, sampled.characters)}…` : text,
+      });
+  }
+  return chosen;
+}
+
+/** Reads the files as a peer would. Throws `DocumentsError`. */
+export async function reviewFiles(
+  paths: readonly string[],
+  settings: DataSettings,
+  onShare: (share: number) => void,
+): Promise<FilesReview> {
+  const found = findTexts(paths, settings);
+  if (found.files.length + found.left.length > listedFilesMax)
+    throw new DocumentsError(
+      `Too many files to review: the limit is ${listedFilesMax}. Choose fewer folders.`,
+      { code: 'too-much-text' },
+    );
+  const {
+    read,
+    unchecked,
+    left,
+    bytes,
+    findings = [],
+    findingCounts,
+    warnings = [],
+  } = await surveyFiles(
+    found,
+    {
+      ...settings,
+      onProgress: ({ doneBytes, totalBytes }) => onShare(doneBytes / (totalBytes || 1)),
+    },
+    checkedBytesMax,
+  );
+  if (read.length + unchecked.length === 0) throw noText(paths, left);
+  const files = new Map<string, ReviewedFile>(unchecked.map((path) => [path, { path }]));
+  for (const { path, bytes } of read) files.set(path, { path, bytes });
+  for (const { path, reason } of left) {
+    const copyOf = /^same (?:file|text) as (.*)/s.exec(reason)?.[1];
+    files.set(path, { ...files.get(path), path, reason, ...(copyOf && { copyOf }) });
+  }
+  return {
+    files: [...files.values()].sort((one, other) => (one.path < other.path ? -1 : 1)),
+    textBytes: bytes + (unchecked.length > 0 ? Math.max(0, found.bytes - checkedBytesMax) : 0),
+    passages: await passagesOf(
+      spread(
+        read.filter(({ path }) => existsSync(path)),
+        sampled.passages,
+      ),
+      settings,
+    ),
+    findings,
+    ...(findingCounts && { findingCounts }),
+    uncheckedFiles: unchecked.length,
+    warnings,
+  };
+}

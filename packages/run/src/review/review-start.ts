@@ -1,0 +1,177 @@
+/** What starting with a form would do, from the dry runs of `train` and `join`. Nothing derived from the data is sent. */
+import {
+  dataSettingsOf,
+  minute,
+  type RunConfig,
+  roleNeeds,
+  second,
+  sizesOfRun,
+  tokenizerFileOf,
+} from '@murmuration/base';
+import { machineCores, machineMemory } from '@murmuration/machine';
+import { PeerError } from '@murmuration/peer';
+import {
+  audienceOf,
+  consentedNodes,
+  type DataReview,
+  type JoinPlan,
+  protectionWarnings,
+  reviewInRun,
+  settledPatterns,
+} from '@murmuration/peer/internal';
+import { openStore } from '@murmuration/store';
+import type { Following } from '../create/progress.ts';
+import { checkedRequest, type PeerRequest } from '../create/request.ts';
+import { badOption } from '../errors.ts';
+import { parseRunLink } from '../join/parse-link.ts';
+import { firstRendezvous } from '../train/first-rendezvous.ts';
+import { planJoin, planTraining } from '../train/open-training.ts';
+import { unknownData, usualLength } from '../train/recipes/defaults.ts';
+import { planRun } from '../train/recipes/fine-tuning-plan.ts';
+import { termsOf } from '../train/recipes/terms.ts';
+import { peerInitOf, savedIn } from '../train/start-peer.ts';
+import { taskNameOf } from '../train/tasks/tasks.ts';
+import { bytesPerToken, usualGuarantee } from './defaults.ts';
+import { type FilesReview, reviewFiles } from './review-files.ts';
+import { requestOf, type StartForm, storedRun } from './start-form.ts';
+import { typicalModel } from './typical-model.ts';
+
+interface RunReview extends Pick<DataReview, 'audience'> {
+  readonly name: string;
+  readonly contactsDht: boolean;
+  /** Of the model, which each joining peer downloads from the others. */
+  readonly downloadBytes: number;
+  readonly hasModel: boolean;
+  readonly estimate?: { readonly seconds: number; readonly memoryBytes: number } | undefined;
+  /** Why the data cannot be memorized. */
+  readonly obstacle?: string | undefined;
+  readonly warnings?: readonly string[];
+}
+
+export interface StartReview extends FilesReview, RunReview {
+  /** Also present against the form's choice, if the run requires it or the peer has promised it. */
+  readonly privacy: PeerRequest['privacy'];
+  readonly requiresPrivacy: boolean;
+  readonly machineBytes: number;
+}
+
+const notText = (): Error =>
+  badOption(
+    'The home screen trains only language models, without secure aggregation. This one needs the command line.',
+  );
+
+async function reviewNewRun({ model, name }: StartForm, base: PeerRequest): Promise<RunReview> {
+  const request = checkedRequest({ ...base, model, name: name || undefined });
+  if (taskNameOf(request) !== 'fine-tune') throw notText();
+  const { run, task, estimate, studyObstacle } = await planTraining(request);
+  return {
+    name: run.name,
+    audience: audienceOf({ part: run.partOf, pool: run.pools, closed: termsOf(request).closed }),
+    contactsDht: [...firstRendezvous(request, task), ...consentedNodes(request)].length > 0,
+    downloadBytes: roleNeeds(sizesOfRun(run), 'training').downloadBytes,
+    hasModel: true,
+    estimate,
+    obstacle: studyObstacle,
+  };
+}
+
+/** With early stopping it is the time for this peer's data, otherwise for the whole run. */
+function estimateIn(
+  { run, review, memorize }: JoinPlan,
+  context: number,
+  textBytes: number,
+): RunReview['estimate'] {
+  const { model, initial, batch, inner, round, trusted, pools } = run;
+  const textTokens = Math.max(1, textBytes / bytesPerToken);
+  const { roundsPerEpoch, jobSeconds, memoryBytes } = planRun({
+    model: typicalModel(
+      model.frozen?.values ?? initial.parameters,
+      tokenizerFileOf(run.data)?.vocabulary ?? 256,
+    ),
+    data: { ...unknownData, textTokens },
+    threads: Math.max(1, Math.floor(machineCores() / 2)),
+    given: {
+      context,
+      batch: Math.min(batch, Math.ceil(textTokens / context)),
+      accumulate: inner.accumulate,
+      steps: round.steps,
+      ...(!model.frozen && { train: { kind: 'all' } }),
+    },
+  });
+  const rounds = trusted?.earlyStopping
+    ? Math.max(usualLength.roundsMin, usualLength.epochs * roundsPerEpoch)
+    : run.rounds;
+  const studyMs = memorize ? (review.study?.minutes ?? 0) * minute : 0;
+  const leastMs = Math.max(studyMs, rounds * (pools?.roundMs ?? 0));
+  return { seconds: Math.max(jobSeconds(rounds, run.fineTuning ? 1 : 0), leastMs / second), memoryBytes };
+}
+
+async function planChange(run: RunConfig, config: PeerRequest): Promise<JoinPlan> {
+  const store = openStore({ directory: config.directory, readOnly: true });
+  const review = await reviewInRun(config, run, store, store.runSecret).finally(() => store.close());
+  return { run, review, memorize: config.memorize, warnings: await protectionWarnings(config) };
+}
+
+/** The request on top of what the peer has saved. */
+function settledConfig(request: PeerRequest): PeerRequest {
+  const [saved, { config }] = [savedIn(request.directory), peerInitOf(request)];
+  return { ...saved, ...config, allow: saved.allow, ...settledPatterns(config, saved) };
+}
+
+async function reviewRun(form: StartForm, request: PeerRequest, textBytes: number): Promise<RunReview> {
+  const stored = await storedRun(request.directory);
+  const link = form.link ? parseRunLink(form.link) : undefined;
+  const config = { ...settledConfig(request), ...(link && { bootstrap: [...link.peers] }) };
+  const plan = link ? await planJoin(link, request) : stored && (await planChange(stored, config));
+  if (!plan) return reviewNewRun(form, request);
+  const { run, review, warnings = [] } = plan;
+  if (run.data.kind !== 'text' || run.sites) throw notText();
+  return {
+    name: run.name,
+    audience: review.audience,
+    contactsDht: consentedNodes(config).length > 0,
+    downloadBytes: roleNeeds(sizesOfRun(run), 'training').downloadBytes,
+    hasModel: Boolean(savedIn(request.directory).data?.length),
+    estimate: estimateIn(plan, run.data.context, textBytes),
+    obstacle: review.obstacle,
+    warnings: [...warnings, ...(review.warnings ?? [])],
+  };
+}
+
+/** The files are read first, so that a wrong folder costs no download. Throws as `planTraining` and `planJoin`. */
+export async function reviewStart(
+  form: StartForm,
+  directory: string,
+  { onProgress, onRead }: Pick<Following, 'onProgress'> & { onRead(share: number): void },
+): Promise<StartReview> {
+  const files = await reviewFiles(
+    form.data,
+    dataSettingsOf(settledConfig(requestOf(form, { directory }))),
+    onRead,
+  );
+  async function reviewWith(required: PeerRequest['privacy']): Promise<StartReview> {
+    const privacy = required ?? (form.choice === 'privacy' ? usualGuarantee : undefined);
+    const notices: string[] = [];
+    const request: PeerRequest = {
+      ...requestOf(form, { directory, privacy }),
+      onProgress: (progress) =>
+        progress.kind === 'notice'
+          ? notices.push(progress.message.replace(/^(Warning|Note): /, ''))
+          : onProgress?.(progress),
+    };
+    const run = await reviewRun(form, request, files.textBytes);
+    return {
+      ...files,
+      ...run,
+      privacy,
+      requiresPrivacy: Boolean(required),
+      machineBytes: machineMemory().bytes,
+      obstacle: request.memorize ? run.obstacle : undefined,
+      warnings: [...new Set([...(files.warnings ?? []), ...(run.warnings ?? []), ...notices])],
+    };
+  }
+  return reviewWith(savedIn(directory).privacy).catch((error: unknown) => {
+    if (!(error instanceof PeerError && error.code === 'privacy-asked')) throw error;
+    return reviewWith({ ...usualGuarantee, ...(error.facts.asked as object) });
+  });
+}

@@ -1,0 +1,52 @@
+/** All that an owner chooses on the home screen, and the request that it stands for. */
+import type { RunConfig } from '@murmuration/base';
+import type { Peer } from '@murmuration/peer';
+import type { PeerRequest } from '../create/request.ts';
+import { settingsOf } from '../run-of.ts';
+import { join, train } from '../train/open-training.ts';
+import { savedIn, startPeer } from '../train/start-peer.ts';
+
+/** Without `link` and `model`, it changes the data of the run in a data directory. */
+export interface StartForm {
+  readonly link?: string | undefined;
+  readonly model?: string | undefined;
+  readonly name?: string | undefined;
+  readonly nickname?: string | undefined;
+  readonly data: readonly string[];
+  /** Replaces the saved exclusions. */
+  readonly exclude: readonly string[];
+  readonly choice: 'style' | 'facts' | 'privacy';
+  /** Absent: as the commands decide. */
+  readonly rendezvous?: boolean | undefined;
+}
+
+export function savedForm(directory: string): StartForm {
+  const { data = [], exclude = [], privacy, memorize, nickname } = savedIn(directory);
+  const choice = privacy ? 'privacy' : memorize ? 'facts' : 'style';
+  return { data, exclude, choice, nickname: nickname ?? undefined };
+}
+
+export const requestOf = (
+  { data, exclude, choice, nickname, rendezvous }: StartForm,
+  { directory, privacy }: PeerRequest,
+): PeerRequest => ({
+  directory,
+  data: [...data],
+  exclude: ['none', ...exclude],
+  nickname: nickname || null,
+  ...(rendezvous !== undefined && { rendezvous }),
+  ...(privacy ? { privacy } : { memorize: choice === 'facts' }),
+});
+
+/** Absent until the directory has a run's settings. */
+export const storedRun = (directory: string): Promise<RunConfig | undefined> =>
+  settingsOf(directory).catch(() => undefined);
+
+/** `privacy` in `base` is that of the form's review. */
+export async function startWith(form: StartForm, base: PeerRequest): Promise<Peer> {
+  const { link, model, name } = form;
+  const request = { ...base, ...requestOf(form, base) };
+  if (link) return (await join(link, request)).peer;
+  if (await storedRun(base.directory)) return startPeer(request);
+  return (await train({ ...request, model, name: name || undefined })).peer;
+}
