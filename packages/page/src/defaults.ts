@@ -1,4 +1,4 @@
-import { second } from '@murmuration/base';
+import { minute, second } from '@murmuration/base';
 
 /** Where the page is, so that a bookmark finds it again. */
 export const portDefault = 7_645;
@@ -15,3 +15,9 @@ export const roundsShownMax = 1_500;
 export const measuredShownMax = 500;
 /** People who watch at once; a public page is for a class or a newsroom. */
 export const viewersMax = 200;
+/** Of the home screen: just below the dashboards. */
+export const homePortDefault = 7_644;
+/** A slow browser starts within this time. */
+export const ticketMs: number = 5 * minute;
+/** Chosen or unticked paths. Their request has about 1 MB. */
+export const pathsMax = 10_000;

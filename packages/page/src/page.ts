@@ -32,6 +32,8 @@ export interface PageInit {
   readonly isPublic?: boolean | undefined;
   /** A public page of an open run with pools shows its addresses to volunteers, never its secret or invitation. */
   readonly link?: RunLink | undefined;
+  /** On a public page: what the run is for, in the organizer's words. */
+  readonly about?: string | undefined;
   /** What people can do from the page; none on a public one. */
   readonly actions?: Actions | undefined;
   /** Hears why a request got no answer though nothing is wrong with it. */
@@ -66,7 +68,8 @@ const headers = {
   'cache-control': 'no-cache',
 };
 
-function fileRoutes(): readonly Route[] {
+/** The script shows the home screen in an element of that id. */
+export function fileRoutes(root: 'page' | 'home' = 'page'): readonly Route[] {
   const folder = places.find((place) => existsSync(`${place}page.js`));
   if (folder === undefined)
     throw new Error(`The dashboard is not built: ${places[0]}page.js is missing. Run \`npm run build\`.`);
@@ -76,7 +79,8 @@ function fileRoutes(): readonly Route[] {
     isOpen: true,
     handle({ response }) {
       response.writeHead(200, { ...headers, 'content-type': type });
-      response.end(readFileSync(folder + name));
+      const text = readFileSync(folder + name, 'utf8');
+      response.end(path === '/' ? text.replace('id="page"', `id="${root}"`) : text);
     },
   }));
 }
@@ -91,7 +95,7 @@ const metricsRoute = (updates: Updates): Route => ({
 });
 
 /** At the usual port, or at a later one if somebody has that: a page of another peer, most likely. */
-async function listenFrom(init: Omit<WebServerInit, 'port'>, usualPort: number): Promise<WebServer> {
+export async function listenFrom(init: Omit<WebServerInit, 'port'>, usualPort: number): Promise<WebServer> {
   const last = Math.min(usualPort + portsTried, 65_536);
   for (let port = usualPort; port < last; port++)
     try {
@@ -102,47 +106,58 @@ async function listenFrom(init: Omit<WebServerInit, 'port'>, usualPort: number):
   return createWebServer({ ...init, port: 0 });
 }
 
-/** Opens the page. Throws `WebError`, and `RunError` `no-store` for a folder without a run. */
-export async function createPage(init: PageInit): Promise<Page> {
-  const {
-    directory,
-    host = '127.0.0.1',
-    port,
-    usualPort = portDefault,
-    isPublic = false,
-    actions,
-    onFault,
-  } = init;
-  const key = isPublic ? undefined : (init.key ?? makeKey());
+/** The routes of one run. */
+export interface Dashboard {
+  readonly routes: readonly Route[];
+  close(): void;
+}
+
+export async function openDashboard({
+  directory,
+  isPublic,
+  actions,
+  link,
+  onFault,
+}: PageInit): Promise<Dashboard> {
   const does = [
     ...Object.keys(actions?.does ?? {}),
     ...(['write', 'chat'] as const).filter((name) => actions?.[name]),
   ];
   const updates = new Updates(await watchRun(directory), {
     own: isPublic ? undefined : { does, store: directory, exports: actions?.exports },
-    link: init.link,
+    link,
     onFault: onFault ?? (() => undefined),
   });
+  return {
+    close: () => updates.close(),
+    routes: [
+      {
+        method: 'GET',
+        path: '/updates',
+        handle({ response, signal }) {
+          updates.add(createEventStream(response), signal);
+          signal.addEventListener('abort', () => response.end(), { once: true });
+        },
+      },
+      ...(isPublic
+        ? []
+        : [metricsRoute(updates), ...(actions ? actionRoutes(actions, () => updates.tellAll()) : [])]),
+    ],
+  };
+}
+
+/** Opens the page. Throws `WebError`, and `RunError` `no-store` for a folder without a run. */
+export async function createPage(init: PageInit): Promise<Page> {
+  const { host = '127.0.0.1', port, usualPort = portDefault, isPublic = false, onFault } = init;
+  const key = isPublic ? undefined : (init.key ?? makeKey());
+  const dashboard = await openDashboard(init);
   try {
     const served: Omit<WebServerInit, 'port'> = {
       name: 'dashboard',
       host,
       key,
       remedies: { key: 'open the full URL that `murmur page` prints' },
-      routes: [
-        ...fileRoutes(),
-        {
-          method: 'GET',
-          path: '/updates',
-          handle({ response, signal }) {
-            updates.add(createEventStream(response), signal);
-            signal.addEventListener('abort', () => response.end(), { once: true });
-          },
-        },
-        ...(isPublic
-          ? []
-          : [metricsRoute(updates), ...(actions ? actionRoutes(actions, () => updates.tellAll()) : [])]),
-      ],
+      routes: [...fileRoutes(), ...dashboard.routes],
       ...(onFault && { onFault }),
     };
     const server = await (port === undefined
@@ -152,12 +167,12 @@ export async function createPage(init: PageInit): Promise<Page> {
     return {
       address: key === undefined ? `${url}/` : `${url}/#${key}`,
       async close() {
-        updates.close();
+        dashboard.close();
         await server.close();
       },
     };
   } catch (error) {
-    updates.close();
+    dashboard.close();
     throw error;
   }
 }

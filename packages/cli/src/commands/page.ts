@@ -1,12 +1,12 @@
-import { spawn } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
+import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from '@murmuration/page';
-import { acceptAmendment } from '@murmuration/run';
+import { acceptAmendment, formatRunWord } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { openInBrowser } from '../page/open-in-browser.ts';
 import { printError } from '../print-error.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
@@ -22,24 +22,10 @@ interface PageOptions {
   /** Absent: only for a link that names nobody. */
   readonly mdns?: boolean;
   readonly open: boolean;
+  readonly about?: string;
+  readonly home?: boolean;
+  readonly detach?: boolean;
   readonly worker?: boolean;
-}
-
-/** With the program that opens addresses on this system; a machine without a screen has none. */
-function openInBrowser(address: string): void {
-  const { platform, env } = process;
-  const [command = '', ...words] =
-    platform === 'darwin'
-      ? ['open']
-      : platform === 'win32'
-        ? ['rundll32', 'url.dll,FileProtocolHandler']
-        : env.DISPLAY || env.WAYLAND_DISPLAY
-          ? ['xdg-open']
-          : [];
-  if (command === '') return;
-  spawn(command, [...words, address], { stdio: 'ignore', detached: true })
-    .on('error', () => undefined)
-    .unref();
 }
 
 async function untilStopped(close: () => Promise<void>): Promise<void> {
@@ -50,12 +36,19 @@ async function untilStopped(close: () => Promise<void>): Promise<void> {
   process.exitCode = exitCodes.success;
 }
 
-async function showOwn({ store, listen, peerListen, mdns, open }: PageOptions): Promise<void> {
+function refusePublicOptions({ peerListen, mdns, about }: PageOptions): void {
   if (peerListen || mdns !== undefined)
     throw new CliError(
       `${peerListen ? '--peer-listen' : mdns ? '--mdns' : '--no-mdns'} requires a run link. To configure your own peer, use \`murmur start\`.`,
       { code: 'bad-option' },
     );
+  if (about !== undefined)
+    throw new CliError('--about describes a public dashboard. Pass a run link, without --home.', {
+      code: 'bad-option',
+    });
+}
+
+async function showOwn({ store, listen, open }: PageOptions): Promise<void> {
   const { openOwnPage } = await import('../page/open-page.ts');
   const { servedPage } = await import('../page/page-files.ts');
   const found = await servedPage(store);
@@ -76,7 +69,7 @@ async function showOwn({ store, listen, peerListen, mdns, open }: PageOptions): 
  */
 async function showRun(
   words: readonly string[],
-  { listen, peerListen = [], mdns }: PageOptions,
+  { listen, peerListen = [], mdns, about }: PageOptions,
 ): Promise<void> {
   const { peers, ...link } = readLinkArguments(words);
   const { createPeer } = await import('@murmuration/peer');
@@ -121,7 +114,7 @@ async function showRun(
       Promise.race([opened.promise, peer.finished.then(() => false)]),
     );
     if (isOpen) {
-      page = await createPage({ directory, ...listen, isPublic: true, link: { ...link, peers } });
+      page = await createPage({ directory, ...listen, isPublic: true, about, link: { ...link, peers } });
       console.log(page.address);
     }
     await peer.finished;
@@ -134,6 +127,18 @@ async function showRun(
   process.exitCode = exitCodes.success;
 }
 
+async function show(words: readonly string[], options: PageOptions, command: Command): Promise<void> {
+  const { store, home, worker } = options;
+  if (worker && home) return (await import('../home/job-process.ts')).runJob();
+  if (worker) return (await import('../page/worker-tasks.ts')).runTasks(store);
+  if (words.length > 0 && !home) return showRun(words, options);
+  refusePublicOptions(options);
+  const hasRun = command.getOptionValueSource('store') !== 'default' || existsSync(store);
+  if (hasRun && !home) return showOwn(options);
+  const link = words.length > 0 ? formatRunWord(readLinkArguments(words)) : undefined;
+  return (await import('../home/launch.ts')).launchHome({ ...options, link });
+}
+
 export function addPage(program: Command): void {
   withStore(program.command('page'))
     .argument(
@@ -141,7 +146,17 @@ export function addPage(program: Command): void {
       'run to follow as an observer; anyone who reaches that dashboard can view it (default: the run in ' +
         '--store)',
     )
-    .description('Open the web dashboard of your own peer, or serve a public dashboard of any run.')
+    .description(
+      'Open the web dashboard of your own peer, or serve a public dashboard of any run. Where there is no run, open the home screen, which starts and joins runs.',
+    )
+    .addOption(
+      new Option('--home', 'open the home screen in any case; a link fills its form').conflicts('store'),
+    )
+    .addOption(
+      new Option('--detach', 'keep the home screen running in the background, until its Quit').implies({
+        home: true,
+      }),
+    )
     .addOption(
       new Option(
         '--listen <address>',
@@ -161,16 +176,15 @@ export function addPage(program: Command): void {
         'addresses)',
     )
     .option('--no-mdns', 'with a link: disable mDNS and rendezvous')
+    .option('--about <text>', 'with a link: what the run is for, shown to visitors')
     .addOption(new Option('--worker', 'run tasks for the dashboard of the parent process').hideHelp())
     .addHelpText(
       'after',
       `
 Examples:
+  murmur page                                 # start or join a run
   murmur page --store my-run                  # your peer, running or not
   murmur page murmur1… --listen 0.0.0.0:8080  # public: read-only, no key`,
     )
-    .action(async (words: readonly string[], options: PageOptions) => {
-      if (options.worker) return (await import('../page/worker-tasks.ts')).runTasks(options.store);
-      return words.length === 0 ? showOwn(options) : showRun(words, options);
-    });
+    .action(show);
 }

@@ -11,6 +11,7 @@ import { runInWords, type Step, statusNow } from './run-in-words.ts';
 
 const firstSteps: readonly Step[] = [
   [['train', 'MODEL', '--data', 'PATH'], 'fine-tune a pretrained model with friends'],
+  [['page'], 'start or join a run in the browser'],
   [['demo'], 'train one model with four local peers'],
   [['init', '--store', 'my-run'], 'create a run and print its link'],
   [['join', 'LINK', '--data', 'PATH'], 'join a run and train on your data'],

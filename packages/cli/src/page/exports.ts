@@ -9,7 +9,7 @@ import { Refusal } from '@murmuration/web';
 import type { ExportRequest } from './save-asked.ts';
 import { createWorker } from './worker.ts';
 
-/** The default path is that of the data directory with the suffix. */
+/** The default path is a stem with the suffix. */
 const formats = {
   transformers: { kind: 'transformers', suffix: '-model' },
   gguf: { kind: 'gguf', suffix: '-model.gguf' },
@@ -32,12 +32,12 @@ export interface Exports {
 const invalid = (param: string, problem: string): Refusal =>
   new Refusal(`${param}: ${problem}`, { status: 400, code: 'invalid_value', param });
 
-function requestOf(store: string, asked: Asked): ExportRequest {
+function requestOf(stem: string, asked: Asked): ExportRequest {
   const format = formatNames.find((name) => name === (asked.format ?? 'transformers'));
   if (!format) throw invalid('format', `expected one of ${formatNames.join(', ')}.`);
   const typed = typeof asked.path === 'string' ? asked.path.trim() : '';
   // No shell expands what is typed in a browser.
-  const path = resolve(expandHome(typed, homedir()) || store + formats[format].suffix);
+  const path = resolve(expandHome(typed, homedir()) || stem + formats[format].suffix);
   const isGguf = /\.gguf$/i.test(path);
   if (format === 'gguf' && !isGguf) throw invalid('path', `a GGUF file must end in .gguf. Use ${path}.gguf`);
   if (isGguf && (asked.format === 'transformers' || format === 'ollama'))
@@ -45,7 +45,7 @@ function requestOf(store: string, asked: Asked): ExportRequest {
   return { format, path, replaces: asked.replaces === true };
 }
 
-export async function openExports(store: string): Promise<Exports> {
+export async function openExports(store: string, stem: string = store): Promise<Exports> {
   const worker = createWorker(store);
   let choices: readonly ExportChoice[] | undefined;
   let isLooking = false;
@@ -58,7 +58,7 @@ export async function openExports(store: string): Promise<Exports> {
       kinds &&
       formatNames
         .filter((format) => kinds.includes(formats[format].kind))
-        .map((format) => ({ format, path: store + formats[format].suffix }));
+        .map((format) => ({ format, path: stem + formats[format].suffix }));
     isLooking = false;
   }
 
@@ -69,7 +69,7 @@ export async function openExports(store: string): Promise<Exports> {
       return choices;
     },
     async save(asked) {
-      const request = requestOf(store, asked);
+      const request = requestOf(stem, asked);
       if (worker.isStarted())
         throw new Refusal('Cannot export: another export is in progress. Try again when it has finished.', {
           status: 409,

@@ -2,21 +2,10 @@
 import { resolve } from 'node:path';
 import { createPage, type Page } from '@murmuration/page';
 import { checkWay } from '@murmuration/peer';
-import {
-  currentLink,
-  formatRunWord,
-  limitsOf,
-  ownTexts,
-  policyOf,
-  statusOf,
-  sumSent,
-} from '@murmuration/run';
+import { statusOf } from '@murmuration/run';
 import { isLoopback } from '@murmuration/web';
-import { rulesInWords } from '../words/policy-in-words.ts';
-import { openExports } from './exports.ts';
 import { leaveRun } from './leave-run.ts';
-import { limitsAsked } from './limits-asked.ts';
-import { createModelProcess } from './model-process.ts';
+import { openOwnActions } from './own-actions.ts';
 import { forgetKey, keyOf, lastPort, noteAddress, notePort, servedPage } from './page-files.ts';
 
 export interface OwnPageInit {
@@ -38,42 +27,14 @@ export async function openOwnPage({ store: folder, host, port, peer }: OwnPageIn
   // A bookmark leads to where the peer has its page: not to a port that was named for one call of `murmur page`, nor to the
   // one beside a page that is still open.
   const isUsual = port === undefined ? !isServed : peer !== undefined;
-  const model = createModelProcess(store);
-  const exports = await openExports(store);
+  const actions = await openOwnActions(store, peer && (() => leaveRun(peer)));
   const page = await createPage({
     directory: store,
     host,
     port,
     usualPort: lastPort(store),
     key: keyOf(store),
-    actions: {
-      does: {
-        invite: async () => {
-          const link = await currentLink(store);
-          return { link: formatRunWord(link), reach: link.reach };
-        },
-        limits: (asked) => limitsOf(store, limitsAsked(asked)),
-        pause: () => limitsOf(store, {}, true),
-        resume: () => limitsOf(store, {}, false),
-        export: exports.save,
-        texts: () => ownTexts(store),
-        sent: () => sumSent(store),
-        policy: async () => {
-          const report = await policyOf(store);
-          return { path: report.path, rules: rulesInWords(report) };
-        },
-        sample: () => model.sample(),
-        ...(peer && {
-          async leave() {
-            leaveRun(peer);
-            return {};
-          },
-        }),
-      },
-      write: model.write,
-      chat: model.chat,
-      exports: exports.choices,
-    },
+    actions,
     onFault: (error) => console.error(error),
   });
   if (isFound) noteAddress(store, page.address);
@@ -82,8 +43,7 @@ export async function openOwnPage({ store: folder, host, port, peer }: OwnPageIn
     address: page.address,
     async close() {
       forgetKey(store, page.address);
-      model.close();
-      exports.close();
+      actions.close();
       await page.close();
     },
   };

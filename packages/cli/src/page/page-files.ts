@@ -37,7 +37,8 @@ export function keyOf(store: string): string {
 }
 
 /** Where a page is served, with its key; without the key when it no longer is. */
-const addressOf = (store: string): URL | undefined => URL.parse(read(store, 'page-address')) ?? undefined;
+export const addressOf = (store: string): URL | undefined =>
+  URL.parse(read(store, 'page-address')) ?? undefined;
 
 export const noteAddress = (store: string, address: string): void => remember(store, 'page-address', address);
 

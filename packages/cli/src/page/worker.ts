@@ -70,6 +70,7 @@ export function createWorker(store: string): Worker {
   function start(): ChildProcess {
     const started = spawn(process.execPath, [entryFile, 'page', '--store', store, '--worker'], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      windowsHide: true,
     });
     let printed = '';
     started.stderr?.on('data', (text: Buffer) => {

@@ -13,7 +13,7 @@ import { logBytesMax, restartSeconds, supervisorPollMs } from './defaults.ts';
 export const supervisorFolder = (store: string): string => join(store, 'service');
 export const supervisorLog = (store: string): string => join(supervisorFolder(store), 'peer.log');
 
-function append(path: string, text: string | Uint8Array): void {
+export function appendLog(path: string, text: string | Uint8Array): void {
   try {
     if (existsSync(path) && statSync(path).size + text.length > logBytesMax) renameSync(path, `${path}.1`);
     appendFileSync(path, text);
@@ -27,8 +27,9 @@ function runOnce(words: readonly string[], log: string, signal: AbortSignal): Pr
   const child = spawn(process.execPath, words, { windowsHide: true });
   const stop = (): void => void child.stdin.destroy();
   signal.addEventListener('abort', stop);
-  for (const output of [child.stdout, child.stderr]) output.on('data', (text: Buffer) => append(log, text));
-  child.on('error', ({ message }) => append(log, `${message}\n`));
+  for (const output of [child.stdout, child.stderr])
+    output.on('data', (text: Buffer) => appendLog(log, text));
+  child.on('error', ({ message }) => appendLog(log, `${message}\n`));
   child.once('close', () => signal.removeEventListener('abort', stop));
   return new Promise((resolve) => child.once('close', resolve));
 }
@@ -49,7 +50,7 @@ export async function supervise(
     while (!signal.aborted) {
       const code = await runOnce(words, log, signal);
       if (code === 0 || signal.aborted) return;
-      append(log, `the peer failed with exit code ${code}; restarting in ${restartMs / second} s\n`);
+      appendLog(log, `the peer failed with exit code ${code}; restarting in ${restartMs / second} s\n`);
       for (let waitedMs = 0; waitedMs < restartMs && !signal.aborted; waitedMs += supervisorPollMs)
         await new Promise((resolve) => setTimeout(resolve, supervisorPollMs));
     }

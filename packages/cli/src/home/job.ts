@@ -1,0 +1,51 @@
+/** A child process for one review or one peer, so that neither blocks the home screen. `job-process.ts` is its other side. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import type { Activity, Problem } from '@murmuration/page/internal';
+import type { StartForm, StartReview } from '@murmuration/run/internal';
+import { entryFile } from '../entry-file.ts';
+import { HomeProblem } from './problem.ts';
+
+export type Task = { readonly store: string } & (
+  | { readonly kind: 'review'; readonly form: StartForm }
+  | { readonly kind: 'peer'; readonly form?: StartForm; readonly privacy?: StartReview['privacy'] }
+  | { readonly kind: 'leave' }
+);
+
+/** `null` ends an activity or a problem. */
+export interface JobNews {
+  readonly activity?: Activity | null;
+  readonly problem?: Problem | null;
+  readonly review?: StartReview;
+  readonly hasSavedForm?: true;
+}
+
+export interface Job {
+  readonly child: ChildProcess;
+  /** Rejects with a `HomeProblem`. */
+  readonly ended: Promise<void>;
+}
+
+/** The task goes over IPC: a command line would show the link's secret to other users. */
+export function startJob(task: Task, onNews: (news: JobNews) => void, env: NodeJS.ProcessEnv = {}): Job {
+  const child = spawn(process.execPath, [entryFile, 'page', '--home', '--worker'], {
+    stdio: ['pipe', 'pipe', 'pipe', 'ipc'],
+    windowsHide: true,
+    env: { ...process.env, ...env },
+  });
+  const { promise: ended, resolve, reject } = Promise.withResolvers<void>();
+  let problem: JobNews['problem'];
+  for (const output of [child.stdout, child.stderr]) output?.resume();
+  child
+    .once('message', () => child.send(task))
+    .on('message', (news: JobNews) => {
+      ({ problem } = news);
+      onNews(news);
+    })
+    .on('error', ({ message }) => reject(new HomeProblem('crash', message)))
+    .on('close', (code, signal) => {
+      if (code === 0) resolve();
+      else
+        reject(new HomeProblem(problem?.code ?? 'crash', problem?.message ?? signal ?? `exit code ${code}`));
+    });
+  return { child, ended };
+}

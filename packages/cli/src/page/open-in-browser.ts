@@ -1,0 +1,18 @@
+import { spawn } from 'node:child_process';
+
+/** With the program that opens addresses on this system; a machine without a screen has none. */
+export function openInBrowser(address: string): void {
+  const { platform, env } = process;
+  const [command = '', ...words] =
+    platform === 'darwin'
+      ? ['open']
+      : platform === 'win32'
+        ? ['rundll32', 'url.dll,FileProtocolHandler']
+        : env.DISPLAY || env.WAYLAND_DISPLAY
+          ? ['xdg-open']
+          : [];
+  if (command === '') return;
+  spawn(command, [...words, address], { stdio: 'ignore', detached: true })
+    .on('error', () => undefined)
+    .unref();
+}

@@ -1,0 +1,49 @@
+/** What the owner of a data directory can do on its dashboard. */
+import type { Actions } from '@murmuration/page';
+import { currentLink, formatRunWord, limitsOf, ownTexts, policyOf, sumSent } from '@murmuration/run';
+import { rulesInWords } from '../words/policy-in-words.ts';
+import { openExports } from './exports.ts';
+import { limitsAsked } from './limits-asked.ts';
+import { createModelProcess } from './model-process.ts';
+
+/** The default paths of exports begin with `exportStem`. */
+export async function openOwnActions(
+  store: string,
+  leave: (() => unknown) | undefined,
+  exportStem: string = store,
+): Promise<Actions & { close(): void }> {
+  const model = createModelProcess(store);
+  const exports = await openExports(store, exportStem);
+  return {
+    does: {
+      invite: async () => {
+        const link = await currentLink(store);
+        return { link: formatRunWord(link), reach: link.reach };
+      },
+      limits: (asked) => limitsOf(store, limitsAsked(asked)),
+      pause: () => limitsOf(store, {}, true),
+      resume: () => limitsOf(store, {}, false),
+      export: exports.save,
+      texts: () => ownTexts(store),
+      sent: () => sumSent(store),
+      policy: async () => {
+        const report = await policyOf(store);
+        return { path: report.path, rules: rulesInWords(report) };
+      },
+      sample: () => model.sample(),
+      ...(leave && {
+        async leave() {
+          await leave();
+          return {};
+        },
+      }),
+    },
+    write: model.write,
+    chat: model.chat,
+    exports: exports.choices,
+    close() {
+      model.close();
+      exports.close();
+    },
+  };
+}

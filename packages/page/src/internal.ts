@@ -1,0 +1,4 @@
+/** For our other packages only: any release may change these. */
+export { createHome } from './home.ts';
+export type { Activity, Folder, HomeActions, HomeForm, HomeRun, Problem } from './home-actions.ts';
+export { type Dashboard, openDashboard } from './page.ts';
