@@ -1,5 +1,7 @@
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { type Connection, connect, type Heard, nothingHeard } from './connection.ts';
+import type { ComponentChildren } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { connect, type Heard, nothingHeard } from './connection.ts';
+import { Frame, type Language, useAddress, useLanguage } from './frame.tsx';
 import { Overview } from './overview/overview.tsx';
 import { useChat } from './overview/use-chat.ts';
 import type { Texts } from './texts/en.ts';
@@ -11,7 +13,7 @@ import { LearningView } from './views/learning-view.tsx';
 import { MineView } from './views/mine-view.tsx';
 import { PeersView } from './views/peers-view.tsx';
 import { SaveModel } from './views/save-model.tsx';
-import { isolated, keepLanguage, languages, preferredLanguage, wantedLanguages, wordsOf } from './words.ts';
+import { isolated } from './words.ts';
 
 type Part = keyof Texts['parts'];
 
@@ -24,22 +26,6 @@ const views: Readonly<Record<Part, (props: ViewProps) => preact.JSX.Element>> = 
 };
 /** What a public page has. */
 const publicParts: readonly Part[] = ['now', 'learning', 'peers'];
-
-/** The address ends in `#key` or `#key/part`. */
-const readAddress = (): { readonly key: string; readonly part: Part } => {
-  const [key = '', part = ''] = location.hash.slice(1).split('/');
-  return { key, part: Object.hasOwn(views, part) ? (part as Part) : 'now' };
-};
-
-function useAddress(): ReturnType<typeof readAddress> {
-  const [address, change] = useState(readAddress);
-  useEffect(() => {
-    const follow = (): void => change(readAddress());
-    addEventListener('hashchange', follow);
-    return () => removeEventListener('hashchange', follow);
-  }, []);
-  return address;
-}
 
 /** Inviting and saving are one click away on every tab. */
 function Shortcuts(props: ViewProps): preact.JSX.Element {
@@ -61,58 +47,45 @@ function Shortcuts(props: ViewProps): preact.JSX.Element {
   );
 }
 
-export function App(): preact.JSX.Element {
-  const [language, choose] = useState(() => preferredLanguage(wantedLanguages()));
-  const words = useMemo(() => wordsOf(language), [language]);
+interface DashboardProps {
+  readonly accessKey: string;
+  readonly part: string;
+  readonly language: Language;
+  /** On the home screen: the run's id, and its controls. */
+  readonly run?: string;
+  readonly children?: ComponentChildren;
+}
+
+export function Dashboard({
+  accessKey,
+  part: named,
+  language,
+  run,
+  children,
+}: DashboardProps): preact.JSX.Element {
+  const { words } = language;
   const { texts } = words;
-  const chooseLanguage = (tag: string): void => {
-    keepLanguage(tag);
-    choose(tag);
-  };
-  const { key, part } = useAddress();
   const [heard, hearMore] = useState<Heard>(nothingHeard);
-  const open = useRef<Connection | undefined>(undefined);
-  const connection = useMemo(() => {
-    open.current?.close();
-    open.current = connect(key, hearMore);
-    return open.current;
-  }, [key]);
+  const connection = useMemo(() => connect(accessKey, hearMore, run), [accessKey, run]);
+  useEffect(() => connection.close, [connection]);
   const chat = useChat(connection);
   const { picture, problem } = heard;
   const props = picture && { heard: { ...heard, picture }, words, connection, chat };
   const name = picture?.run.name.replace(/\p{Cc}/gu, ' ');
   useEffect(() => {
-    document.documentElement.lang = language;
-    document.documentElement.dir = texts.direction;
-  }, [language, texts]);
-  useEffect(() => {
     if (picture && name) document.title = `${picture.round} · ${isolated(name)}`;
   }, [picture, name]);
   const parts = (Object.keys(views) as Part[]).filter((one) => picture?.store || publicParts.includes(one));
-  const View = views[parts.includes(part) ? part : 'now'];
+  const part = parts.find((one) => one === named) ?? 'now';
+  const View = views[part];
+  const base = run === undefined ? accessKey : `${accessKey}/run/${encodeURIComponent(run)}`;
   return (
-    <>
-      <header>
-        <img src="/icon.svg" alt="" width="32" height="32" />
-        <h1>
-          <bdi>{name ?? 'Murmuration'}</bdi>
-        </h1>
-        {props && <Shortcuts {...props} />}
-        <label>
-          <span class="hidden">Language</span>
-          <select value={language} onChange={(event) => chooseLanguage(event.currentTarget.value)}>
-            {Object.entries(languages).map(([tag, { name }]) => (
-              <option key={tag} value={tag} lang={tag}>
-                {name}
-              </option>
-            ))}
-          </select>
-        </label>
-      </header>
+    <Frame title={name} language={language} buttons={props && <Shortcuts {...props} />}>
+      {children}
       {picture && (
         <nav>
           {parts.map((one) => (
-            <a key={one} href={`#${key}/${one}`} aria-current={one === part ? 'page' : undefined}>
+            <a key={one} href={`#${base}/${one}`} aria-current={one === part ? 'page' : undefined}>
               {texts.parts[one]}
             </a>
           ))}
@@ -130,7 +103,12 @@ export function App(): preact.JSX.Element {
           </div>
         )}
       </main>
-      {texts.note && <footer>{texts.note}</footer>}
-    </>
+    </Frame>
   );
+}
+
+/** The address ends in `#key` or `#key/part`. */
+export function App(): preact.JSX.Element {
+  const [key = '', part = ''] = useAddress();
+  return <Dashboard accessKey={key} part={part} language={useLanguage(false)} />;
 }

@@ -5,11 +5,13 @@ import type { ShownPicture, Update } from '../src/updates.ts';
 /** Why something was not done, for people; `param`: the field that is wrong, where one is. */
 export class ActionError extends Error {
   readonly param: string | undefined;
+  readonly code: string | undefined;
 
-  constructor(message: string, param?: string) {
+  constructor(message: string, param?: string, code?: string) {
     super(message);
     this.name = 'ActionError';
     this.param = param;
+    this.code = code;
   }
 }
 
@@ -69,7 +71,7 @@ export function hear(heard: Heard, { picture = heard.picture, curves, sets = hea
 }
 
 /** The events of a stream of server-sent events, as JSON. */
-async function* eventsOf(response: Response): AsyncGenerator<unknown> {
+export async function* eventsOf(response: Response): AsyncGenerator<unknown> {
   if (!response.body) return;
   let rest = '';
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
@@ -81,28 +83,38 @@ async function* eventsOf(response: Response): AsyncGenerator<unknown> {
   }
 }
 
-function errorOf(answer: unknown): ActionError {
-  const { message, param } = (answer as { error?: { message?: string; param?: string | null } }).error ?? {};
-  return new ActionError(message ?? JSON.stringify(answer), param ?? undefined);
+export function errorOf(answer: unknown): ActionError {
+  const { message, param, code } = (answer as { error?: Record<string, string | null> }).error ?? {};
+  return new ActionError(message ?? JSON.stringify(answer), param ?? undefined, code ?? undefined);
+}
+
+const headersOf = (key: string): HeadersInit => ({
+  authorization: `Bearer ${key}`,
+  'content-type': 'application/json',
+});
+
+export async function post(key: string, path: string, body: object, signal?: AbortSignal): Promise<Response> {
+  const answer = await fetch(path, {
+    method: 'POST',
+    headers: headersOf(key),
+    body: JSON.stringify(body),
+    ...(signal && { signal }),
+  });
+  if (!answer.ok) throw errorOf(await answer.json());
+  return answer;
 }
 
 const retryMs = 2_000;
 /** A server that says nothing for so long has gone; it speaks every 15 s. */
 const silenceMs = 40_000;
 
-export function connect(key: string, onHeard: (next: (heard: Heard) => Heard) => void): Connection {
-  const headers = { authorization: `Bearer ${key}`, 'content-type': 'application/json' };
-  const post = async (path: string, body: object, signal?: AbortSignal): Promise<Response> => {
-    const answer = await fetch(path, {
-      method: 'POST',
-      headers,
-      body: JSON.stringify(body),
-      ...(signal && { signal }),
-    });
-    if (!answer.ok) throw errorOf(await answer.json());
-    return answer;
-  };
-
+/** `run` selects one of the home screen's runs. */
+export function connect(
+  key: string,
+  onHeard: (next: (heard: Heard) => Heard) => void,
+  run?: string,
+): Connection {
+  const query = run === undefined ? '' : `?${new URLSearchParams({ run })}`;
   let isOpen = true;
   let hasLeft = false;
   let hasTold = false;
@@ -122,7 +134,7 @@ export function connect(key: string, onHeard: (next: (heard: Heard) => Heard) =>
     const leave = (): void => listening.abort();
     let silence = setTimeout(leave, silenceMs);
     try {
-      const response = await fetch('/updates', { headers, signal });
+      const response = await fetch(`/updates${query}`, { headers: headersOf(key), signal });
       if (response.status === 401) return false;
       for await (const update of eventsOf(response)) {
         clearTimeout(silence);
@@ -147,12 +159,12 @@ export function connect(key: string, onHeard: (next: (heard: Heard) => Heard) =>
   void keepListening();
   return {
     async act(name, asked) {
-      const answer = await post(`/do/${name}`, asked);
+      const answer = await post(key, `/do/${name}${query}`, asked);
       hasLeft ||= name === 'leave';
       return answer.json();
     },
     async *chat(model, messages, signal) {
-      for await (const event of eventsOf(await post('/chat', { model, messages }, signal))) {
+      for await (const event of eventsOf(await post(key, `/chat${query}`, { model, messages }, signal))) {
         if ((event as Partial<ChatPiece>).text === undefined) throw errorOf(event);
         yield event as ChatPiece;
       }

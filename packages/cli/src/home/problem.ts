@@ -5,7 +5,7 @@ import type { Problem } from '@murmuration/page/internal';
 const codes: readonly (readonly [RegExp, Problem['code']])[] = [
   [/ bad-link$/, 'link'],
   [/ (disk-full|ENOSPC)$/, 'disk'],
-  [/ (model-too-large|too-large|too-much-memory)$/, 'memory'],
+  [/ (model-too-large|machine-too-small|too-much-memory)$/, 'memory'],
   [/^PeerError unreachable$/, 'unreachable'],
   [/^HubError (unreachable|offline|bad-answer)$/, 'download'],
   [/^(Hub|Checkpoint|Tokenizer)Error /, 'model'],

@@ -1,0 +1,155 @@
+import type { StartReview } from '@murmuration/run/internal';
+import { Facts } from '../facts.tsx';
+import { ActivityBar, Choice, English, ProblemNote, ScreenTitle } from './controls.tsx';
+import { FileList, Findings, Passages } from './reviewed-files.tsx';
+import { request, useSession, useWork } from './session.ts';
+import { DhtChoice, type StepProps } from './step.tsx';
+import { useReview } from './use-review.ts';
+
+function Choices({
+  form,
+  edit,
+  review,
+}: StepProps & { readonly review: StartReview | undefined }): preact.JSX.Element {
+  const {
+    texts: { choices },
+    words: { say, number },
+  } = useSession();
+  const { requiresPrivacy = false, privacy, obstacle } = review ?? {};
+  const chosen = requiresPrivacy ? 'privacy' : form.choice;
+  return (
+    <article>
+      <fieldset>
+        <legend>
+          <h3>{choices.title}</h3>
+        </legend>
+        {(['style', 'facts', 'privacy'] as const).map((choice) => (
+          <Choice
+            key={choice}
+            group="choice"
+            isOn={choice === chosen}
+            isDisabled={requiresPrivacy && choice !== chosen}
+            detail={choices[choice].how}
+            onChange={() => edit({ choice })}
+          >
+            <strong>{choices[choice].title}</strong>
+          </Choice>
+        ))}
+      </fieldset>
+      {chosen === 'privacy' && privacy && (
+        <p class="finding notice">
+          {requiresPrivacy && choices.required}{' '}
+          {say(choices.guarantee, { epsilon: number(privacy.epsilon), unit: privacy.unit })}
+        </p>
+      )}
+      {chosen === 'facts' && obstacle && (
+        <p class="finding notice">
+          {choices.obstacle} <English text={obstacle} />
+        </p>
+      )}
+    </article>
+  );
+}
+
+function Costs({ estimate, hasModel, downloadBytes, machineBytes }: StartReview): preact.JSX.Element {
+  const {
+    texts: { costs, of },
+    words: { say, bytes, duration },
+  } = useSession();
+  const rough = (value: number): string => bytes(Number(value.toPrecision(2)));
+  const minutes = Math.ceil((estimate?.seconds ?? 0) / 60);
+  return (
+    <article class="costs">
+      <h3>{costs.title}</h3>
+      <Facts
+        list={[
+          [costs.download, hasModel ? costs.downloaded : rough(downloadBytes)],
+          [costs.time, estimate ? duration(60 * minutes) : '–'],
+          [
+            costs.memory,
+            estimate ? say(of, { part: rough(estimate.memoryBytes), whole: rough(machineBytes) }) : '–',
+          ],
+        ]}
+      />
+      <p class="quiet">{costs.how}</p>
+      {estimate && estimate.memoryBytes > machineBytes && <p class="finding bad">{costs.tight}</p>}
+    </article>
+  );
+}
+
+export function Review(props: StepProps): preact.JSX.Element {
+  const { accessKey, texts, words } = useSession();
+  const { form, edit, go, end } = props;
+  const { review, id, activity, error } = useReview(form);
+  const starting = useWork();
+  const start = async (): Promise<unknown> =>
+    id && end((await request(accessKey, 'confirm', { review: id })).run);
+  const problem = error ?? starting.error;
+  return (
+    <>
+      <ScreenTitle>
+        {texts.review.title}
+        {review && (
+          <>
+            {' '}
+            · <bdi>{review.name}</bdi>
+          </>
+        )}
+      </ScreenTitle>
+      <p>{form.run ? texts.review.changes : texts.review.how}</p>
+      {review?.warnings?.map((text) => (
+        <p key={text} class="finding notice">
+          <English text={text} />
+        </p>
+      ))}
+      {!review && error && form.choice !== 'style' && <Choices {...props} review={review} />}
+      {review && (
+        <div class="columns">
+          <div>
+            <FileList {...props} review={review} />
+            <Findings {...props} review={review} />
+            <Passages {...props} review={review} />
+          </div>
+          <div>
+            <Choices {...props} review={review} />
+            <article>
+              <h3>{texts.audience.title}</h3>
+              <p class={review.audience === 'closed' ? undefined : 'finding notice'}>
+                {texts.audience[review.audience]}
+              </p>
+              <p class="quiet">{texts.audience.sent}</p>
+              <DhtChoice
+                isOn={id ? review.contactsDht : (form.rendezvous ?? review.contactsDht)}
+                edit={edit}
+              />
+            </article>
+            <Costs {...review} />
+          </div>
+        </div>
+      )}
+      <div class="row steps">
+        <ProblemNote problem={problem} />
+        {activity && <ActivityBar {...activity} />}
+        <button type="button" onClick={() => void end(form.run)}>
+          {words.texts.do.cancel}
+        </button>
+        <button type="button" onClick={() => go('files')}>
+          {texts.review.back}
+        </button>
+        {problem && (
+          <button type="button" onClick={() => starting.perform(async () => edit({}))}>
+            {texts.review.retry}
+          </button>
+        )}
+        <button
+          type="button"
+          class="primary"
+          aria-disabled={!id || starting.isBusy}
+          onClick={() => starting.perform(start)}
+        >
+          {texts.review.start}
+        </button>
+      </div>
+    </>
+  );
+}

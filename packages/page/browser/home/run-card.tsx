@@ -1,0 +1,102 @@
+import type { HomeFields, HomeRun } from '../../src/home-actions.ts';
+import { AmendmentChanges } from '../overview/amendments-card.tsx';
+import { DialogButton } from '../views/dialog.tsx';
+import { type FormOpener, JoinCard } from './choose-run.tsx';
+import { ActivityBar, Choice, English, ProblemNote } from './controls.tsx';
+import { addressOf, request, useAnswer, useSession, useWork } from './session.ts';
+
+function Consent({
+  run,
+  accept,
+}: {
+  readonly run: string;
+  accept(successor: string): void;
+}): preact.JSX.Element {
+  const { texts, words } = useSession();
+  const { answer, error } = useAnswer('amendment', { run });
+  if (!answer) return <ProblemNote problem={error} />;
+  return (
+    <div class="finding notice" role="alert">
+      <p>{texts.amendment.consent}</p>
+      <AmendmentChanges plan={answer.plan} words={words} />
+      <p>
+        <English text={answer.note} />
+      </p>
+      <button type="button" class="primary" onClick={() => accept(answer.successor)}>
+        {texts.amendment.accept}
+      </button>
+    </div>
+  );
+}
+
+/** A run's state and controls: in the list, or with `isOpen` above its dashboard. */
+export function RunCard({
+  run,
+  isOpen,
+  onForm,
+}: FormOpener & { readonly run: HomeRun; readonly isOpen?: boolean }): preact.JSX.Element {
+  const { accessKey, texts, words, refresh } = useSession();
+  const { isBusy, error, perform } = useWork();
+  const { id, name, state, round, activity, needs } = run;
+  const isStopped = state === 'stopped' || state === 'unfinished';
+  const act = <Name extends keyof HomeFields>(action: Name, fields: HomeFields[Name]): void =>
+    perform(() => request(accessKey, action, fields).finally(refresh));
+  const openForm = (): void => perform(() => request(accessKey, 'form', { run: id }).then(onForm));
+  const toggle =
+    state === 'unfinished' ? openForm : (): void => act(isStopped ? 'start' : 'stop', { run: id });
+  return (
+    <section class="run" aria-label={`${name} (${id})`}>
+      <div class="row">
+        <a href={isOpen ? addressOf(accessKey) : addressOf(accessKey, 'run', id)}>
+          <bdi>{isOpen ? texts.runs.title : name}</bdi>
+        </a>
+        <span class={`badge ${needs ? 'notice' : isStopped ? '' : 'good'}`} role="status">
+          {texts.states[state]}
+        </span>
+        <span class="quiet rest">
+          {!isOpen && round > 0 && `${words.texts.learning.round} ${words.number(round)}`}
+        </span>
+        {run.hasDashboard && (
+          <Choice isOn={run.startsAtLogin} onChange={(isOn) => act('login', { run: id, isOn })}>
+            {texts.runs.login}
+          </Choice>
+        )}
+        <button type="button" aria-disabled={isBusy} onClick={openForm}>
+          {texts.runs.change}
+        </button>
+        {isStopped && (
+          <DialogButton title={texts.runs.delete} close={words.texts.do.cancel}>
+            {() => (
+              <>
+                <p>{words.say(texts.runs.deleteHow, { name })}</p>
+                <ProblemNote problem={error} />
+                <button type="button" class="danger" onClick={() => act('delete', { run: id })}>
+                  {texts.runs.deleteYes}
+                </button>
+              </>
+            )}
+          </DialogButton>
+        )}
+        <button
+          type="button"
+          class={isStopped ? 'primary' : undefined}
+          aria-disabled={isBusy}
+          onClick={toggle}
+        >
+          {isStopped ? texts.runs.start : texts.runs.stop}
+        </button>
+      </div>
+      {activity && <ActivityBar {...activity} />}
+      <ProblemNote problem={error ?? run.problem} />
+      {needs === 'consent' && (
+        <Consent run={id} accept={(successor) => act('accept', { run: id, successor })} />
+      )}
+      {needs === 'link' && (
+        <p class="finding notice" role="alert">
+          {texts.amendment.link}
+        </p>
+      )}
+      {needs === 'link' && isOpen && <JoinCard onForm={onForm} />}
+    </section>
+  );
+}
