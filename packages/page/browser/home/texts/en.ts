@@ -186,7 +186,7 @@ export const en = {
     download: 'The download failed. Check your internet connection, and try again.',
     memory: 'The model is too large for this computer. Choose a smaller one.',
     disk: 'The disk is full. Free some space, and try again.',
-    text: 'The files are missing, or have too little usable text. Choose other or more files.',
+    text: 'The files are missing, or have too little usable text. Choose other or more files. Training on tables or images needs the command line.',
     folder: 'This folder cannot be opened. Check its path and your permissions.',
     login: 'This system refused to change Start at login. You can still start and stop the run here.',
     crash:

@@ -188,7 +188,7 @@ export const fr: HomeTexts = {
     download: 'Le téléchargement a échoué. Vérifiez votre connexion, puis réessayez.',
     memory: 'Le modèle est trop grand pour cet ordinateur. Choisissez-en un plus petit.',
     disk: 'Le disque est plein. Libérez de l’espace, puis réessayez.',
-    text: 'Les fichiers sont introuvables, ou ont trop peu de texte utilisable. Choisissez-en d’autres.',
+    text: 'Les fichiers sont introuvables, ou ont trop peu de texte utilisable. Choisissez-en d’autres. Les tableaux et les images demandent la ligne de commande.',
     folder: 'Ce dossier ne s’ouvre pas. Vérifiez son chemin et vos droits.',
     login:
       'Le système a refusé de modifier le démarrage automatique. Vous pouvez toujours démarrer et arrêter ici.',

@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { existsSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { train } from '@murmuration/run';
+import { offeredModels, reviewStart } from '../../packages/run/src/review/operations.ts';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
+
+const text = 'Kestrel sails from northern harbor every summer morning .';
+const review = (form: object) =>
+  reviewStart({ data: [resolve('notes.txt')], exclude: [], choice: 'style', ...form }, 'new', {
+    onRead() {},
+  });
+
+async function prepare(t: TestContext) {
+  enterFolder(t);
+  writeFileSync('notes.txt', text);
+  await writeTinyChatModel('model', text);
+}
+
+async function linkOf(t: TestContext, request: object) {
+  const { peer, link } = await train({ ...peerOptions, role: 'observer', ...request });
+  t.after(() => peer.stop());
+  return link;
+}
+
+test('a smaller machine is offered fewer models', () => {
+  const counts = [0.5e9, 4e9, 32e9].map((bytes) => offeredModels(bytes).length);
+  assert.ok(counts[0] === 0 && counts[1] > 0 && counts[2] > counts[1], `${counts}`);
+});
+
+test('the review of a new run names the public DHT exactly if its peer would use it', async (t) => {
+  await prepare(t);
+  // Such a review opens no socket.
+  const { env } = process;
+  process.env = { ...env, MURMUR_RENDEZVOUS: undefined, https_proxy: '', HTTPS_PROXY: '' };
+  t.after(() => {
+    process.env = env;
+  });
+  for (const [form, contacts] of [
+    [{}, true],
+    [{ rendezvous: false }, false],
+    [{ choice: 'privacy' }, false],
+    [{ choice: 'privacy', rendezvous: true }, true],
+  ] as const)
+    assert.equal((await review({ model: 'model', ...form })).contactsDht, contacts, JSON.stringify(form));
+  assert.equal(existsSync('new'), false);
+});
+
+test('the review takes the guarantee that a run requires', async (t) => {
+  await prepare(t);
+  writeFileSync(
+    'chats.jsonl',
+    Array.from({ length: 200 }, (_, at) => JSON.stringify({ prompt: `${at}`, completion: text })).join('\n'),
+  );
+  const link = await linkOf(t, { model: 'model', askPrivacy: { asked: { epsilon: 3, delta: 1e-6 } } });
+  const { privacy, requiresPrivacy } = await review({
+    link,
+    data: [resolve('chats.jsonl')],
+    choice: 'facts',
+  });
+  assert.deepEqual([privacy, requiresPrivacy], [{ epsilon: 3, delta: 1e-6, unit: 'document' }, true]);
+});
+
+test('the review refuses a run on tables', async (t) => {
+  await prepare(t);
+  writeFileSync(
+    'table.csv',
+    [
+      'age,sick',
+      ...Array.from({ length: 60 }, (_, at) => `${20 + ((at * 7) % 41)},${at % 2 ? 'yes' : 'no'}`),
+    ].join('\n'),
+  );
+  const link = await linkOf(t, { schema: 'table.csv', label: 'sick' });
+  await assert.rejects(review({ link }), /needs the command line/);
+});
