@@ -9,3 +9,7 @@ export interface ViewProps {
   /** Outlives a change of the tab. */
   readonly chat: ChatState;
 }
+
+/** Whether the run only sums statistics. */
+export const isStudy = ({ heard: { picture } }: ViewProps): boolean =>
+  picture.status?.secure?.training === false || picture.profile?.task === 'statistics';

@@ -13,7 +13,7 @@ import {
   roundsShownMax,
   viewersMax,
 } from './defaults.ts';
-import { type JoinOffer, joinOffer } from './join-offer.ts';
+import { type JoinOffer, joinOffer, profileOf, type RunProfile } from './join-offer.ts';
 
 /** What everybody may know: what every peer of the run knows, too. */
 export type PublicPicture = Pick<
@@ -39,6 +39,10 @@ export type ShownPicture = PublicPicture &
     readonly does: readonly string[];
     /** Only on the public page of a run that takes volunteers. */
     readonly join?: JoinOffer;
+    /** Only on a public page. */
+    readonly profile?: RunProfile;
+    /** The organizer's description of the run, as plain text; only on a public page. */
+    readonly about?: string;
     /** The folder of the peer; absent on a public page. */
     readonly store?: string;
     /** The export formats that work for this run; absent on a public page, and until the peer has the model. */
@@ -75,6 +79,10 @@ function publicFinding(finding: Finding): Finding {
   return { ...others, cause: 'no-deltas', invite: [] };
 }
 
+/** A privacy unit can be named after a column. */
+const withoutUnit = (finding: Finding): Finding =>
+  'privacy' in finding ? { ...finding, privacy: finding.privacy.replace(/,unit=.*/s, '') } : finding;
+
 /** `isPrivate`: whether the peer trains with differential privacy, or its run has sites. */
 function publicOf(
   {
@@ -93,7 +101,9 @@ function publicOf(
   }: RunPicture,
   isPrivate: boolean,
 ): PublicPicture {
-  const shown = findings.filter(({ kind }) => !ownFindings.has(kind)).map(publicFinding);
+  const shown = findings
+    .filter(({ kind }) => !ownFindings.has(kind))
+    .map((finding) => publicFinding(run.isClosed ? withoutUnit(finding) : finding));
   return {
     timeMs,
     run,
@@ -138,6 +148,8 @@ export interface UpdatesInit {
     | { readonly does: readonly string[]; readonly store: string; readonly exports?: Actions['exports'] }
     | undefined;
   readonly link?: RunLink | undefined;
+  /** The organizer's description of the run, for a public page. */
+  readonly about?: string | undefined;
   onFault(error: unknown): void;
 }
 
@@ -145,6 +157,7 @@ export class Updates {
   readonly #watch: RunWatch;
   readonly #own: UpdatesInit['own'];
   readonly #link: RunLink | undefined;
+  readonly #about: string | undefined;
   readonly #onFault: (error: unknown) => void;
   readonly #viewers = new Set<Viewer>();
   #timer: NodeJS.Timeout | undefined;
@@ -160,10 +173,11 @@ export class Updates {
   #startLoss: number | undefined;
   #sets: readonly SetCurves[] = [];
 
-  constructor(watch: RunWatch, { own, link, onFault }: UpdatesInit) {
+  constructor(watch: RunWatch, { own, link, about, onFault }: UpdatesInit) {
     this.#watch = watch;
     this.#own = own;
     this.#link = link;
+    this.#about = about;
     this.#onFault = onFault;
   }
 
@@ -219,7 +233,13 @@ export class Updates {
   #shown(picture: RunPicture): ShownPicture {
     if (!this.#own) {
       const join = joinOffer(this.#watch.run, picture, this.#link);
-      return { ...publicOf(picture, this.#watch.isPrivate()), ...(join && { join }), does: [] };
+      return {
+        ...publicOf(picture, this.#watch.isPrivate()),
+        profile: profileOf(this.#watch.run, picture.run.isClosed),
+        ...(this.#about && { about: this.#about }),
+        ...(join && { join }),
+        does: [],
+      };
     }
     const { does, store } = this.#own;
     const exports = this.#own.exports?.();

@@ -142,6 +142,7 @@ test('createPage for everybody needs no key and tells nothing of its machine', a
     'findings',
     'isRunning',
     'peers',
+    'profile',
     'round',
     'run',
     'timeMs',

@@ -1,5 +1,6 @@
 import type { ViewProps } from '../view-props.ts';
 import { type LossSummary, lossNames } from './loss-summary.ts';
+import { Purpose } from './purpose.tsx';
 import { type Stat, Stats } from './stats.tsx';
 
 const isFinished = ({ heard }: ViewProps): boolean =>
@@ -100,6 +101,7 @@ export function Headline(props: ViewProps & { readonly loss: LossSummary | undef
           trained: count(trainedParameters),
         })}
       </p>
+      <Purpose {...props} />
       {progress !== undefined && <progress value={progress} aria-label={texts.now.progress} />}
       <Stats stats={stats} />
     </div>

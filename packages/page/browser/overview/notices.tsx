@@ -1,7 +1,7 @@
 import type { Finding } from '@murmuration/run';
 import { asWord, Command, hostOf, Said, shortName } from '../facts.tsx';
 import type { ShownPeer } from '../peer-name.tsx';
-import type { ViewProps } from '../view-props.ts';
+import { isStudy, type ViewProps } from '../view-props.ts';
 import { isolated, type Words } from '../words.ts';
 
 type Warning = ViewProps['heard']['picture']['warnings'][number];
@@ -10,12 +10,13 @@ interface Surroundings {
   readonly isPublic: boolean;
   /** Whether rounds are certified all the same. */
   readonly goesOn: boolean;
+  readonly isStudy: boolean;
   readonly status: ViewProps['heard']['picture']['status'];
 }
 
 function inWords(
   finding: Finding,
-  { isPublic, goesOn, status }: Surroundings,
+  { isPublic, isStudy, goesOn, status }: Surroundings,
   { texts, say, time, duration }: Words,
 ): string {
   const { findings, reasons, noTrainer } = texts;
@@ -24,8 +25,8 @@ function inWords(
   const facts = finding as Partial<Record<'sinceMs' | 'round' | 'port', number>>;
   const begun = facts.sinceMs === undefined ? '' : time(facts.sinceMs);
   const since = begun && say(texts.since, { time: begun });
-  if (status?.secure?.training === false && (finding.kind === 'well' || finding.kind === 'ended'))
-    return texts.study[finding.kind];
+  if (isStudy && isPublic && finding.kind === 'ended') return texts.now.done;
+  if (isStudy && (finding.kind === 'well' || finding.kind === 'ended')) return texts.study[finding.kind];
   switch (finding.kind) {
     case 'well':
       return isPublic ? findings.wellPublic : findings.well;
@@ -86,10 +87,8 @@ function invitations(finding: Finding, store: string): readonly string[] {
   return peers.map((peer) => `murmur invite ${peer}${own === 'guest' ? '' : ` --store ${asWord(store)}`}`);
 }
 
-/** Whether training rests because of a pause or a limit. */
-const isOwnersChoice = (finding: Finding): boolean =>
-  finding.kind === 'resting' &&
-  !['budget-spent', 'recites', 'deltas-expire', 'file-held'].includes(finding.reason);
+/** Reasons to rest that the owner can end in the tab Actions. */
+const ownersChoices: readonly string[] = ['paused', 'hours', 'battery', 'in-use', 'memory'];
 
 /** The home screen has a box of its own for these. */
 const isAskedAtHome = (finding: Finding): boolean =>
@@ -118,7 +117,8 @@ function remedyOf(finding: Finding, store: string): string | undefined {
     case 'held':
       return `murmur chat ${on}`;
     case 'resting':
-      if (!isOwnersChoice(finding)) return `murmur status ${on}`;
+      if (['budget-spent', 'recites', 'deltas-expire', 'file-held'].includes(finding.reason))
+        return `murmur status ${on}`;
       return `murmur ${finding.reason === 'paused' ? 'resume' : 'limits'} ${on}`;
     default:
       return undefined;
@@ -191,13 +191,15 @@ export function Notices(props: ViewProps): preact.JSX.Element {
     <div aria-live="polite">
       {findings.map((finding) => (
         <div key={finding.kind} class={`finding ${finding.weight}`}>
-          <p>{inWords(finding, { isPublic: !store, goesOn, status }, words)}</p>
+          <p>{inWords(finding, { isPublic: !store, isStudy: isStudy(props), goesOn, status }, words)}</p>
           {(finding.kind === 'sites-missing' || (finding.kind === 'members-missing' && finding.stops)) && (
             <p>
               {words.texts.now.waitsFor} {listed(finding.peers, peers)}
             </p>
           )}
-          {words.isHome && isOwnersChoice(finding) && <p>{words.texts.findings.inActions}</p>}
+          {words.isHome && finding.kind === 'resting' && ownersChoices.includes(finding.reason) && (
+            <p>{words.texts.findings.inActions}</p>
+          )}
           {commandsOf(finding).map((command) => (
             <div key={command}>
               <Command text={command} />

@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import type { ViewProps } from '../view-props.ts';
+import { isStudy, type ViewProps } from '../view-props.ts';
 import { AmendmentsCard } from './amendments-card.tsx';
 import { Chat } from './chat.tsx';
 import { EditionCard } from './edition-card.tsx';
@@ -12,6 +12,7 @@ import { Notices } from './notices.tsx';
 import { OutcomeCard } from './outcome-card.tsx';
 import { PeersCard } from './peers-card.tsx';
 import { PoolsCard, VolunteerCard } from './pool-cards.tsx';
+import { Purpose } from './purpose.tsx';
 import './overview.css';
 
 /** The first screen: what is trained, how well it learns, who takes part, and a chat with the result or its metrics. */
@@ -19,13 +20,15 @@ export function Overview(props: ViewProps): preact.JSX.Element {
   const { picture, curves, sets } = props.heard;
   const { unit } = picture.run;
   const loss = useMemo(() => lossSummary(unit, curves.heldOut, sets), [unit, curves.heldOut, sets]);
-  if (picture.status?.secure?.training === false)
+  if (isStudy(props))
     return (
       <section class="overview" aria-label={props.words.texts.parts.now}>
         <div class="headline">
           <h2>{props.words.texts.study.title}</h2>
+          <Purpose {...props} />
         </div>
         <Notices {...props} />
+        <JoinCard {...props} />
         <div class="cards">
           <PeersCard {...props} />
         </div>
@@ -35,6 +38,9 @@ export function Overview(props: ViewProps): preact.JSX.Element {
     <section class="overview" aria-label={props.words.texts.parts.now}>
       <Headline {...props} loss={loss} />
       <Notices {...props} />
+      {picture.profile && !loss && curves.rounds.every(({ meanLoss }) => meanLoss === undefined) && (
+        <p class="quiet remark">{props.words.texts.purpose.noLoss}</p>
+      )}
       <JoinCard {...props} />
       <VolunteerCard {...props} />
       <PoolsCard {...props} />

@@ -147,17 +147,42 @@ export const en = {
     weight: 'of the weight',
     waitsFor: 'Waiting for',
   },
+  purpose: {
+    text: 'The participants train one language model together, each on their own texts and their own machine.',
+    chat: 'The participants train one chat model together, each on their own documents or conversations and their own machine.',
+    table:
+      'The participants train one model that predicts an outcome from a row of a table. Each keeps their own table.',
+    arrays:
+      'The participants train one model together, each on their own images or other numeric data and their own machine.',
+    statistics: 'Several sites compute joint statistics of their tables. Each keeps its own table.',
+    organizers: 'From the organizers',
+    noLoss: 'There is no loss curve: no peer has reported a loss in the rounds that this dashboard has.',
+  },
   join: {
     title: 'Volunteer',
     how: 'Install murmur, and run this with your data as `PATH`. You need no open port, and Ctrl-C stops it.',
+    unpack: 'Unpack Murmuration’s portable archive for your system, and open Murmuration.',
+    paste: 'Paste the run’s link into the home screen.',
+    review: 'Choose your files, review what you share, and start.',
+    copyLink: 'Copy link',
+    inTerminal: 'Or in a terminal',
+    closed: 'This run is closed to the public.',
+    sites:
+      'Only the sites that were listed at its creation can contribute to this run. Ask the organizers about taking part.',
+    ended: 'This run takes no more volunteers. Ask its organizers for the results.',
+    seenByPeers:
+      'Your files are not sent. Everybody with the run’s link can get your model updates and the shared model, and see your IP address, how much you train and about how much data you have.',
+    seenAsSums:
+      'Your files are not sent. With secure aggregation, the others see sums over all sites, and your IP address. The sums and the results can still reveal something about your data.',
+    required: 'This run requires differential privacy, with ε of at most {epsilon}.',
     askForLink: 'Ask the run’s organizers for the link.',
     copy: 'Copy command',
     shared: 'What you share',
     seen: 'Your files are not sent. Your host sees your model updates, your IP address and how much you train. Other peers can see your address too.',
     reveals:
-      'The updates and the shared model can reveal your data. `--privacy` limits that with differential privacy.',
+      'The updates and the shared model can reveal your data. Differential privacy (`--privacy`) limits that.',
     quotes:
-      'With `--no-memorize`, the model learns language, style and skill. With `--memorize`, it learns to quote small data sets: everybody with the model can read your sentences.',
+      'With “Language and style” (`--no-memorize`), the model learns language, style and skill. With “Facts, word for word” (`--memorize`), it learns to quote small data sets: everybody with the model can read your sentences.',
   },
   pools: {
     members: 'Members',

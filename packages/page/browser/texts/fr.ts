@@ -147,17 +147,44 @@ export const fr: Texts = {
     weight: 'du poids',
     waitsFor: 'En attente de',
   },
+  purpose: {
+    text: 'Les participants entraînent ensemble un modèle de langue, chacun sur ses textes et sa machine.',
+    chat: 'Les participants entraînent ensemble un modèle de dialogue, chacun sur ses documents ou conversations et sa machine.',
+    table:
+      'Les participants entraînent un modèle qui prédit un résultat à partir d’une ligne d’un tableau. Chacun garde son tableau.',
+    arrays:
+      'Les participants entraînent ensemble un modèle, chacun sur ses images ou autres données numériques et sa machine.',
+    statistics:
+      'Plusieurs sites calculent des statistiques communes sur leurs tableaux. Chacun garde son tableau.',
+    organizers: 'Le mot des organisateurs',
+    noLoss:
+      'Il n’y a pas de courbe de perte : aucun pair n’a déclaré de perte dans les tours connus de ce tableau de bord.',
+  },
   join: {
     title: 'Devenir volontaire',
     how: "Installez murmur et lancez ceci, avec vos données à la place de `PATH`. Aucun port ouvert n'est requis, et Ctrl-C l'arrête.",
+    unpack: 'Décompressez l’archive portable de Murmuration pour votre système, et ouvrez Murmuration.',
+    paste: 'Collez le lien de l’entraînement dans l’écran d’accueil.',
+    review: 'Choisissez vos fichiers, vérifiez ce que vous partagez, et démarrez.',
+    copyLink: 'Copier le lien',
+    inTerminal: 'Ou dans un terminal',
+    closed: 'Cet entraînement est fermé au public.',
+    sites:
+      'Seuls les sites inscrits à sa création peuvent y contribuer. Adressez-vous aux organisateurs pour participer.',
+    ended: 'Cet entraînement n’accepte plus de volontaires. Demandez les résultats aux organisateurs.',
+    seenByPeers:
+      'Vos fichiers ne sont pas envoyés. Toute personne qui a le lien peut obtenir vos mises à jour et le modèle partagé, et voir votre adresse IP, votre volume d’entraînement et la taille approximative de vos données.',
+    seenAsSums:
+      'Vos fichiers ne sont pas envoyés. Avec l’agrégation sécurisée, les autres voient des sommes sur tous les sites, et votre adresse IP. Les sommes et les résultats peuvent tout de même renseigner sur vos données.',
+    required: 'Cet entraînement exige la confidentialité différentielle, avec ε d’au plus {epsilon}.',
     askForLink: 'Demandez le lien aux organisateurs.',
     copy: 'Copier la commande',
     shared: 'Ce que vous partagez',
     seen: "Vos fichiers ne sont pas envoyés. Votre hôte voit vos mises à jour du modèle, votre adresse IP et votre volume d'entraînement. D'autres pairs peuvent aussi voir votre adresse.",
     reveals:
-      'Les mises à jour et le modèle partagé peuvent révéler vos données. `--privacy` limite ce risque par la confidentialité différentielle.',
+      'Les mises à jour et le modèle partagé peuvent révéler vos données. La confidentialité différentielle (`--privacy`) limite ce risque.',
     quotes:
-      'Avec `--no-memorize`, le modèle apprend la langue, le style et le savoir-faire. Avec `--memorize`, il apprend à citer les petits jeux de données : toute personne qui a le modèle peut lire vos phrases.',
+      'Avec « Langue et style » (`--no-memorize`), le modèle apprend la langue, le style et le savoir-faire. Avec « Faits, mot pour mot » (`--memorize`), il apprend à citer les petits jeux de données : toute personne qui a le modèle peut lire vos phrases.',
   },
   pools: {
     members: 'Membres',
