@@ -6,7 +6,8 @@ import { Seal } from './seal.ts';
 import { paddingAfter, readTarHeader, type TarEntry, tarBlockBytes } from './tar-header.ts';
 
 const pieceBytes: number = 1 * MiB;
-const factsBytesMax: number = 1 * MiB;
+/** The facts list every excluded path. */
+const factsBytesMax: number = 64 * MiB;
 
 /** Reads a backup from its beginning to its end, and checks what it reads. */
 export class BackupReader {
@@ -36,13 +37,13 @@ export class BackupReader {
         path: this.#path,
       });
     await this.#read(tarBlockBytes);
-    let text = '';
+    const pieces: Uint8Array[] = [];
     await this.contents(entry, async (piece) => {
-      text += Buffer.from(piece).toString('utf8');
+      pieces.push(piece);
     });
     let facts: BackupFacts & { readonly format: number };
     try {
-      facts = JSON.parse(text);
+      facts = JSON.parse(Buffer.concat(pieces).toString());
     } catch {
       throw this.damaged();
     }
