@@ -81,6 +81,20 @@ virtualTest('an exclusion outlasts other patterns, new data and a key-only backu
   }),
 );
 
+virtualTest('10,000 excluded paths reach the engine, and outlast a restart and a backup', (t) =>
+  withRun(t, async (link) => {
+    const odd = process.platform === 'win32' ? 'notes/[z-a].md' : 'notes/a\\b\n[z-a].md ';
+    const many = Array.from({ length: 10_000 }, (_, at) => `notes/${'ü'.repeat(70)} ${at}.md`);
+    write(odd, ...many.slice(0, 100));
+    const exclude = [odd, ...many].map((path) => resolve(path));
+    assert.equal(await withPeer(link, { data: ['notes'], exclude }, studied), 'a.md b.md c.md');
+    assert.equal(await withPeer(link, {}, studied), 'a.md b.md c.md');
+    await backUp({ directory: 'friend', file: 'key.murmur', keyOnly: true });
+    await restore({ directory: 'copy', file: 'key.murmur' });
+    assert.deepEqual(readStore('copy', savedConfig).exclude, exclude);
+  }),
+);
+
 virtualTest('a peer names new files, follows ignore files, and votes if an upgrade skips all', (t) =>
   withRun(t, async (link) => {
     await withPeer(link, { data: ['notes'] }, studied);

@@ -19,12 +19,13 @@ const textSettings = {
   speaker: z.string().min(1).nullish(),
 };
 
+/** Only an absolute path may contain a line break. */
 const patterns = z
   .array(
     z
       .string()
       .max(4_096)
-      .regex(/^[^!\n][^\n]*$/, 'expected a glob pattern without a leading "!"'),
+      .regex(/^\/|^[^!\n][^\n]*$/, 'expected a glob pattern without a leading "!"'),
   )
   .readonly()
   .optional();

@@ -8,7 +8,11 @@ const kindOf = (reason: string): string => reason.replace(/(; there are)?: .*/s,
 
 /** How often each reason occurs, the most frequent first: `3 × hidden`, `1 × an archive: unpack it`. */
 export function countReasons(left: readonly LeftFile[]): string[] {
-  const reasons = left.map(({ reason }) => reason.replace(/^(same (?:file|text) as) .*/s, '$1 another'));
+  const reasons = left.map(({ reason }) =>
+    reason
+      .replace(/^(same (?:file|text) as) .*/s, '$1 another')
+      .replace(/^(excluded by --exclude) (?:[a-z]:)?[\\/].*/is, '$1 PATH'),
+  );
   return [...Map.groupBy(reasons, kindOf)]
     .sort(([, one], [, other]) => other.length - one.length)
     .map(([kind, all]) => `${all.length} × ${new Set(all).size === 1 ? all[0] : kind}`);

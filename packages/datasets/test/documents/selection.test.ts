@@ -171,7 +171,7 @@ test('findTexts understands a pattern however its path is written, and warns of 
   assert.match(warnings, /^--exclude home matches no file.*\n--include n\* matches no file/);
 });
 
-test('readTexts leaves out an excluded channel of a Slack export', async (t) => {
+test('readTexts leaves out an excluded channel of a Slack export, or all of it', async (t) => {
   const day = (text: string): string =>
     JSON.stringify(
       ['What is new?', text].map((text, at) => ({
@@ -189,6 +189,9 @@ test('readTexts leaves out an excluded channel of a Slack export', async (t) => 
   };
   const { texts } = await readFiles(t, files, { exclude: ['hr'] });
   assert.deepEqual(texts.join().match(/salaries|kiln/g), ['kiln']);
+  const { find, folder } = notesWith(t, '../a.md', files);
+  assert.equal(find({}, ['..']).read, '../a.md ');
+  assert.equal(find({ exclude: [folder] }, ['..']).read, '../a.md');
 });
 
 test('dataRevision of text changes with each ignore file', async (t) => {

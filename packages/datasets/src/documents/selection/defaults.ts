@@ -11,3 +11,9 @@ export const alternativesMax = 256;
 
 /** A review reads files of this size in all: a few seconds. */
 export const surveyedBytesMax: number = 16 * MiB;
+
+/** Globs are told apart by so many characters. It bounds a recursion. */
+export const outlineLengthMax = 1_024;
+
+/** Patterns without a match that get a warning each. */
+export const idlePatternsShown = 10;

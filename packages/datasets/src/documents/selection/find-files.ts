@@ -46,6 +46,8 @@ export interface Skip {
   readonly reason: string;
   /** Such a folder is searched all the same. */
   readonly mayHaveIncluded?: boolean;
+  /** No later link, hard or symbolic, brings the file back. */
+  readonly coversOtherNames?: boolean;
 }
 
 export interface Selection {
@@ -84,10 +86,12 @@ class Search {
     if (!this.#skippedFolders.has(dirname(name))) this.left.push({ path: name, reason });
   }
 
-  #selects(entry: Entry): boolean {
+  #selects(entry: Entry, identity?: string): boolean {
     const skip = this.#selection?.skipOf(entry);
     if (!skip) return true;
     this.leave(entry.path, skip.reason);
+    if (skip.coversOtherNames && identity && !this.#known.has(identity))
+      this.#known.set(identity, entry.path);
     if (entry.isFolder) this.#skippedFolders.add(entry.path);
     return entry.isFolder && !entry.target && skip.mayHaveIncluded === true;
   }
@@ -101,7 +105,7 @@ class Search {
       const name = path.toString();
       const target =
         isLink && (stats.isFile() || stats.isDirectory()) ? realpathSync.native(path) : undefined;
-      if (!this.#selects({ path: name, isFolder: stats.isDirectory(), target })) return;
+      if (!this.#selects({ path: name, isFolder: stats.isDirectory(), target }, identityOf(stats))) return;
       const known = this.#known.get(identityOf(stats));
       // Some file systems number nothing: all their files have 0.
       if (known !== undefined && stats.ino !== 0n) {

@@ -7,11 +7,13 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { FileSettings } from '@murmuration/base';
 import { patternsOf } from '@murmuration/base/internal';
 import { withoutBlanketRules } from './blanket-rules.ts';
-import { FilePattern } from './file-pattern.ts';
+import { idlePatternsShown } from './defaults.ts';
+import type { FilePattern } from './file-pattern.ts';
 import { type Entry, namedBy, type Selection, type Skip } from './find-files.ts';
 import { folderOfPattern, upFrom } from './folders.ts';
 import { IgnoredPaths } from './ignored-paths.ts';
 import { isAboutData, notProseReason } from './passed-over.ts';
+import { PatternList } from './pattern-list.ts';
 
 export interface SelectionOptions extends FileSettings {
   /** Of text that is only measured: nothing but `exclude` leaves a file out. */
@@ -19,8 +21,8 @@ export interface SelectionOptions extends FileSettings {
 }
 
 export class TextSelection implements Selection {
-  readonly #exclude: readonly FilePattern[];
-  readonly #include: readonly FilePattern[];
+  readonly #exclude: PatternList;
+  readonly #include: PatternList;
   readonly #isEvaluationSet: boolean;
   readonly #named = new Set<string>();
   /** What the patterns among the paths match, by the folders in which they search. */
@@ -38,8 +40,8 @@ export class TextSelection implements Selection {
 
   constructor(paths: readonly string[], options: SelectionOptions) {
     const { exclude = [], include = [] } = patternsOf(options);
-    this.#exclude = exclude.map((pattern) => new FilePattern('exclude', pattern));
-    this.#include = include.map((pattern) => new FilePattern('include', pattern));
+    this.#exclude = new PatternList('exclude', exclude);
+    this.#include = new PatternList('include', include);
     this.#isEvaluationSet = options.isEvaluationSet ?? false;
     for (const path of paths) this.#give(path);
   }
@@ -55,9 +57,12 @@ export class TextSelection implements Selection {
   }
 
   get warnings(): readonly string[] {
-    const idle = [...this.#exclude, ...this.#include].filter(({ hasMatched }) => !hasMatched);
+    const idle = [...this.#exclude.all, ...this.#include.all].filter(({ hasMatched }) => !hasMatched);
     return [
-      ...idle.map(({ words }) => `${words} matches no file. \`murmur data show\` lists the paths.`),
+      ...idle
+        .slice(0, idlePatternsShown)
+        .map(({ words }) => `${words} matches no file. \`murmur data show\` lists the paths.`),
+      ...(idle.length > idlePatternsShown ? [`In all, ${idle.length} patterns match no file.`] : []),
       ...this.#warnings,
     ];
   }
@@ -101,22 +106,23 @@ export class TextSelection implements Selection {
     return chain.slice(1).find((folder) => this.#followed.has(folder)) ?? (chain.at(-1) as string);
   }
 
-  #matching(patterns: readonly FilePattern[], given: string, isFolder: boolean): FilePattern | undefined {
-    if (patterns.length === 0) return undefined;
+  #matching(patterns: PatternList, given: string, isFolder: boolean): FilePattern | undefined {
+    if (patterns.all.length === 0) return undefined;
     const path = resolve(given);
-    const folders = upFrom(isFolder ? path : dirname(path));
-    const root =
-      folders.findLast((each) => this.#named.has(each) || this.#matches.has(each)) ?? dirname(path);
-    // Each pattern notes its own match.
-    return patterns.filter((pattern) => pattern.matches(path, isFolder, root))[0];
+    const rootOf = (): string =>
+      upFrom(isFolder ? path : dirname(path)).findLast(
+        (each) => this.#named.has(each) || this.#matches.has(each),
+      ) ?? dirname(path);
+    return patterns.match(path, isFolder, rootOf);
   }
 
   #markedSkip([path = '', ...folders]: readonly string[], isFolder: boolean): Skip | undefined {
     const isIncluded = this.includes(path, isFolder);
     const excluding = this.#matching(this.#exclude, path, isFolder);
-    if (excluding) return { reason: `excluded by ${excluding.words}` };
+    if (excluding)
+      return { reason: `excluded by ${excluding.words}`, coversOtherNames: Boolean(excluding.path) };
     const reason = !isIncluded && !this.#isEvaluationSet && this.#ignored.reasonFor(path, isFolder, folders);
-    return reason ? { reason, mayHaveIncluded: this.#include.length > 0 } : undefined;
+    return reason ? { reason, mayHaveIncluded: this.#include.all.length > 0 } : undefined;
   }
 
   #amended(text: string, folder: string): string {
