@@ -7,6 +7,7 @@ import {
   mkdtempSync,
   readFileSync,
   realpathSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -47,6 +48,18 @@ async function hold(laptop, ...paths) {
     return holder.succeeds();
   };
 }
+
+/** On Linux, where Wine's processes are listed, too. */
+const processesIn = (home: string): string[] =>
+  globSync('/proc/[0-9]*').filter((each) => {
+    try {
+      return readFileSync(`${each}/cmdline`, 'utf8')
+        .replaceAll('\\', '/')
+        .includes(`${home}/murmuration/lib`);
+    } catch {
+      return false;
+    }
+  });
 
 async function archivesOf(system: string, scratch: string) {
   const built = process.env.MURMURATION_ARCHIVES;
@@ -147,6 +160,62 @@ for (const system of rowsOf(import.meta.url, rows))
     });
 
     if (isSlow) return;
+
+    for (const each of new Set([ownSystem, system])) {
+      const laptopOf = () => (each === system ? friend : founder);
+
+      test(`the launcher for ${each} opens one home screen, until Quit`, async (t) => {
+        const { home, doubleClick, opened } = laptopOf();
+        const others = processesIn(home);
+        const servers = () => processesIn(home).filter((found) => !others.includes(found));
+        async function launch(): Promise<URL> {
+          await doubleClick().succeeds();
+          const states = '{.local/state,Library/*,AppData/Local,wine/drive_c/users/*/AppData/Local}';
+          const [file] = globSync(`${states}/murmuration/home/page-address`, { cwd: home });
+          return new URL(readFileSync(join(home, file), 'utf8'));
+        }
+        const address = await launch();
+        const post = (route: string): Promise<number | undefined> =>
+          fetch(new URL(`/home/${route}`, address), {
+            method: 'POST',
+            headers: { authorization: `Bearer ${address.hash.slice(1)}`, 'content-type': 'application/json' },
+            body: '{}',
+          }).then(
+            ({ status }) => status,
+            () => undefined,
+          );
+        t.after(() => post('quit'));
+        assert.equal(await post('runs'), 200);
+        assert.equal((await launch()).href, address.href);
+        if (process.platform !== 'win32') {
+          await until('the browser has opened twice', () => opened().length === 2);
+          const { headers } = await fetch(opened()[1], { redirect: 'manual' });
+          assert.equal(new URL(headers.get('location'), address.origin).href, address.href);
+        }
+        if (process.platform === 'linux') assert.equal(servers().length, 1);
+        assert.equal(await post('quit'), 200);
+        await until('the server has exited', async () => servers().length === 0 && !(await post('runs')));
+      });
+
+      test(`the launcher for ${each} shows why it cannot start`, async () => {
+        const { home, doubleClick, opened } = laptopOf();
+        const isWindows = each === 'windows-x64';
+        for (const [name, cause] of [
+          [isWindows ? 'lib/node.exe' : 'murmur', /Cannot find the rest of Murmuration/],
+          ['lib/node_modules/murmuration-peer/dist/murmur.js', /Cannot find module/],
+        ] as const) {
+          const path = join(home, 'murmuration', name);
+          renameSync(path, `${path}.away`);
+          const launcher = doubleClick();
+          await assert.rejects(
+            launcher.succeeds().finally(() => renameSync(`${path}.away`, path)),
+            cause,
+          );
+          if (isWindows) assert.match(launcher.output(), /Press any key/);
+          else assert.match(readFileSync(opened().at(-1), 'utf8'), cause);
+        }
+      });
+    }
 
     test('chats as the founder does', async () => {
       const question = ['chat', ...store, '--threads', '1', '--temperature', '0', '--once', 'Boat 37'];

@@ -1,4 +1,4 @@
-/** One portable archive: the npm package as npm installs it for a system, with Node, a launcher and the demo's text. */
+/** One portable archive: the npm package as npm installs it for a system, with Node, launchers and the demo's text. */
 import {
   cpSync,
   globSync,
@@ -10,11 +10,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { textPackage } from '../../packages/cli/src/demo/text-package.ts';
 import { fromCondaForWindows, fromNpm, run } from './downloads.ts';
 import { writeLicenses } from './licenses.ts';
-import { archiveNameOf, type System, systems } from './systems.ts';
+import { archiveNameOf, homeLaunchers, type System, systems } from './systems.ts';
 
 // @reads scripts/portable/files/*
 const bytesMax = 100_000_000;
@@ -69,12 +69,16 @@ function addVisualCpp(folder: string, scratch: string): void {
   cpSync(join(unpacked, 'info/licenses/LICENSE.TXT'), join(folder, 'licenses/visual-cpp.txt'));
 }
 
-function addLauncher(folder: string, { os }: System): void {
-  const [launcher, lineEnd] = os === 'win32' ? ['murmur.cmd', '\r\n'] : ['murmur', '\n'];
-  for (const name of [launcher, 'README.txt']) {
-    const text = readFileSync(join(import.meta.dirname, 'files', name), 'utf8').replace(/\r?\n/g, lineEnd);
-    writeFileSync(join(folder, name), text, { mode: name === launcher ? 0o755 : 0o644 });
+function addLaunchers(folder: string, { os }: System): void {
+  function add(source: string, mode: number, name = source): void {
+    const text = readFileSync(join(import.meta.dirname, 'files', source), 'utf8');
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text.replace(/\r?\n/g, os === 'win32' ? '\r\n' : '\n'), { mode });
   }
+  add('README.txt', 0o644);
+  add(os === 'win32' ? 'murmur.cmd' : 'murmur', 0o755);
+  add(os === 'win32' ? 'home-screen.cmd' : 'home-screen.sh', 0o755, homeLaunchers[os]);
+  if (os === 'darwin') add('Info.plist', 0o644, 'Murmuration.app/Contents/Info.plist');
 }
 
 /** Returns the path of the archive in `into`. */
@@ -86,7 +90,7 @@ export function buildArchive(name: string, tarball: string, into: string): strin
   try {
     install(join(folder, 'lib'), resolve(tarball), system);
     addNode(folder, system, scratch);
-    addLauncher(folder, system);
+    addLaunchers(folder, system);
     writeLicenses(join(folder, 'licenses'), join(folder, 'lib'), scratch);
     if (system.os === 'win32') {
       addVisualCpp(folder, scratch);

@@ -40,6 +40,13 @@ export const systems: Readonly<Record<string, System>> = {
   },
 };
 
+/** What a double click runs. On macOS, a script outside a bundle would leave a Terminal window open. */
+export const homeLaunchers: Readonly<Record<System['os'], string>> = {
+  win32: 'Murmuration.cmd',
+  darwin: 'Murmuration.app/Contents/MacOS/Murmuration',
+  linux: 'Murmuration',
+};
+
 /** Without a version, so that a newer archive unpacks to the same path, where services look for it. */
 export const archiveNameOf = (system: string): string =>
   `murmuration-${system}.${systems[system]?.os === 'win32' ? 'zip' : 'tar.gz'}`;

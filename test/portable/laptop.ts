@@ -6,7 +6,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, write
 import { join } from 'node:path';
 import AdmZip from 'adm-zip';
 import { condaPackage } from '../../scripts/conda-package.ts';
-import { systems } from '../../scripts/portable/systems.ts';
+import { homeLaunchers, systems } from '../../scripts/portable/systems.ts';
 import { until } from '../until.ts';
 import { startWine } from './wine.ts';
 
@@ -29,7 +29,12 @@ export function createLaptop(system: string, archive: string, home: string) {
   const isWindows = systems[system].os === 'win32';
   const [folder, temporary] = [join(home, 'murmuration'), join(home, 'temp')];
   mkdirSync(temporary, { recursive: true });
-  const wine = isWindows && system !== ownSystem ? startWine(home, temporary) : undefined;
+  const opened = join(home, 'opened');
+  writeFileSync(opened, '');
+  for (const name of ['open', 'xdg-open'])
+    writeFileSync(join(temporary, name), `#!/bin/sh\necho "$1" >> "${opened}"\n`, { mode: 0o755 });
+  const wine =
+    isWindows && system !== ownSystem ? startWine(home, temporary, join(temporary, 'xdg-open')) : undefined;
   const { SystemRoot } = process.env;
   const env = {
     MURMUR_RENDEZVOUS: 'off',
@@ -48,13 +53,13 @@ export function createLaptop(system: string, archive: string, home: string) {
   }
 
   /** Output goes to a file: under Wine 8, Node cannot write to a pipe. */
-  function launch(command: string[]) {
+  function launch(command: string[], more: NodeJS.ProcessEnv = {}) {
     const [program, ...words] = wine ? ['wine', ...command] : command;
     const log = join(home, `${logs++}.log`);
     const file = openSync(log, 'a');
     const child = spawn(program, words, {
       cwd: home,
-      env,
+      env: { ...env, ...more },
       stdio: ['ignore', file, file],
     });
     closeSync(file);
@@ -94,6 +99,17 @@ export function createLaptop(system: string, archive: string, home: string) {
     unpack,
     start: (...words: string[]) => launch([...launcher, ...words]),
     run: (...words: string[]) => launch([...launcher, ...words]).succeeds(),
+    doubleClick() {
+      const name = homeLaunchers[systems[system].os];
+      return isWindows
+        ? launch(
+            ['cmd', '/c', `murmuration\\${name}`],
+            wine ? {} : { LOCALAPPDATA: join(home, 'AppData/Local') },
+          )
+        : launch([join(folder, name)], { DISPLAY: 'none', PATH: `${temporary}:/usr/bin:/bin` });
+    },
+    /** The addresses and files that the desktop was asked to show. Real Windows shows them instead. */
+    opened: (): string[] => readFileSync(opened, 'utf8').split('\n').slice(0, -1),
     node(script: string, ...words: string[]) {
       writeFileSync(join(folder, 'lib/script.cjs'), script);
       return launch([

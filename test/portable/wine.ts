@@ -14,7 +14,7 @@ require('node:module').syncBuiltinESMExports();`;
 
 const dosPathOf = (path: string) => `Z:${path.replaceAll('/', '\\')}`;
 
-export function startWine(home: string, temporary: string) {
+export function startWine(home: string, temporary: string, browser: string) {
   const prefix = join(home, 'wine');
   // Windows programs get their PATH from the registry.
   const env = { PATH: '/usr/bin:/bin', HOME: home, LC_ALL: 'C.UTF-8', WINEPREFIX: prefix, WINEDEBUG: '-all' };
@@ -26,6 +26,11 @@ export function startWine(home: string, temporary: string) {
       ['reg', 'add', 'HKCU\\Environment', '/v', name, '/d', dosPathOf(temporary), '/f'],
       options,
     );
+  execFileSync(
+    'wine',
+    ['reg', 'add', 'HKCU\\Software\\Wine\\WineBrowser', '/v', 'Browsers', '/d', browser, '/f'],
+    options,
+  );
   // Wine would reset the user's profile at each boot.
   const profile = `process.env.USERPROFILE = ${JSON.stringify(dosPathOf(home))};`;
   writeFileSync(join(prefix, 'drive_c/preload.cjs'), profile + withoutBirth);
