@@ -12,6 +12,9 @@ fs.statSync = (...given) => {
 };
 require('node:module').syncBuiltinESMExports();`;
 
+/** Wine fails to connect a socket that has TCP keep-alive, as those of `fetch` have. */
+const withoutKeepAlive = "process.binding('tcp_wrap').TCP.prototype.setKeepAlive = () => 0;";
+
 const dosPathOf = (path: string) => `Z:${path.replaceAll('/', '\\')}`;
 
 export function startWine(home: string, temporary: string, browser: string) {
@@ -28,12 +31,12 @@ export function startWine(home: string, temporary: string, browser: string) {
     );
   execFileSync(
     'wine',
-    ['reg', 'add', 'HKCU\\Software\\Wine\\WineBrowser', '/v', 'Browsers', '/d', browser, '/f'],
+    ['reg', 'add', 'HKCU\\Software\\Wine\\WineBrowser', '/v', 'Browsers', '/d', `"${browser}"`, '/f'],
     options,
   );
   // Wine would reset the user's profile at each boot.
   const profile = `process.env.USERPROFILE = ${JSON.stringify(dosPathOf(home))};`;
-  writeFileSync(join(prefix, 'drive_c/preload.cjs'), profile + withoutBirth);
+  writeFileSync(join(prefix, 'drive_c/preload.cjs'), profile + withoutKeepAlive + withoutBirth);
   return {
     env: {
       ...env,
