@@ -2,7 +2,7 @@
 
 export type { TargetScores } from './batches/samples.ts';
 export { examplesOf, type TextExamples } from './batches/text/text-examples.ts';
-export { reportAsStudied } from './batches/text/text-report.ts';
+export { noValidation, reportAsStudied } from './batches/text/text-report.ts';
 export { notableClippedShare } from './defaults.ts';
 export { readFound } from './documents/read-texts.ts';
 export { isUnread, remediesFor } from './documents/reasons.ts';

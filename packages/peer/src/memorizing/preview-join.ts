@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { type Cid, dataSettingsOf, type RunConfig, second } from '@murmuration/base';
 import { fineTunesText } from '@murmuration/base/internal';
 import { checkTexts } from '@murmuration/datasets';
+import { noValidation } from '@murmuration/datasets/internal';
 import { removeTree } from '@murmuration/files';
 import { createNetwork, type OnSend } from '@murmuration/network';
 import { openStore, processUsing, type Store, StoreError } from '@murmuration/store';
@@ -128,7 +129,15 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
         ]
       : [];
     const { memorize, privacy } = config;
-    return { run, review: await reviewInRun(config, run, store, secret), memorize, privacy, warnings };
+    const review = await reviewInRun(config, run, store, secret);
+    const studies = review.study && memorize !== false;
+    return {
+      run,
+      review,
+      memorize,
+      privacy,
+      warnings: warnings.filter((text) => !studies || text !== noValidation),
+    };
   } finally {
     own?.close();
     store?.close();

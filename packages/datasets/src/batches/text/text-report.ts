@@ -25,7 +25,7 @@ export function misfitsOf({ count, skipped, truncated }: ConversationFit, contex
   ];
 }
 
-const noValidation =
+export const noValidation =
   'No validation split: the data set is too small, consists of near-duplicates, or its validation ' +
   'conversations do not fit the context. Training continues without a validation loss. ' +
   'To get one, add different texts or conversations.';
