@@ -117,6 +117,7 @@ const rules: Readonly<Record<string, Rule>> = {
       'node:child_process',
       'node:crypto',
       'node:fs',
+      'node:http',
       'node:module',
       'node:os',
       'node:readline',

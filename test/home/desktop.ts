@@ -92,8 +92,12 @@ export async function openDesktop(home: string, outside: NodeJS.ProcessEnv, { pr
           violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),
           [],
         );
-        assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width);
-        assert.doesNotMatch(await page.locator('body').textContent(), /(^|\W)--[a-z]|murmur [a-z]/);
+        assert.equal(
+          await page.evaluate('document.documentElement.scrollWidth'),
+          width,
+          `${language} ${page.url()}`,
+        );
+        assert.doesNotMatch(await page.evaluate('document.body.innerText'), /(^|\W)--[a-z]|murmur [a-z]/);
       }
       assert.equal(await page.locator('img[src=x]').count(), 0);
       assert.deepEqual(errors, []);

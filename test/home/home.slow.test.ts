@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { after, afterEach, before, beforeEach, describe, test } from 'node:test';
 import { filesRead } from '@murmuration/datasets';
 import { statusOf } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
 import { findBrowser } from '../harness/find-browser.ts';
 import { whyNoNamespaces } from '../harness/lan/lan.ts';
-import { Processes } from '../harness/namespaces.ts';
+import { type Namespace, Processes, run } from '../harness/namespaces.ts';
 import { createUserWithPackage } from '../installed/installation.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { until } from '../until.ts';
@@ -33,13 +33,14 @@ describe('the home screen', {
   let founder: Awaited<ReturnType<typeof openDesktop>>;
   let friend: typeof founder;
   let link: string;
+  let namespace: Namespace;
   const roundOf = async (person: typeof founder) =>
     (await statusOf(person.stores()[0])).status?.status.round ?? 0;
 
   before(async () => {
     folder = realpathSync(mkdtempSync(join(tmpdir(), 'murmuration-home-')));
     const { env } = await createUserWithPackage(folder);
-    const namespace = await processes.namespace('/etc/hosts');
+    namespace = await processes.namespace('/etc/hosts');
     founder = await openDesktop(join(folder, 'founder'), env, namespace);
     friend = await openDesktop(join(folder, 'friend'), env, namespace);
     await writeTinyChatModel(
@@ -54,6 +55,11 @@ describe('the home screen', {
     });
     friend.write({ 'notes/cabin.txt': cabin });
   });
+  let hasFailed = false;
+  afterEach((t) => {
+    hasFailed ||= !t.passed;
+  });
+  beforeEach(() => assert.ok(!hasFailed, 'an earlier case failed'));
   after(async () => {
     await Promise.allSettled([founder?.close(), friend?.close()]);
     await processes.end();
@@ -89,6 +95,8 @@ describe('the home screen', {
     await founder.checkScreen();
     await page.getByLabel('diary').uncheck();
     await page.getByLabel('Facts, word for word').check();
+    await founder.reviewed();
+    await page.reload();
     await founder.reviewed();
     assert.doesNotMatch(await page.locator('main').textContent(), /lottery/);
     assert.deepEqual(readdirSync(founder.runs), []);
@@ -130,7 +138,7 @@ describe('the home screen', {
       await page.keyboard.press(key);
     }
     await friend.launch();
-    await page.locator('input:focus').fill(link);
+    await page.locator('input:focus').fill(`Join us: ${link} Thanks!`);
     await page.keyboard.press('Enter');
     await press(page.getByLabel('notes'), 'Space');
     await press(button('Review'), 'Enter');
@@ -280,6 +288,32 @@ describe('the home screen', {
     await friend.reviewed();
     assert.ok(await page.getByLabel('Facts, word for word').isDisabled());
     await friend.checkScreen();
+  });
+
+  test('shows the progress of a download, and reviews again after a stop during it', async () => {
+    const { page, button } = friend;
+    await writeTinyChatModel(join(folder, 'large'), cabin, { width: 512, layers: 8 });
+    const host = ['--store', join(founder.runs, 'host')];
+    void founder.murmur('train', join(folder, 'large'), '--observer', ...host);
+    await until('the host listens', async () =>
+      Boolean((await statusOf(host[1]).catch(() => undefined))?.status),
+    );
+    await friend.launch(await founder.murmur('link', ...host));
+    await button('Continue with this link').click();
+    await page.getByLabel('moved').check();
+    await button('Review').click();
+    await friend.reviewed();
+    const shape = (words: string) => run([...namespace.prefix, 'tc', 'qdisc', ...words.split(' ')]);
+    shape('add dev lo root tbf rate 4mbit burst 256kb latency 400ms');
+    await button('Start training').click();
+    await page.getByText(/Downloading the model… .* of \d+(\.\d)?\sMB/).waitFor();
+    await button('Stop').click();
+    await friend.state('Setup not finished');
+    shape('del dev lo root');
+    for (const name of ['Start', 'Review', 'Start training']) await button(name).click();
+    await button('Invite peers').waitFor();
+    await button('Stop').click();
+    await friend.state('Stopped');
   });
 
   test('shows 50,000 files a page at a time, and unticks by name', async () => {

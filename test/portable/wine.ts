@@ -12,9 +12,6 @@ fs.statSync = (...given) => {
 };
 require('node:module').syncBuiltinESMExports();`;
 
-/** Wine fails to connect a socket that has TCP keep-alive, as those of `fetch` have. */
-const withoutKeepAlive = "process.binding('tcp_wrap').TCP.prototype.setKeepAlive = () => 0;";
-
 const dosPathOf = (path: string) => `Z:${path.replaceAll('/', '\\')}`;
 
 export function startWine(home: string, temporary: string, browser: string) {
@@ -36,7 +33,7 @@ export function startWine(home: string, temporary: string, browser: string) {
   );
   // Wine would reset the user's profile at each boot.
   const profile = `process.env.USERPROFILE = ${JSON.stringify(dosPathOf(home))};`;
-  writeFileSync(join(prefix, 'drive_c/preload.cjs'), profile + withoutKeepAlive + withoutBirth);
+  writeFileSync(join(prefix, 'drive_c/preload.cjs'), profile + withoutBirth);
   return {
     env: {
       ...env,

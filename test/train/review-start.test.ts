@@ -2,9 +2,17 @@ import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { noteProtected } from '@murmuration/budget';
 import { train } from '@murmuration/run';
-import { offeredModels, reviewStart } from '../../packages/run/src/review/operations.ts';
+import { privacyLedger } from '../../packages/peer/src/privacy/ledger-folder.ts';
+import {
+  offeredModels,
+  reviewStart,
+  savedForm,
+  saveWithdrawals,
+} from '../../packages/run/src/review/operations.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { until } from '../until.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 const text = 'Kestrel sails from northern harbor every summer morning .';
@@ -74,4 +82,47 @@ test('the review refuses a run on tables', async (t) => {
   );
   const link = await linkOf(t, { schema: 'table.csv', label: 'sick' });
   await assert.rejects(review({ link }), /needs the command line/);
+});
+
+test('only text that is not memorized can lack a validation split', async (t) => {
+  await prepare(t);
+  const link = await linkOf(t, { model: 'model' });
+  assert.match(`${(await review({ link })).warnings}`, /No validation split/);
+  assert.deepEqual((await review({ link, choice: 'facts' })).warnings, []);
+});
+
+const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
+
+test('the review keeps protected files private, and names an unticked file that has moved', async (t) => {
+  await prepare(t);
+  writeFileSync('notes.txt', 'Only this test has a letter that a patient wrote .');
+  noteProtected(privacyLedger(), [resolve('notes.txt')], privacy);
+  const found = await review({ model: 'model', choice: 'facts', exclude: [resolve('gone.txt')] });
+  assert.deepEqual(
+    [found.privacy, found.isTooSmallForPrivacy, found.moved],
+    [privacy, true, [resolve('gone.txt')]],
+  );
+});
+
+test('what a form withdraws is saved before its peer starts, and what it adds is not', async (t) => {
+  await prepare(t);
+  writeFileSync('old.txt', 'Kestrel sails every morning .');
+  const { peer } = await train({
+    ...peerOptions,
+    model: 'model',
+    data: ['notes.txt', 'old.txt'],
+    memorize: true,
+  });
+  await until('the peer has saved its data', () => savedForm('peer').data.length > 0);
+  await peer.stop();
+  const form = {
+    data: [resolve('notes.txt'), resolve('new')],
+    exclude: [resolve('new/a')],
+    choice: 'style',
+  } as const;
+  saveWithdrawals(form, { directory: 'peer' });
+  assert.partialDeepStrictEqual(savedForm('peer'), { exclude: form.exclude, choice: 'style' });
+  assert.deepEqual(savedForm('peer').data, [resolve('notes.txt')]);
+  saveWithdrawals({ ...form, choice: 'privacy' }, { directory: 'peer', privacy });
+  await assert.rejects(train(peerOptions), /no training data/);
 });

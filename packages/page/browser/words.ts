@@ -140,7 +140,7 @@ export function wordsOf(language: string, isHome = false): Words {
 const chosen = 'language';
 
 /** Browsers that keep nothing of a page throw. */
-function kept<Value>(read: () => Value): Value | undefined {
+export function kept<Value>(read: () => Value): Value | undefined {
   try {
     return read();
   } catch {

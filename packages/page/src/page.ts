@@ -30,7 +30,7 @@ export interface PageInit {
    * A page for everybody who can reach it: the run and its peers, nothing of this machine, nothing to do. It needs no key.
    */
   readonly isPublic?: boolean | undefined;
-  /** A public page of an open run with pools shows its addresses to volunteers, never its secret or invitation. */
+  /** A public page of a run that is open to strangers shows its addresses to volunteers, never its secret or invitation. */
   readonly link?: RunLink | undefined;
   /** On a public page: what the run is for, in the organizer's words. */
   readonly about?: string | undefined;
@@ -117,6 +117,7 @@ export async function openDashboard({
   isPublic,
   actions,
   link,
+  about,
   onFault,
 }: PageInit): Promise<Dashboard> {
   const does = [
@@ -126,6 +127,7 @@ export async function openDashboard({
   const updates = new Updates(await watchRun(directory), {
     own: isPublic ? undefined : { does, store: directory, exports: actions?.exports },
     link,
+    about,
     onFault: onFault ?? (() => undefined),
   });
   return {

@@ -5,7 +5,13 @@ import { basename, join } from 'node:path';
 import { removeTree } from '@murmuration/files';
 import type { HomeActions, HomeForm } from '@murmuration/page/internal';
 import { consentedNodes } from '@murmuration/peer/internal';
-import { type AmendmentPlan, acceptAmendment, formatRunWord, parseRunLink } from '@murmuration/run';
+import {
+  type AmendmentPlan,
+  acceptAmendment,
+  formatRunWord,
+  parseRunLink,
+  type RunLink,
+} from '@murmuration/run';
 import { reviewOperations, type StartReview } from '@murmuration/run/internal';
 import { makeKey } from '@murmuration/web';
 import { readRun } from '../overview/read-run.ts';
@@ -18,6 +24,15 @@ import type { RunList } from './run-list.ts';
 interface Reviewed {
   readonly form: HomeForm;
   readonly review: StartReview;
+}
+
+/** People paste a whole message or command. */
+function linkIn(text: string): RunLink {
+  try {
+    return parseRunLink(text);
+  } catch {
+    return parseRunLink(/murmur1[a-z\d]+/i.exec(text)?.[0] ?? text);
+  }
 }
 
 /** A canceled review is killed, so its temporary files get a folder of their own. */
@@ -69,7 +84,7 @@ export function homeActions(runs: RunList, newStore: string, quit: () => void): 
     models: async () => (await reviewOperations()).offeredModels(),
     folder: ({ path, filter }) => listFolder(path, filter),
     async form({ run: id = '', link: typed }) {
-      const link = typed === undefined ? undefined : parseRunLink(typed);
+      const link = typed === undefined ? undefined : linkIn(typed);
       const run = link ? runs.ofLink(link) : runs.get(id);
       const form = {
         ...(run?.pending()?.form ?? (await reviewOperations()).savedForm(run?.store ?? newStore)),
@@ -94,7 +109,12 @@ export function homeActions(runs: RunList, newStore: string, quit: () => void): 
     reviewed: async ({ review }) => reviewed(review).review,
     async confirm({ review: id }) {
       const { form, review } = reviewed(id);
-      reviews.clear();
+      reviews.delete(id);
+      if (form.run === undefined && form.link && runs.ofLink(parseRunLink(form.link)))
+        throw new HomeProblem(
+          'other',
+          'You have joined this run in another tab. Cancel, and open it under My runs.',
+        );
       const run = form.run === undefined ? runs.create(review.name) : runs.get(form.run);
       await run.startWith(form, review);
       return { run: basename(run.store) };

@@ -56,7 +56,7 @@ async function review({ form, store }: Task & { kind: 'review' }, signal: AbortS
         file.reason ? { ...file, reason: withoutCommands(file.reason) || 'excluded' } : file,
       ),
       warnings: warnings
-        .filter((text) => !text.startsWith('--'))
+        .filter((text) => !/ match(es)? no file\./.test(text))
         .map(withoutCommands)
         .filter(Boolean),
       obstacle: obstacle && withoutCommands(obstacle),

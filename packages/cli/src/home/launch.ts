@@ -1,8 +1,11 @@
 /** Each user has one home screen. Its process locks a folder, in which a second launch finds the address. */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
+import { request } from 'node:http';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { second } from '@murmuration/base';
 import { createHome } from '@murmuration/page/internal';
 import { stateFolder } from '@murmuration/peer/internal';
@@ -91,15 +94,16 @@ function serveDetached({ listen }: LaunchOptions, signal: AbortSignal): Promise<
   });
 }
 
-/** Absent while no home screen answers. */
-async function ticketFor(address: URL, link = ''): Promise<string | undefined> {
-  const headers = { connection: 'close', authorization: `Bearer ${address.hash.slice(1)}` };
-  const answer = await fetch(`${address.origin}/ticket/${link}`, {
-    method: 'POST',
-    headers,
-    signal: AbortSignal.timeout(launchMs),
-  }).catch(() => undefined);
-  return answer?.ok ? address.origin + ((await answer.json()) as { path: string }).path : undefined;
+/** Without the global agent, which may use a proxy. */
+async function ticketFor({ origin, hash }: URL, link = ''): Promise<string> {
+  const headers = { authorization: `Bearer ${hash.slice(1)}` };
+  const signal = AbortSignal.timeout(launchMs);
+  const [response] = await once(
+    request(`${origin}/ticket/${link}`, { method: 'POST', headers, agent: false, signal }).end(),
+    'response',
+  );
+  if (response.statusCode !== 200) throw new Error(`HTTP status ${response.statusCode}`);
+  return origin + ((await json(response)) as { path: string }).path;
 }
 
 export async function launchHome(options: LaunchOptions): Promise<void> {
@@ -108,6 +112,7 @@ export async function launchHome(options: LaunchOptions): Promise<void> {
   for (const each of [folder, applicationData('runs')]) mkdirSync(each, { recursive: true, mode: 0o700 });
   const launched = new AbortController();
   const failure = Promise.withResolvers<never>();
+  let cause = 'it has not started';
   let served: Promise<void> | undefined;
   for (const untilMs = performance.now() + launchMs; performance.now() < untilMs; ) {
     const isServed = processUsing(folder) !== undefined;
@@ -117,7 +122,11 @@ export async function launchHome(options: LaunchOptions): Promise<void> {
     }
     await Promise.race([failure.promise, new Promise((resolve) => setTimeout(resolve, launchPollMs))]);
     const address = isServed ? addressOf(folder) : undefined;
-    const ticket = address?.hash && (await ticketFor(address, link));
+    const ticket =
+      address?.hash &&
+      (await ticketFor(address, link).catch(({ message }: Error) => {
+        cause = message;
+      }));
     if (!ticket) continue;
     launched.abort();
     console.log(`${address}${link ? `/join/${link}` : ''}`);
@@ -125,7 +134,7 @@ export async function launchHome(options: LaunchOptions): Promise<void> {
     return detach ? undefined : served;
   }
   throw new CliError(
-    `The home screen did not answer within ${launchMs / second} s. End its process (${processUsing(folder) ?? 'unknown'}), and try again.`,
+    `The home screen did not answer within ${launchMs / second} s: ${cause}. End its process (${processUsing(folder) ?? 'unknown'}), and try again.`,
     { code: 'process-failed' },
   );
 }

@@ -9,7 +9,7 @@ import { writeWholeFile } from '@murmuration/files';
 import { type Dashboard, type HomeRun, openDashboard } from '@murmuration/page/internal';
 import { checkLedgerIsRemembered, type PeerStatus } from '@murmuration/peer';
 import { removeFolder, statusOf } from '@murmuration/run';
-import { type StartForm, type StartReview, stopHolder } from '@murmuration/run/internal';
+import { reviewOperations, type StartForm, type StartReview, stopHolder } from '@murmuration/run/internal';
 import { processUsing } from '@murmuration/store';
 import { readRun } from '../overview/read-run.ts';
 import { statusNow } from '../overview/run-in-words.ts';
@@ -98,6 +98,7 @@ export class ManagedRun {
         temporary: `${path}.new`,
         mode: 0o600,
       });
+      (await reviewOperations()).saveWithdrawals(form, { directory: this.store, privacy });
       this.#begin({ kind: 'peer', store: this.store, form, privacy });
     });
   }

@@ -1,15 +1,16 @@
 /** The library's messages for people without a terminal. */
 import type { Problem } from '@murmuration/page/internal';
 
-/** By an error's class and code; the first match counts. */
+/** By an error's class, code and message; the first match counts. */
 const codes: readonly (readonly [RegExp, Problem['code']])[] = [
-  [/ bad-link$/, 'link'],
-  [/ (disk-full|ENOSPC)$/, 'disk'],
-  [/ (model-too-large|machine-too-small|too-much-memory)$/, 'memory'],
-  [/^PeerError unreachable$/, 'unreachable'],
-  [/^HubError (unreachable|offline|bad-answer)$/, 'download'],
+  [/^\w+ bad-link:/, 'link'],
+  [/^\w+ (disk-full|ENOSPC):/, 'disk'],
+  [/^\w+ (model-too-large|machine-too-small|too-much-memory):/, 'memory'],
+  [/^PeerError unreachable:/, 'unreachable'],
+  [/^HubError (unreachable|offline|bad-answer):/, 'download'],
   [/^(Hub|Checkpoint|Tokenizer)Error /, 'model'],
-  [/ (no-documents|no-text|too-little-text|bad-data-path|no-data)$/, 'text'],
+  [/^\w+ bad-option: Cannot fine-tune /, 'model'],
+  [/^\w+ (no-documents|no-text|too-little-text|bad-data-path|no-data):/, 'text'],
 ];
 
 const nouns: Readonly<Record<string, string>> = {
@@ -26,6 +27,7 @@ const namesCommand = (text: string): boolean => text.search(flag) >= 0 || /(^|[\
 export function withoutCommands(message: string): string {
   if (!namesCommand(message)) return message;
   return message
+    .replace(/(?<![.:;])\n/g, '. ')
     .replace(/ \([^()]*\)/g, (aside) => (namesCommand(aside) ? '' : aside))
     .split(/(?<=[.;:]) (?=\S)|\n|(?<=,) (?=or (?:pass|run|use|stop)\b)/)
     .map((clause) =>
@@ -52,6 +54,6 @@ export function problemOf(error: unknown): Problem {
   const known =
     error instanceof HomeProblem
       ? error.code
-      : codes.find(([pattern]) => pattern.test(`${name} ${code}`))?.[1];
+      : codes.find(([pattern]) => pattern.test(`${name} ${code}: ${message}`))?.[1];
   return { code: known ?? 'other', message: withoutCommands(message) };
 }

@@ -5,6 +5,7 @@ import { Dashboard } from '../app.tsx';
 import type { ActionError } from '../connection.ts';
 import { Frame, type Language, useAddress, useLanguage } from '../frame.tsx';
 import { DialogButton } from '../views/dialog.tsx';
+import { kept } from '../words.ts';
 import { ChooseFiles } from './choose-files.tsx';
 import { CreateCard, JoinCard } from './choose-run.tsx';
 import { ProblemNote } from './controls.tsx';
@@ -51,7 +52,11 @@ function Screens({
 }): preact.JSX.Element {
   const { accessKey, texts, refresh } = useSession();
   const [, screen, name = '', part = ''] = useAddress();
-  const [draft, keep] = useState<HomeAnswers['form']>();
+  const [draft, keep] = useState<HomeAnswers['form'] | undefined>(() =>
+    kept(() => JSON.parse(sessionStorage.getItem('draft') ?? '')),
+  );
+  // A reload keeps the form.
+  useEffect(() => kept(() => sessionStorage.setItem('draft', JSON.stringify(draft) ?? '')), [draft]);
   const run = runs.find(({ id }) => screen === 'run' && encodeURIComponent(id) === name);
   const go = (...parts: readonly string[]): void => location.assign(addressOf(accessKey, ...parts));
   function begin(given: HomeAnswers['form']): void {

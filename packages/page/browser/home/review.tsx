@@ -42,6 +42,9 @@ function Choices({
           {say(choices.guarantee, { epsilon: number(privacy.epsilon), unit: privacy.unit })}
         </p>
       )}
+      {chosen === 'privacy' && review?.isTooSmallForPrivacy && (
+        <p class="finding bad">{say(choices.few, { count: number(review.documents) })}</p>
+      )}
       {chosen === 'facts' && obstacle && (
         <p class="finding notice">
           {choices.obstacle} <English text={obstacle} />
@@ -97,11 +100,6 @@ export function Review(props: StepProps): preact.JSX.Element {
         )}
       </ScreenTitle>
       <p>{form.run ? texts.review.changes : texts.review.how}</p>
-      {review?.warnings?.map((text) => (
-        <p key={text} class="finding notice">
-          <English text={text} />
-        </p>
-      ))}
       {!review && error && form.choice !== 'style' && <Choices {...props} review={review} />}
       {review && (
         <div class="columns">
@@ -124,6 +122,12 @@ export function Review(props: StepProps): preact.JSX.Element {
               />
             </article>
             <Costs {...review} />
+            {/* Last, so that no control moves under the pointer when they change. */}
+            {review.warnings?.map((text) => (
+              <p key={text} class="finding notice">
+                <English text={text} />
+              </p>
+            ))}
           </div>
         </div>
       )}

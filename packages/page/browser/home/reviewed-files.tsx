@@ -28,18 +28,24 @@ function shortened(path: string, [first = '', ...others]: readonly string[]): st
 
 function FileNote({ file }: { readonly file: ReviewedFile }): preact.JSX.Element {
   const { texts, words } = useSession();
-  const { bytes, reason } = file;
+  const { bytes, reason, speaker } = file;
   const known = reasons.find(([pattern]) => isSkipped(file) && pattern.test(reason ?? ''))?.[1];
   const size = bytes === undefined ? texts.review.unchecked : words.bytes(bytes);
   return (
     <>
       {isSkipped(file) ? <span class="badge">{texts.review.skipped}</span> : size}{' '}
+      {speaker && `· ${words.say(texts.review.speaker, { name: speaker })} `}
+      {reason && !isSkipped(file) && <span class="badge">{texts.review.partly}</span>}{' '}
       {known ? texts.reasons[known] : reason && <English text={reason} />}
     </>
   );
 }
 
-export function FileList({ review: { files }, form: { data, exclude }, edit }: Props): preact.JSX.Element {
+export function FileList({
+  review: { files, moved },
+  form: { data, exclude },
+  edit,
+}: Props): preact.JSX.Element {
   const {
     texts,
     words: { say, number },
@@ -77,6 +83,11 @@ export function FileList({ review: { files }, form: { data, exclude }, edit }: P
         </span>
       </div>
       <p class="quiet">{texts.review.filesHow}</p>
+      {moved[0] && (
+        <p class="finding notice">
+          {say(texts.review.moved, { count: number(moved.length) })} <Path path={moved[0]} />
+        </p>
+      )}
       {files.length > 8 && (
         <Field label={texts.files.filter} value={filter} onInput={(filter) => look({ filter, page: 0 })} />
       )}

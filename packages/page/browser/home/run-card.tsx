@@ -54,7 +54,11 @@ export function RunCard({
           {texts.states[state]}
         </span>
         <span class="quiet rest">
-          {!isOpen && round > 0 && `${words.texts.learning.round} ${words.number(round)}`}
+          {!isOpen && (
+            <>
+              <bdi>{id}</bdi> · {words.texts.learning.round} {words.number(round)}
+            </>
+          )}
         </span>
         {run.hasDashboard && (
           <Choice isOn={run.startsAtLogin} onChange={(isOn) => act('login', { run: id, isOn })}>

@@ -56,7 +56,7 @@ export function PeersCard(props: ViewProps): preact.JSX.Element {
         ))}
       </ul>
       {peers.length > listedMax && (
-        <a href={`${location.hash.split('/')[0] || '#'}/peers`}>
+        <a href={`${/^#[^/]*(\/run\/[^/]+)?/.exec(location.hash)?.[0] || '#'}/peers`}>
           {say(texts.peers.all, { count: peers.length })}
         </a>
       )}

@@ -12,3 +12,5 @@ export const sampled = { passages: 3, characters: 300 } as const;
 
 /** Of English text; other scripts have fewer. */
 export const bytesPerToken = 4;
+/** A question and the sentence that answers it. */
+export const studiedTokens = 40;

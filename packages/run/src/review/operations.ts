@@ -1,3 +1,3 @@
 export { offeredModels } from './offered-models.ts';
 export { reviewStart } from './review-start.ts';
-export { savedForm, startWith } from './start-form.ts';
+export { savedForm, saveWithdrawals, startWith } from './start-form.ts';

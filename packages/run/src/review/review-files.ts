@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
 import type { DataSettings } from '@murmuration/base';
 import { DocumentsError, noText } from '@murmuration/datasets';
 import { findTexts, surveyFiles, type TextSurvey } from '@murmuration/datasets/internal';
@@ -11,6 +12,8 @@ export interface ReviewedFile {
   readonly bytes?: number;
   /** Why it is skipped, or with `bytes`, some of its rows. */
   readonly reason?: string;
+  /** Of a chat export: whose replies are learned. */
+  readonly speaker?: string;
   /** The file that is read in its place. */
   readonly copyOf?: string;
 }
@@ -24,6 +27,9 @@ export interface FilesReview extends TextSurvey {
   /** Sorted by path. */
   readonly files: readonly ReviewedFile[];
   readonly textBytes: number;
+  readonly documents: number;
+  /** Unticked paths that no longer exist. Under a new name, such a file is read. */
+  readonly moved: readonly string[];
   /** After the filters. */
   readonly passages: readonly Passage[];
 }
@@ -72,6 +78,7 @@ export async function reviewFiles(
     unchecked,
     left,
     bytes,
+    documents,
     findings = [],
     findingCounts,
     warnings = [],
@@ -85,7 +92,8 @@ export async function reviewFiles(
   );
   if (read.length + unchecked.length === 0) throw noText(paths, left);
   const files = new Map<string, ReviewedFile>(unchecked.map((path) => [path, { path }]));
-  for (const { path, bytes } of read) files.set(path, { path, bytes });
+  for (const { path, bytes, speakers } of read)
+    files.set(path, { path, bytes, ...(speakers && { speaker: speakers.learned }) });
   for (const { path, reason } of left) {
     const copyOf = /^same (?:file|text) as (.*)/s.exec(reason)?.[1];
     files.set(path, { ...files.get(path), path, reason, ...(copyOf && { copyOf }) });
@@ -93,6 +101,10 @@ export async function reviewFiles(
   return {
     files: [...files.values()].sort((one, other) => (one.path < other.path ? -1 : 1)),
     textBytes: bytes + (unchecked.length > 0 ? Math.max(0, found.bytes - checkedBytesMax) : 0),
+    documents,
+    moved: (settings.exclude ?? []).filter(
+      (path) => isAbsolute(path) && !files.has(path) && !existsSync(path),
+    ),
     passages: await passagesOf(
       spread(
         read.filter(({ path }) => existsSync(path)),

@@ -1,14 +1,6 @@
 /** What starting with a form would do, from the dry runs of `train` and `join`. Nothing derived from the data is sent. */
-import {
-  dataSettingsOf,
-  minute,
-  type RunConfig,
-  roleNeeds,
-  second,
-  sizesOfRun,
-  tokenizerFileOf,
-} from '@murmuration/base';
-import { machineCores, machineMemory } from '@murmuration/machine';
+import { dataSettingsOf, type RunConfig, roleNeeds, sizesOfRun } from '@murmuration/base';
+import { machineMemory } from '@murmuration/machine';
 import { PeerError } from '@murmuration/peer';
 import {
   audienceOf,
@@ -26,15 +18,14 @@ import { badOption } from '../errors.ts';
 import { parseRunLink } from '../join/parse-link.ts';
 import { firstRendezvous } from '../train/first-rendezvous.ts';
 import { planJoin, planTraining } from '../train/open-training.ts';
-import { unknownData, usualLength } from '../train/recipes/defaults.ts';
-import { planRun } from '../train/recipes/fine-tuning-plan.ts';
+import { privateExamplesMin } from '../train/recipes/defaults.ts';
 import { termsOf } from '../train/recipes/terms.ts';
 import { peerInitOf, savedIn } from '../train/start-peer.ts';
 import { taskNameOf } from '../train/tasks/tasks.ts';
-import { bytesPerToken, usualGuarantee } from './defaults.ts';
+import { usualGuarantee } from './defaults.ts';
+import { estimateJoin } from './estimate-join.ts';
 import { type FilesReview, reviewFiles } from './review-files.ts';
 import { requestOf, type StartForm, storedRun } from './start-form.ts';
-import { typicalModel } from './typical-model.ts';
 
 interface RunReview extends Pick<DataReview, 'audience'> {
   readonly name: string;
@@ -49,9 +40,10 @@ interface RunReview extends Pick<DataReview, 'audience'> {
 }
 
 export interface StartReview extends FilesReview, RunReview {
-  /** Also present against the form's choice, if the run requires it or the peer has promised it. */
+  /** Also present against the form's choice, if the run requires it or the data are protected already. */
   readonly privacy: PeerRequest['privacy'];
   readonly requiresPrivacy: boolean;
+  readonly isTooSmallForPrivacy: boolean;
   readonly machineBytes: number;
 }
 
@@ -73,37 +65,6 @@ async function reviewNewRun({ model, name }: StartForm, base: PeerRequest): Prom
     estimate,
     obstacle: studyObstacle,
   };
-}
-
-/** With early stopping it is the time for this peer's data, otherwise for the whole run. */
-function estimateIn(
-  { run, review, memorize }: JoinPlan,
-  context: number,
-  textBytes: number,
-): RunReview['estimate'] {
-  const { model, initial, batch, inner, round, trusted, pools } = run;
-  const textTokens = Math.max(1, textBytes / bytesPerToken);
-  const { roundsPerEpoch, jobSeconds, memoryBytes } = planRun({
-    model: typicalModel(
-      model.frozen?.values ?? initial.parameters,
-      tokenizerFileOf(run.data)?.vocabulary ?? 256,
-    ),
-    data: { ...unknownData, textTokens },
-    threads: Math.max(1, Math.floor(machineCores() / 2)),
-    given: {
-      context,
-      batch: Math.min(batch, Math.ceil(textTokens / context)),
-      accumulate: inner.accumulate,
-      steps: round.steps,
-      ...(!model.frozen && { train: { kind: 'all' } }),
-    },
-  });
-  const rounds = trusted?.earlyStopping
-    ? Math.max(usualLength.roundsMin, usualLength.epochs * roundsPerEpoch)
-    : run.rounds;
-  const studyMs = memorize ? (review.study?.minutes ?? 0) * minute : 0;
-  const leastMs = Math.max(studyMs, rounds * (pools?.roundMs ?? 0));
-  return { seconds: Math.max(jobSeconds(rounds, run.fineTuning ? 1 : 0), leastMs / second), memoryBytes };
 }
 
 async function planChange(run: RunConfig, config: PeerRequest): Promise<JoinPlan> {
@@ -132,7 +93,7 @@ async function reviewRun(form: StartForm, request: PeerRequest, textBytes: numbe
     contactsDht: consentedNodes(config).length > 0,
     downloadBytes: roleNeeds(sizesOfRun(run), 'training').downloadBytes,
     hasModel: Boolean(savedIn(request.directory).data?.length),
-    estimate: estimateIn(plan, run.data.context, textBytes),
+    estimate: estimateJoin(plan, run.data.context, textBytes),
     obstacle: review.obstacle,
     warnings: [...warnings, ...(review.warnings ?? [])],
   };
@@ -144,11 +105,9 @@ export async function reviewStart(
   directory: string,
   { onProgress, onRead }: Pick<Following, 'onProgress'> & { onRead(share: number): void },
 ): Promise<StartReview> {
-  const files = await reviewFiles(
-    form.data,
-    dataSettingsOf(settledConfig(requestOf(form, { directory }))),
-    onRead,
-  );
+  const config = settledConfig(requestOf(form, { directory }));
+  const files = await reviewFiles(form.data, dataSettingsOf(config), onRead);
+  const isProtected = (await protectionWarnings({ ...config, privacy: undefined })).length > 0;
   async function reviewWith(required: PeerRequest['privacy']): Promise<StartReview> {
     const privacy = required ?? (form.choice === 'privacy' ? usualGuarantee : undefined);
     const notices: string[] = [];
@@ -165,12 +124,13 @@ export async function reviewStart(
       ...run,
       privacy,
       requiresPrivacy: Boolean(required),
+      isTooSmallForPrivacy: files.documents < privateExamplesMin && !files.uncheckedFiles,
       machineBytes: machineMemory().bytes,
       obstacle: request.memorize ? run.obstacle : undefined,
       warnings: [...new Set([...(files.warnings ?? []), ...(run.warnings ?? []), ...notices])],
     };
   }
-  return reviewWith(savedIn(directory).privacy).catch((error: unknown) => {
+  return reviewWith(config.privacy ?? (isProtected ? usualGuarantee : undefined)).catch((error: unknown) => {
     if (!(error instanceof PeerError && error.code === 'privacy-asked')) throw error;
     return reviewWith({ ...usualGuarantee, ...(error.facts.asked as object) });
   });

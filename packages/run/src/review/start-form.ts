@@ -1,6 +1,8 @@
 /** All that an owner chooses on the home screen, and the request that it stands for. */
 import type { RunConfig } from '@murmuration/base';
 import type { Peer } from '@murmuration/peer';
+import { saveConfig } from '@murmuration/peer/internal';
+import { openStore } from '@murmuration/store';
 import type { PeerRequest } from '../create/request.ts';
 import { settingsOf } from '../run-of.ts';
 import { join, train } from '../train/open-training.ts';
@@ -21,9 +23,9 @@ export interface StartForm {
 }
 
 export function savedForm(directory: string): StartForm {
-  const { data = [], exclude = [], privacy, memorize, nickname } = savedIn(directory);
+  const { data = [], exclude = [], privacy, memorize, nickname, rendezvous } = savedIn(directory);
   const choice = privacy ? 'privacy' : memorize ? 'facts' : 'style';
-  return { data, exclude, choice, nickname: nickname ?? undefined };
+  return { data, exclude, choice, nickname: nickname ?? undefined, rendezvous };
 }
 
 export const requestOf = (
@@ -37,6 +39,27 @@ export const requestOf = (
   ...(rendezvous !== undefined && { rendezvous }),
   ...(privacy ? { privacy } : { memorize: choice === 'facts' }),
 });
+
+/**
+ * A peer saves new data only once they have worked. Until then, no command or service may resume with what the form withdraws.
+ * The peer must be stopped.
+ */
+export function saveWithdrawals(form: StartForm, { directory, privacy }: PeerRequest): void {
+  const saved = savedIn(directory);
+  if (!saved.data?.length) return;
+  const exclude = [...new Set([...(saved.exclude ?? []), ...form.exclude])];
+  const store = openStore({ directory });
+  try {
+    saveConfig(store, {
+      data: privacy && !saved.privacy ? [] : saved.data.filter((path) => form.data.includes(path)),
+      ...(exclude.length > 0 && { exclude }),
+      ...(form.choice === 'style' && { memorize: false }),
+      ...(form.rendezvous === false && { rendezvous: false }),
+    });
+  } finally {
+    store.close();
+  }
+}
 
 /** Absent until the directory has a run's settings. */
 export const storedRun = (directory: string): Promise<RunConfig | undefined> =>

@@ -98,6 +98,10 @@ export const en = {
     back: 'Back',
     retry: 'Try again',
     start: 'Start training',
+    speaker: 'teaches the replies of {name}',
+    partly: 'Partly skipped',
+    moved:
+      'Files that you had unticked were moved or deleted ({count}). If they are in this list, untick them again. For example:',
   },
   reasons: {
     hidden: 'hidden or temporary',
@@ -151,9 +155,10 @@ export const en = {
       how: 'For thousands of records. Noise guarantees a limit on what others can learn about any one. The model learns much less, and can get worse.',
     },
     required: 'This run, or your earlier choice, requires it.',
-    guarantee:
-      'The guarantee is ε = {epsilon} for each {unit}. Once it is used up, these files cannot be trained on again here.',
     obstacle: 'The model will not learn to answer questions about these files, but may still recite them:',
+    guarantee:
+      'The guarantee is ε = {epsilon} for each {unit}, and does not cover earlier training without it. From the start, the chosen folders can be trained on here only this way, until that budget is used up.',
+    few: 'You have too few documents for this ({count}). Training may fail to start, or only harm the model.',
   },
   audience: {
     title: 'Who can get the model',
@@ -182,11 +187,11 @@ export const en = {
     link: 'This is not a complete link. Copy all of it again.',
     unreachable:
       'No peer of this run answered. Ask the sender to start the run, and to send you a fresh link.',
-    model: 'This model cannot be used. Check its name, or choose another.',
+    model: 'This model cannot be used. Check its name, which looks like owner/name, or choose another.',
     download: 'The download failed. Check your internet connection, and try again.',
     memory: 'The model is too large for this computer. Choose a smaller one.',
     disk: 'The disk is full. Free some space, and try again.',
-    text: 'The files are missing, or have too little usable text. Choose other or more files. Training on tables or images needs the command line.',
+    text: 'The files are missing or unticked, or have too little usable text. Choose other or more files. Training on tables or images needs the command line.',
     folder: 'This folder cannot be opened. Check its path and your permissions.',
     login: 'This system refused to change Start at login. You can still start and stop the run here.',
     crash:

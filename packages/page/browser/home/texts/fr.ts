@@ -100,6 +100,10 @@ export const fr: HomeTexts = {
     back: 'Retour',
     retry: 'Réessayer',
     start: 'Démarrer l’entraînement',
+    speaker: 'enseigne les réponses de {name}',
+    partly: 'En partie ignoré',
+    moved:
+      'Des fichiers décochés ont été déplacés ou supprimés ({count}). S’ils figurent ici, décochez-les de nouveau. Par exemple :',
   },
   reasons: {
     hidden: 'caché ou temporaire',
@@ -153,9 +157,10 @@ export const fr: HomeTexts = {
       how: 'Pour des milliers de documents. Du bruit garantit une limite à ce que l’on peut apprendre de chacun. Le modèle apprend bien moins, et peut se dégrader.',
     },
     required: 'Cet entraînement, ou votre choix précédent, l’exige.',
-    guarantee:
-      'La garantie est ε = {epsilon} par unité ({unit}). Une fois ce budget épuisé, ces fichiers ne pourront plus servir ici.',
     obstacle: 'Le modèle n’apprendra pas à répondre sur ces fichiers, mais pourra tout de même les réciter :',
+    guarantee:
+      'La garantie est ε = {epsilon} par unité ({unit}), et ne couvre pas un entraînement antérieur sans elle. Dès le démarrage, les dossiers choisis ne pourront servir ici qu’ainsi, jusqu’à épuisement de ce budget.',
+    few: 'Vous avez trop peu de documents ({count}). L’entraînement risque de ne pas démarrer, ou de seulement dégrader le modèle.',
   },
   audience: {
     title: 'Qui peut obtenir le modèle',
@@ -188,7 +193,7 @@ export const fr: HomeTexts = {
     download: 'Le téléchargement a échoué. Vérifiez votre connexion, puis réessayez.',
     memory: 'Le modèle est trop grand pour cet ordinateur. Choisissez-en un plus petit.',
     disk: 'Le disque est plein. Libérez de l’espace, puis réessayez.',
-    text: 'Les fichiers sont introuvables, ou ont trop peu de texte utilisable. Choisissez-en d’autres. Les tableaux et les images demandent la ligne de commande.',
+    text: 'Les fichiers sont introuvables ou décochés, ou ont trop peu de texte utilisable. Choisissez-en d’autres. Les tableaux et les images demandent la ligne de commande.',
     folder: 'Ce dossier ne s’ouvre pas. Vérifiez son chemin et vos droits.',
     login:
       'Le système a refusé de modifier le démarrage automatique. Vous pouvez toujours démarrer et arrêter ici.',
