@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { MiB } from '@murmuration/base';
 import { type AmendmentPlan, acceptAmendment, amend, backUp, exclude, restore } from '@murmuration/run';
+import { requestOf, savedForm } from '../../packages/run/src/review/start-form.ts';
+import { savedIn } from '../../packages/run/src/train/start-peer.ts';
 import { diskBytes } from '../world/machine.ts';
 import type { Owner } from './owner.ts';
 import type { Action } from './sequence.ts';
@@ -35,6 +37,18 @@ function setFreeBytes({ machine }: Owner, bytes: number): boolean {
   return bytes !== before;
 }
 
+/** As the home screen does, if its owner confirms the review unchanged. */
+async function restartFromForm(owner: Owner): Promise<boolean> {
+  const { directory, witness, group } = owner;
+  if (!group.setting.peer.exclude || !owner.peer || witness.round === 0) return false;
+  await owner.stop();
+  const form = savedForm(directory);
+  await owner.start(
+    form.data.length > 0 ? requestOf(form, { directory, privacy: savedIn(directory).privacy }) : {},
+  );
+  return true;
+}
+
 export const actions: Record<
   Exclude<Action, 'wait'>,
   (owner: Owner, variant?: string) => boolean | Promise<boolean>
@@ -42,6 +56,7 @@ export const actions: Record<
   async start(owner, variant) {
     const { link, owners, setting } = owner.group;
     if ((owner.peer && !variant) || (!link && owner !== owners[0])) return false;
+    if (variant === 'form') return restartFromForm(owner);
     if (variant === 'memorize' && (owner.witness.mayBePrivate || owner.options.privacy)) return false;
     await owner.stop();
     await owner.start({

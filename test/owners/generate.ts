@@ -51,6 +51,7 @@ export function generate(seed: number): Sequence {
     if (random.below(2) === 0) features.push('asked');
     episodes.push([`start ${who} no-memorize`, `start ${who} memorize`].slice(0, 1 + random.below(2)));
   }
+  if (seed % 11 === 9) episodes.push([`start ${pick(owners)} form`]);
   if (seed % 7 === 3) episodes.push([`hold ${pick(owners)}`]);
   const joins = owners.slice(1).map((who) => `start ${who}`);
   const steps = ['start founder'];

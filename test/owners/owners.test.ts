@@ -63,6 +63,17 @@ for (const text of [
   test(`a peer that declines to memorize never studies: ${text.split(' ')[0]}`, async () =>
     assert.ok((await holds(text)).exercised.includes('choice')));
 
+for (const [features, invariant] of [
+  ['study+asked', 'choice'],
+  ['privacy+amend+mixed', 'epsilon'],
+])
+  test(`a restart from the home screen's form keeps exclusions and choices: ${features}`, async () => {
+    const { exercised } = await holds(
+      `${features} 1: start founder; start friend; wait 14; start friend form; crash friend; start friend; wait 7; start friend form; wait 7`,
+    );
+    for (const name of ['secrets', invariant]) assert.ok(exercised.includes(name), name);
+  });
+
 test('a plan without training ends at all sites after a crash and a restore', async () => {
   const { trace } = await holds(
     'secure+plan 1: start founder; start friend; wait 150; backup friend; start third; wait 0.6; crash founder; restore friend',

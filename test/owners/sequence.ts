@@ -3,7 +3,7 @@ import { type Feature, type FeaturePair, featureNames, featurePairs } from '@mur
 
 /** Each action, with the ways to do it. All but `wait` name an owner first. */
 export const actionVariants = {
-  start: ['', 'private', 'spent', 'memorize', 'no-memorize'],
+  start: ['', 'private', 'spent', 'memorize', 'no-memorize', 'form'],
   wait: [''],
   stop: [''],
   crash: [''],
