@@ -113,7 +113,10 @@ test('what a form withdraws is saved before its peer starts, and what it adds is
     data: ['notes.txt', 'old.txt'],
     memorize: true,
   });
-  await until('the peer has saved its data', () => savedForm('peer').data.length > 0);
+  await Promise.race([
+    peer.finished,
+    until('the peer has saved its data', () => savedForm('peer').data.length > 0),
+  ]);
   await peer.stop();
   const form = {
     data: [resolve('notes.txt'), resolve('new')],

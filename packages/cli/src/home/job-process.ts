@@ -5,7 +5,9 @@ import type { Activity } from '@murmuration/page/internal';
 import type { PeerEvent } from '@murmuration/peer';
 import { leave, type PeerRequest, type Progress } from '@murmuration/run';
 import { reviewOperations, settledDataPaths, startPeer } from '@murmuration/run/internal';
-import type { PeerOptions } from '../commands/options.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { createPeerLog } from '../terminal/peer-log.ts';
+import { stopOnSignals } from '../terminal/signals.ts';
 import { activityEveryMs } from './defaults.ts';
 import type { JobNews, Task } from './job.ts';
 import { problemOf, withoutCommands } from './problem.ts';
@@ -66,7 +68,6 @@ async function review({ form, store }: Task & { kind: 'review' }, signal: AbortS
 
 async function train({ form, store, privacy }: Task & { kind: 'peer' }, signal: AbortSignal): Promise<void> {
   const { savedForm, startWith } = await reviewOperations();
-  const { runPeer } = await import('../commands/run-peer.ts');
   let unsaved = form && settledDataPaths(form.data);
   let isOpen = false;
   /** A peer saves its options once they have proved to work. */
@@ -77,21 +78,21 @@ async function train({ form, store, privacy }: Task & { kind: 'peer' }, signal: 
     unsaved = undefined;
     void send({ hasSavedForm: true });
   }
-  await runPeer({ store, page: false, untilEnd: false } as PeerOptions, async (base, onPrepared) => {
-    onPrepared();
-    const request: PeerRequest = {
-      ...base,
-      privacy,
-      signal: AbortSignal.any([signal, base.signal ?? signal]),
-      onProgress,
-      onEvent(event) {
-        base.onEvent?.(event);
-        onEvent(event);
-        noteSaving(event);
-      },
-    };
-    return { peer: await (form ? startWith(form, request) : startPeer(request)) };
-  });
+  const log = createPeerLog();
+  const request: PeerRequest = {
+    directory: store,
+    serves: true,
+    privacy,
+    signal,
+    onProgress,
+    onEvent(event) {
+      log.show(event.kind === 'documents' ? { ...event, beginning: '' } : event);
+      onEvent(event);
+      noteSaving(event);
+    },
+  };
+  const peer = await (form ? startWith(form, request) : startPeer(request));
+  await peer.finished.finally(() => log.close());
 }
 
 export async function runJob(): Promise<void> {
@@ -102,12 +103,19 @@ export async function runJob(): Promise<void> {
   for (const output of [process.stdout, process.stderr])
     output.removeAllListeners('error').on('error', () => undefined);
   process.stdin.resume().once('close', () => stopping.abort());
+  // A terminal's Ctrl-C reaches this process too. Its parent kills it if it hangs.
+  stopOnSignals(
+    () => stopping.abort(),
+    undefined,
+    () => true,
+  );
   try {
     void send({});
     const [task] = (await once(process, 'message', { signal })) as [Task];
     if (task.kind === 'review') await review(task, signal);
     else if (task.kind === 'peer') await train(task, signal);
     else await leave({ directory: task.store, signal });
+    process.exitCode = exitCodes.success;
   } catch (error) {
     if (signal.aborted) return;
     await send({ problem: problemOf(error) });
