@@ -8,7 +8,7 @@ interface ListedCommand {
   load(): Promise<(program: Command) => void>;
 }
 
-/** The headings of `murmur --help` with their commands, the everyday ones first. */
+/** The headings of `murmur help` with their commands, the everyday ones first. */
 export const commandGroups: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> = {
   'Train a model:': {
     train: {
@@ -80,7 +80,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
       load: async () => (await import('./commands/status.ts')).addStatus,
     },
     page: {
-      summary: 'open the web dashboard',
+      summary: 'open the dashboard or the home screen in the browser',
       load: async () => (await import('./commands/page.ts')).addPage,
     },
     doctor: {

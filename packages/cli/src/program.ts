@@ -3,6 +3,7 @@ import { Command } from 'commander';
 import { commandGroups } from './command-groups.ts';
 import { helpFormat } from './help-format.ts';
 import { printError } from './print-error.ts';
+import { shortenHelp } from './short-help.ts';
 
 /**
  * Commander suggests what is spelled alike, such as `start` for `stat`. Whoever types a beginning means what begins so.
@@ -35,6 +36,7 @@ export async function createProgram(argv?: readonly string[]): Promise<Command> 
       program.commands.at(-1)?.summary(summary);
     }
   }
+  if (argv?.[0] !== 'help' && argv?.some((word) => word === '--help' || word === '-h')) shortenHelp(program);
   if (named) (await import('./typed-paths.ts')).readTypedPaths(program);
   return program.helpCommand('help [command]', 'show the options and examples of a command');
 }

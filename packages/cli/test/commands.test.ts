@@ -47,7 +47,7 @@ describe('murmur', () => {
   });
 
   test('without a command teaches what there is', async () => {
-    const { stdout, stderr } = await runMurmur('--help');
+    const { stdout, stderr } = await runMurmur('help');
     for (const command of [
       'demo',
       'init',

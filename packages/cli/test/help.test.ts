@@ -18,7 +18,7 @@ function helpOf(command: Command): string {
   return help;
 }
 
-test('murmur --help has at most 60 lines, and lists each command on one line under a heading', () => {
+test('murmur help has at most 60 lines, and lists each command on one line under a heading', () => {
   const lines = helpOf(program).trimEnd().split('\n');
   assert.ok(lines.length <= 60, `${lines.length} lines`);
   const rows = lines.map((line) => line.trim().replace(/ +/, ' '));
@@ -81,7 +81,7 @@ test('commands with many options list the common ones first, and the others unde
   }
 });
 
-test('murmur train --help has an example of each kind of job, with options that exist', () => {
+test('murmur help train has an example of each kind of job, with options that exist', () => {
   const train = program.commands.find((command) => command.name() === 'train') as Command;
   const examples =
     helpOf(train)
@@ -98,3 +98,28 @@ test('murmur train --help has an example of each kind of job, with options that 
   const flags = train.options.map(({ long }) => long);
   for (const flag of examples.match(/--[\w-]+/g) ?? []) assert.ok(flags.includes(flag), flag);
 });
+
+async function printedBy(...argv: string[]): Promise<string> {
+  const typed = await createProgram(argv);
+  let text = '';
+  for (const command of [typed, ...typed.commands])
+    command.configureOutput({ writeOut: (more) => (text += more), getOutHelpWidth: () => columns });
+  await assert.rejects(typed.parseAsync(argv, { from: 'user' }), { exitCode: 0 });
+  return text;
+}
+
+for (const words of [[], ['train'], ['join']])
+  test(`${['murmur', ...words].join(' ')} --help fits a screen, begins with examples, and leads to the whole help`, async () => {
+    const short = await printedBy(...words, '--help');
+    const lines = short.trimEnd().split('\n');
+    assert.ok(lines.length <= 50 && lines.every((line) => textWidth(line) <= columns), short);
+    assert.equal(
+      lines.find((line) => line.endsWith(':')),
+      'Examples:',
+    );
+    assert.doesNotMatch(short, /undefined/);
+    assert.ok(short.includes(['murmur help', ...words].join(' ')));
+    assert.equal(await printedBy(...words, '-h'), short);
+    const command = program.commands.find((each) => each.name() === words[0]) ?? program;
+    assert.equal(await printedBy('help', ...words), helpOf(command));
+  });

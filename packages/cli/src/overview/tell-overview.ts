@@ -16,7 +16,7 @@ const firstSteps: readonly Step[] = [
   [['init', '--store', 'my-run'], 'create a run and print its link'],
   [['join', 'LINK', '--data', 'PATH'], 'join a run and train on your data'],
 ];
-const help: Step = [['--help'], 'list all commands'];
+const help: Step = [['help'], 'list all commands'];
 
 function saySteps(steps: readonly Step[]): void {
   const commands = steps.map(([words]) => commandLine(words));
