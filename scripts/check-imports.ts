@@ -30,7 +30,7 @@ interface Rule {
 
 const pure: readonly string[] = [];
 
-/** Layers as in docs/internals/architecture.md. */
+/** A package imports only from lower layers. */
 const rules: Readonly<Record<string, Rule>> = {
   base: { layer: 0, doors: pure },
   files: { layer: 1, doors: ['node:crypto', 'node:fs'] },
