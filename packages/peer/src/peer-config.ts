@@ -83,6 +83,7 @@ const peerConfigSchema = z.strictObject({
 
 /** What is one peer's own business: where its data and its store are, how it is reached, how much it may use. */
 export type PeerConfig = z.infer<typeof peerConfigSchema>;
+/** The options of `murmur start`. A peer validates and saves them. */
 export type PeerConfigInput = z.input<typeof peerConfigSchema>;
 
 /** What was chosen for a folder's peer the last time. */

@@ -40,6 +40,7 @@ export interface PeerInit {
   readonly privacySpent?: number | undefined;
 }
 
+/** The callbacks of a peer. */
 export interface PeerComponents {
   /** The first listener: it also hears what happens before `createPeer` resolves. */
   onEvent?(event: PeerEvent): void;

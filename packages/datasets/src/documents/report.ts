@@ -17,6 +17,7 @@ export interface Amount {
   readonly tokens: number;
 }
 
+/** What was read from the files, and what was left out. */
 export interface DocumentsReport extends Amount {
   /** By the formats' names. */
   readonly formats: Readonly<Record<string, Amount>>;

@@ -23,6 +23,7 @@ export function endpointOf(address: Multiaddr): Endpoint | undefined {
   return { host, port: Number(port), isSecure: kind !== 'ws', path: `/${path.replace(/^\//, '')}` };
 }
 
+/** Whether an address is that of a WebSocket, with or without TLS. */
 export const isWebSocket = (address: Multiaddr): boolean => endpointOf(address) !== undefined;
 
 /** `host:port`, with an IPv6 address in brackets. */

@@ -26,6 +26,7 @@ export interface PathModelConfig extends TextModelConfig {
 /** Feed-forward layers are the parts' place, so the trunk has few neurons: half as many as its width. */
 const trunkNeurons = (width: number): number => 32 * Math.ceil(width / 64);
 
+/** A transformer to train from scratch: a random trunk, and a local part with `partShare` of the parameters. */
 export function pathModel({ partShare, seed = freshNonce(), ...config }: PathModelConfig): RunModel {
   const { tokenizer, vocabulary = tokenizer?.vocabulary ?? byteTokenizer.vocabulary, width } = config;
   const sizes: TrunkSizes = { ...config, vocabulary, neurons: trunkNeurons(width) };

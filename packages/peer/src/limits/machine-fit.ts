@@ -26,6 +26,7 @@ export interface Shortfall {
   readonly availableBytes: number;
 }
 
+/** The role that decides how much memory and disk a peer with these options needs. */
 export const roleOf = (config: Pick<PeerConfig, 'data' | 'role' | 'trainer'>): Role =>
   !trainsWith(config) ? 'observer' : config.trainer ? 'external-trainer' : 'training';
 
@@ -53,6 +54,7 @@ export function shortfallOf(
   return undefined;
 }
 
+/** Formats a size, such as `1.50 GB`. */
 export const gigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(bytes < 1e10 ? 2 : 1)} GB`;
 
 const activities: Readonly<Record<Role, string>> = {

@@ -63,6 +63,7 @@ export interface Rest {
 export const isSpent = (rest: Rest | undefined): boolean =>
   rest?.reason === 'budget-spent' || rest?.reason === 'recites';
 
+/** Applies a change: `null` removes a limit, and `undefined` keeps it. */
 export const changedLimits = (limits: PeerLimits, change: LimitsChange): PeerLimits =>
   Object.fromEntries(
     Object.entries({

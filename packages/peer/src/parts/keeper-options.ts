@@ -29,4 +29,5 @@ export function rememberKeeperOptions(catalog: Catalog, given: KeeperOptions): P
   });
 }
 
+/** The options that `rememberKeeperOptions` has saved. */
 export const savedKeeperOptions = ({ store }: Catalog): KeeperOptions => getJson(store, setting) ?? {};

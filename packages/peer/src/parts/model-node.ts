@@ -51,6 +51,7 @@ export function saveLinkAddresses(catalog: Catalog, addresses: readonly string[]
   });
 }
 
+/** A running keeper, connected to its model's network. */
 export class ModelNode {
   readonly keeper: Keeper;
   readonly #init: ModelNodeInit;

@@ -22,6 +22,7 @@ export interface Policy {
   lineOf(key: PolicyKey): { readonly line: number; readonly text: string };
 }
 
+/** The policy file of a data directory, whether or not it exists. */
 export const policyPath = (directory: string): string => join(directory, 'policy.toml');
 
 const badPolicy = (place: string, problem: string, cause?: unknown): PeerError =>

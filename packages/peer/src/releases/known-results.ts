@@ -22,6 +22,7 @@ export interface KnownResults {
   readonly waiting: { readonly height: number; readonly peers: readonly PeerId[] } | null;
 }
 
+/** The evaluation results that a peer has saved. */
 export const knownResults = (store: Pick<Store, 'getSetting'>): KnownResults =>
   getJson(store, setting) ?? { agreed: [], waiting: null };
 

@@ -17,6 +17,7 @@ export const safeties = {
 
 export type Safety = keyof typeof safeties;
 
+/** One kind of data that leaves a peer. */
 export interface Leaving {
   /** In plain words. */
   readonly what: string;
@@ -42,6 +43,7 @@ const certificate = 'run epoch opened view choice block signers signatures rekey
 const opening =
   'run epoch opened fork height attempt listed rekeys authority signatures.peer signatures.signature';
 
+/** Each kind of outgoing message, with its fields by how they depend on the training data. */
 export const leavingKinds = {
   contribution: {
     what: 'announcement of a delta and its training work',

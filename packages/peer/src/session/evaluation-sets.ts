@@ -18,6 +18,7 @@ export interface SetStatus extends MeasuredRound, MetricsReport {
   readonly set: string;
 }
 
+/** Names each distinct path by its shortest unique ending. */
 export function evaluationSets(paths: readonly string[]): readonly EvaluationSet[] {
   const sets = [...new Set(paths)].map((path) => ({ path, parts: path.split(/[\\/]/).filter(Boolean) }));
   return sets.map(({ path, parts }) => {

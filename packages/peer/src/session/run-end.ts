@@ -19,6 +19,7 @@ export interface KnownEnd {
   readonly wanted: readonly { readonly founder: PeerId; readonly rounds: number }[];
 }
 
+/** The run's end as a peer has saved it, or else as the run began. */
 export const knownEnd = (store: Pick<Store, 'getSetting'>, run: RunConfig): KnownEnd =>
   getJson(store, setting) ?? {
     rounds: run.rounds,

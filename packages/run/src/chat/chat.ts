@@ -1,6 +1,7 @@
 /** The contract of a chat. */
 import type { ModelChoice } from './chosen-model.ts';
 
+/** The model of a chat, and how it answers. */
 export interface ChatOptions extends ModelChoice {
   /** The system prompt. */
   readonly system?: string | undefined;
@@ -25,6 +26,7 @@ export interface AskOptions extends Pick<ChatOptions, 'temperature' | 'part'> {
   readonly onEvent?: ((event: ChatEvent) => void) | undefined;
 }
 
+/** A conversation with a model, which keeps its history until `reset`. */
 export interface Chat {
   /** The model that answered last. Without a chat template, it continues the text instead of answering. */
   readonly model: {

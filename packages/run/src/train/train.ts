@@ -24,6 +24,7 @@ import { planResumedRun } from './resume.ts';
 import { peerInitOf, startPeer, withFinish } from './start-peer.ts';
 import { withFindings } from './survey-data.ts';
 
+/** A running peer, and the link of its run. */
 export interface Job {
   /** Others join with this link. It contains the run's secret. */
   readonly link: string;
@@ -31,10 +32,12 @@ export interface Job {
   readonly peer: Peer;
 }
 
+/** A job with the plan that `train` chose. */
 export interface TrainingJob extends Job {
   readonly plan: TrainingPlan;
 }
 
+/** The request of `train`. */
 export interface TrainOptions extends TrainRequest {
   /** Called once the run exists, before its peer starts. */
   readonly onPlan?: ((plan: TrainingPlan) => void) | undefined;
