@@ -7,6 +7,7 @@ import { cliPage } from './reference/cli-page.ts';
 import { combinationsPage } from './reference/combinations-page.ts';
 import { errorsPage } from './reference/errors-page.ts';
 import { eventsPage } from './reference/events-page.ts';
+import { exportsPage } from './reference/exports-page.ts';
 import { metricsPage } from './reference/metrics-page.ts';
 import { openSources } from './surface/sources.ts';
 
@@ -24,6 +25,7 @@ function generatePages(): Record<string, readonly string[]> {
       events: eventsPage(sources),
       metrics: metricsPage(sources),
       errors: errorsPage(sources),
+      exports: exportsPage(sources),
     };
   } finally {
     sources.close();
