@@ -57,6 +57,7 @@ describe('the documentation', () => {
     const program = await createProgram();
     const unknown = pages.flatMap((page) =>
       commandLinesOf(page).flatMap(([name, ...words]) => {
+        if (name === 'help') return [];
         const group = program.commands.find((each) => each.name() === name);
         const command = group?.commands.find((each) => each.name() === words[0]) ?? group;
         if (!command) return [`${page}: murmur ${name}`];
