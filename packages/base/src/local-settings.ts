@@ -70,7 +70,10 @@ export const computeSettings = {
    * device that does not start is replaced by the CPU: `EngineState.device` has the reason.
    */
   device: z.enum(deviceWishes).default('auto'),
-  /** Recomputes activations in the backward pass instead of keeping them: less memory, more time. */
+  /**
+   * Recomputes activations in the backward pass instead of keeping them: less memory, more time. It saves little where
+   * the vocabulary and the optimizer state dominate.
+   */
   checkpointActivations: z.boolean().default(false),
   /** Bytes a day for checkpoints and other copies of the model. A laptop's SSD (600 TBW) lasts 30 years at the default. */
   dailyWrites: z.number().min(1).default(50e9),

@@ -28,6 +28,7 @@ export const runDefaults = {
   k: 64,
   /** A quarter of that: what a slow peer leaves out goes on in its error feedback. */
   kMin: 16,
+  /** A larger `k` reduces the error far more than more bits do: nearly all of it is in the values that are not sent. */
   bits: 1,
   aggregation: 'mean',
   /** Of a run in which anybody may train along; liars can have no votes there, so members are invited. */
@@ -59,7 +60,7 @@ export const runDefaults = {
   /**
    * Of `crash` runs; in `byzantine` ones nobody is admitted or retired without a signature. 256 rounds are a minute
    * where they take a quarter of a second, and hours where they take a minute: who is there for so long is likely to
-   * stay.
+   * stay. `votersMax` bounds gossip: a peer's traffic in presences is quadratic in the voters.
    */
   membership: { votersMax: 64, earnedAfter: 256, silentAfter: 64, stallMs: 10 * minute },
 } as const;

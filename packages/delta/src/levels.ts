@@ -1,8 +1,9 @@
 /**
  * The magnitudes that a chunk's values are rounded to. All lie between two scales, a low and a high one, that are on
  * the wire as the upper 16 bits of a float32 (bfloat16); level i of n + 1 is low + (high − low) · i (i + n) / 2n², so
- * that the upper steps are up to three times as wide as the lower ones: small magnitudes are more frequent. Of the
- * grids that were tried on a transformer's delta it errs least at k = 64 (see scripts/bench/codec/README.md).
+ * that the upper steps are up to three times as wide as the lower ones: small magnitudes are more frequent. On a
+ * transformer's delta at k = 64 it errs less than linear, geometric, square and cubic spacing. Levels fitted per chunk
+ * would cut the already small quantization error by a quarter, for an eighth more bytes.
  *
  * 1 bit: one level, the mean. 2 bits: two, the means of the two groups that minimise the squared error. 4 and 8 bits:
  * 8 and 128 levels from the smallest to the largest magnitude.

@@ -69,7 +69,7 @@ export const uplinkShare = 0.5;
 export const shortRoundMs: number = 1 * second;
 /** k rises when it may be so many times as large: estimates of a line differ by less from round to round. */
 export const densityRise = 1.5;
-/** Values of deltas that one core decodes and aggregates per second (benchmark `codec`). */
+/** Values of deltas that one core decodes and aggregates per second (AMD EPYC, AVX2). */
 export const decodedValuesPerSecond = 20e6;
 /** A round's deltas may take this share of its training time to decode. */
 export const decodingShare = 0.1;

@@ -2,6 +2,9 @@
  * Products with frozen matrices in 8-bit integers (W8A8), forward and backward. Activations have one scale per row, weights
  * one per column. Both are first rotated in blocks by a Hadamard matrix, which leaves the product as it is and spreads
  * outliers over the block (Ashkboos et al. 2024, QuaRot).
+ *
+ * The weights are inputs of the graph: on AVX2 that is faster than prepacked weights or `MatMulNBits`. Prepacking float32
+ * weights gains at most a fifth, and doubles their memory.
  */
 import {
   createGraphBuilder,

@@ -3,7 +3,7 @@ import { type RunConfig, type RunConfigInput, second } from '@murmuration/base';
 /** Free identities must not outweigh a host and those whom it has invited. */
 const anonymousShare = 0.2;
 
-/** Two cores train 97 tokens a second at 124 M parameters (benchmark `step`). */
+/** Two cores train 97 tokens a second at 124 M parameters (AMD EPYC, AVX2). */
 const laptopWeightTokensPerSecond = 12e9;
 
 /** A host uploads a block to each volunteer: the deltas of four pools, at 100 Mbit/s. */

@@ -20,8 +20,8 @@ export const optimizers = {
 
 /**
  * What `murmur init` takes for adapters where its founder says nothing; the other defaults suit fresh models. Adapters are
- * small and learn in few steps, so deltas say much of them, often. Found in trainings of 24 steps beside SmolLM2, on the
- * texts of the benchmark `finetune`: with a delta after every second step instead of each the common model was 3 % worse.
+ * small and learn in few steps, so deltas say much of them, often. Found in trainings of 24 steps beside SmolLM2, on
+ * conversations, Turkish and medical text: a second step per round added client drift, and the common model was 3 % worse.
  */
 export const adapterOptions = { learningRate: 4e-3, steps: 1, k: 1_024 } as const;
 

@@ -31,6 +31,10 @@ function lostShapesIn(model: Model): readonly ValueInfo[] {
   });
 }
 
+/**
+ * Flush-to-zero stays off, although a masked softmax produces denormals, which are slow on Intel CPUs. It would also change
+ * JavaScript's arithmetic, and peers could compute different states.
+ */
 export async function loadSession(
   model: Model,
   threads: number,

@@ -26,7 +26,7 @@ export interface TrainingEstimate {
   readonly memoryBytes: number;
 }
 
-/** Fitted to SmolLM2-135M and DistilGPT2 with LoRA (scripts/bench/frozen/README.md). */
+/** Fitted to SmolLM2-135M and DistilGPT2 with LoRA. */
 export function estimateTraining(sizes: TrainingSizes): TrainingEstimate {
   const { shapes, width, trained, sampleTokens, machineBytes = machineMemory().bytes } = sizes;
   const counts = shapes.map((shape) => shape.reduce((product, size) => product * size, 1));
