@@ -1,4 +1,4 @@
-/** The HTTP server of llama.cpp, for its tests and the benchmark `writing`. */
+/** The HTTP server of llama.cpp, for its tests. */
 import { join } from 'node:path';
 import { type LocalServer, startServer } from './local-server.ts';
 

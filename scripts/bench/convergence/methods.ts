@@ -13,7 +13,7 @@ import { genesisState } from '../../../packages/protocol/src/ledger/genesis-stat
 import { nextState } from '../../../packages/protocol/src/ledger/next-state.ts';
 import { type LedgerState, weightContext } from '../../../packages/protocol/src/state.ts';
 import { executionOf } from '../../../packages/protocol/src/weights.ts';
-import { announcementBytes } from '../wire-size/announcement.ts';
+import { announcementBytes } from './announcement.ts';
 import { bend, isLiar } from './liars.ts';
 import { peerOf, roundsOf, type TrainingPlan } from './plan.ts';
 import { createScorer, type Scorer } from './scorer.ts';

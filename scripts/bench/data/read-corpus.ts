@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { createCorpus, readTexts } from '@murmuration/datasets';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
-import { peakMB } from '../timed-models/peak-memory.ts';
+import { peakMB } from '../processes.ts';
 
 export interface CorpusToRead {
   readonly directory: string;

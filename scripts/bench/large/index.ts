@@ -5,11 +5,11 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { installInto, packInto } from '../../install-package.ts';
-import { bench as benchTrainer } from '../trainer/index.ts';
 import { measureFullTraining } from './full-training.ts';
 import { measureLora } from './lora.ts';
 import { type ModelShape, modelShapes } from './random-checkpoint.ts';
 import { measureRounds } from './rounds.ts';
+import { bench as benchTrainer } from './torch/speed.ts';
 
 const parts = ['full', 'lora', 'billion', 'torch'] as const;
 

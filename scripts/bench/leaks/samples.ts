@@ -9,7 +9,7 @@ import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/token
 import { model } from '../../../packages/cli/src/demo/defaults.ts';
 import { demoRun } from '../../../packages/cli/src/demo/found-run.ts';
 import { peerOf } from '../convergence/plan.ts';
-import { readDefinitions } from '../finetune/texts.ts';
+import { readDefinitions } from './definitions.ts';
 import type { Finding, SettingInit } from './finding.ts';
 import { type ReadSent, replay } from './observed.ts';
 import { reconstruct } from './reconstruct.ts';

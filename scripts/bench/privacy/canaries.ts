@@ -8,9 +8,9 @@ import type { Guarantee } from '@murmuration/privacy';
 import { peerOf } from '../convergence/plan.ts';
 import { firstState, type Observed, replay } from '../leaks/observed.ts';
 import { trainTogether } from '../leaks/train-together.ts';
-import { npy } from '../timed-models/engine-run.ts';
 import { epsilonLowerBound, type Guesses } from './audit-bound.ts';
 import { audit } from './defaults.ts';
+import { npy } from './npy.ts';
 
 /** The guesses that prove most. */
 export interface Audit extends Guesses {

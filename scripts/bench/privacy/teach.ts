@@ -9,7 +9,7 @@ import { demoRun } from '../../../packages/cli/src/demo/found-run.ts';
 import { peerOf } from '../convergence/plan.ts';
 import { writeRecords } from '../leaks/records.ts';
 import { trainTogether } from '../leaks/train-together.ts';
-import { median } from '../timed-models/measure.ts';
+import { median } from '../median.ts';
 import { lesson } from './defaults.ts';
 
 export interface Lesson {

@@ -1,5 +1,5 @@
 /** The comparisons. Each prints its measurements, and returns them with their ratios. */
-import { median } from '../timed-models/measure.ts';
+import { median } from '../median.ts';
 import { concurrentAnswers } from './answers.ts';
 import type { Data } from './exchanges.ts';
 import { peakOf } from './peak.ts';

@@ -6,7 +6,7 @@
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cid, PeerId } from '@murmuration/base';
-import { type PeerEvent, type PeerStatus, textModel } from '@murmuration/peer';
+import { type PeerEvent, textModel } from '@murmuration/peer';
 import { formatRunLink } from '@murmuration/run';
 import { foundRun } from '../../../packages/cli/src/demo/found-run.ts';
 import { PeerProcess } from '../../../packages/cli/src/demo/peer-process.ts';
@@ -44,8 +44,6 @@ interface Member {
   readonly connected: Set<PeerId>;
   /** State root of each certified round. */
   readonly roots: Map<number, string>;
-  /** Where it says that it is reached. */
-  addresses: readonly string[];
 }
 
 /** Some ten thousand parameters: the question is who hears whom, and all engines share a few cores. */
@@ -60,8 +58,6 @@ export class Peers {
   readonly runId: Cid;
   readonly #init: PeersInit;
   readonly #members = new Map<string, Member>();
-  /** Whose work is in a certified round. */
-  readonly #authors = new Set<PeerId>();
   readonly #failure = Promise.withResolvers<never>();
   #isRemoved = false;
   #waiting: { isDone(): boolean; resolve(): void }[] = [];
@@ -103,20 +99,6 @@ export class Peers {
 
   roundOf(host: string): number {
     return Math.max(0, ...this.#member(host).roots.keys());
-  }
-
-  hasContributed(host: string): boolean {
-    const { id } = this.#member(host);
-    return id !== undefined && this.#authors.has(id);
-  }
-
-  /** Where a peer says that it is reached. */
-  addresses(host: string): string[] {
-    return this.#member(host).addresses.map((text) => text.split('/p2p/')[0] ?? '');
-  }
-
-  status(host: string): PeerStatus | undefined {
-    return this.#member(host).process.status;
   }
 
   /** Those of these peers that are connected, directly or through each other; the largest group first. */
@@ -168,12 +150,6 @@ export class Peers {
     return link;
   }
 
-  /** A newcomer, who is no founder. */
-  async join(peer: PeerInit, link: string): Promise<void> {
-    const { process, options } = this.#add(peer);
-    await process.start(['join', link, ...options]);
-  }
-
   /** SIGKILL: the peer is gone, and nobody is told. */
   async kill(host: string): Promise<void> {
     await this.#member(host).process.kill();
@@ -196,11 +172,6 @@ export class Peers {
 
   async stop(): Promise<void> {
     await Promise.all([...this.#members.values()].map(({ process }) => process.stop()));
-  }
-
-  /** For the last moment of this process. */
-  killNow(): void {
-    for (const { process } of this.#members.values()) process.killNow();
   }
 
   remove(): void {
@@ -230,7 +201,6 @@ export class Peers {
       ],
       connected: new Set(),
       roots: new Map(),
-      addresses: [],
     };
     this.#members.set(host, member);
     return member;
@@ -245,16 +215,10 @@ export class Peers {
       join(this.#init.directory, `${host}.jsonl`),
       `${JSON.stringify({ seconds: performance.now() / 1_000, ...event })}\n`,
     );
-    if (event.kind === 'listening') {
-      member.id = event.peer;
-      member.addresses = event.addresses;
-    }
+    if (event.kind === 'listening') member.id = event.peer;
     if (event.kind === 'connected') connected.add(event.peer);
     if (event.kind === 'disconnected') connected.delete(event.peer);
-    if (event.kind === 'certified') {
-      roots.set(event.round, event.stateRoot);
-      for (const author of event.authors) this.#authors.add(author);
-    }
+    if (event.kind === 'certified') roots.set(event.round, event.stateRoot);
     const done = this.#waiting.filter(({ isDone }) => isDone());
     this.#waiting = this.#waiting.filter((waiting) => !done.includes(waiting));
     for (const { resolve } of done) resolve();
