@@ -57,15 +57,19 @@ interface Plan {
 }
 
 function readPlan(options: readonly string[]): Plan {
+  const size = options.includes('--quick')
+    ? defaults.quick
+    : { ...defaults, partitionSeconds: defaults.namespaces.partitionMs / 1_000 };
   const { values } = parseArgs({
     args: [...options],
     options: {
       namespaces: { type: 'boolean', default: false },
       deaths: { type: 'boolean', default: false },
+      quick: { type: 'boolean', default: false },
       peers: { type: 'string' },
-      rounds: { type: 'string', default: String(defaults.rounds) },
-      'seconds-between-kills': { type: 'string', default: String(defaults.secondsBetweenKills) },
-      'partition-seconds': { type: 'string', default: String(defaults.namespaces.partitionMs / 1_000) },
+      rounds: { type: 'string', default: String(size.rounds) },
+      'seconds-between-kills': { type: 'string', default: String(size.secondsBetweenKills) },
+      'partition-seconds': { type: 'string', default: String(size.partitionSeconds) },
       seed: { type: 'string', default: '1' },
     },
   });
@@ -81,7 +85,7 @@ function readPlan(options: readonly string[]): Plan {
   };
   if (values.deaths && values.namespaces)
     throw new CliError('expected --deaths or --namespaces, got both', { code: 'bad-option' });
-  values.peers ??= String(values.deaths ? defaults.deaths.peers : defaults.peers);
+  values.peers ??= String(values.deaths ? defaults.deaths.peers : size.peers);
   return {
     peers: number('peers', values.deaths ? 3 : 1),
     rounds: number('rounds', 1),

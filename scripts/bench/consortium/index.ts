@@ -6,16 +6,17 @@ import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { whyNoFirewall } from '../../../test/harness/firewall/firewall.ts';
 import { installInto, packInto } from '../../install-package.ts';
-import { type Kind, type Outcome, play } from './play.ts';
+import { type Kind, type Outcome, play, quickSettings } from './play.ts';
 import { installFlower, type Rivals, trainRivals, writeSites } from './python.ts';
 
 const kinds: readonly Kind[] = ['table', 'images'];
 
 const flags = {
-  parts: { type: 'string', default: kinds.join() },
+  parts: { type: 'string' },
   murmur: { type: 'string' },
   python: { type: 'string' },
   verbose: { type: 'boolean', default: false },
+  quick: { type: 'boolean', default: false },
 } as const;
 
 interface Compared {
@@ -30,13 +31,15 @@ function figuresOf({ common, private: protectedRun, rivals }: Compared): object 
 }
 
 export async function bench(options: readonly string[]): Promise<object> {
-  const { values, positionals: settings } = parseArgs({
+  const { values, positionals } = parseArgs({
     args: [...options],
     options: flags,
     allowPositionals: true,
   });
-  const wanted = kinds.filter((kind) => values.parts.split(',').includes(kind));
-  if (wanted.length < values.parts.split(',').length) throw new Error(`--parts: expected some of ${kinds}`);
+  const settings = [...(values.quick ? quickSettings : []), ...positionals];
+  const named = values.parts?.split(',') ?? (values.quick ? ['table'] : kinds);
+  const wanted = kinds.filter((kind) => named.includes(kind));
+  if (wanted.length < named.length) throw new Error(`--parts: expected some of ${kinds}`);
   const obstacle = whyNoFirewall();
   if (obstacle) throw new Error(`This benchmark ${obstacle}`);
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-consortium-'));

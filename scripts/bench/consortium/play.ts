@@ -44,6 +44,8 @@ interface Evaluated {
   readonly classification: { readonly auc: number; readonly accuracy: number };
 }
 
+export const quickSettings: readonly string[] = ['--rounds', '3'];
+
 const names = ['north', 'south', 'west'] as const;
 const guarantee = 'epsilon=8,unit=row';
 

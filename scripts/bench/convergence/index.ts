@@ -3,8 +3,7 @@
  * bytes do they save? See README.md.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { formatTable } from '../../../packages/cli/src/terminal/table.ts';
@@ -158,11 +157,12 @@ function readOptions(options: readonly string[]) {
       study: { type: 'string', default: 'final' },
       keep: { type: 'string', default: keepDefault },
       quick: { type: 'boolean', default: false },
-      charts: { type: 'string', default: join(dirname(fileURLToPath(import.meta.url)), 'curves') },
+      charts: { type: 'string' },
       workers: { type: 'string', default: '2' },
     },
   });
-  const { study, keep, charts, quick } = values;
+  const { study, keep, quick } = values;
+  const charts = values.charts ?? join(quick ? keep : import.meta.dirname, 'curves');
   const workers = Number(values.workers);
   if (!Number.isInteger(workers) || workers < 1)
     throw new Error(`--workers: expected a whole number of at least 1, got ${values.workers}`);

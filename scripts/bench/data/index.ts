@@ -66,9 +66,13 @@ async function readingSpeed(folder: string): Promise<number> {
   return median(speeds);
 }
 
-async function measureFormats(folder: string, source: Buffer): Promise<Record<FormatName, number>> {
+async function measureFormats(
+  folder: string,
+  source: Buffer,
+  share: number,
+): Promise<Record<FormatName, number>> {
   const fill = createMoreText(source, 'formats');
-  const texts = Array.from({ length: Math.max(...Object.values(textCounts)) }, () => {
+  const texts = Array.from({ length: share * Math.max(...Object.values(textCounts)) }, () => {
     const bytes = Buffer.alloc(textBytes);
     fill(bytes);
     return inLatin(bytes.toString());
@@ -76,7 +80,7 @@ async function measureFormats(folder: string, source: Buffer): Promise<Record<Fo
   const speeds = {} as Record<FormatName, number>;
   for (const format of formatNames) {
     const files = join(folder, format);
-    writeTexts(files, format, texts.slice(0, textCounts[format]));
+    writeTexts(files, format, texts.slice(0, share * textCounts[format]));
     speeds[format] = Number((await readingSpeed(files)).toFixed(1));
     rmSync(files, { recursive: true });
     console.log(`${format.padStart(10)} ${speeds[format].toFixed(1).padStart(8)} MB/s`);
@@ -136,15 +140,23 @@ function writeFiles(folder: string, source: Buffer, bytes: number): readonly str
 export async function bench(options: readonly string[]): Promise<DataFigures> {
   const { values } = parseArgs({
     args: [...options],
-    options: { gigabytes: { type: 'string', default: '10' }, folder: { type: 'string', default: tmpdir() } },
+    options: {
+      gigabytes: { type: 'string' },
+      quick: { type: 'boolean', default: false },
+      folder: { type: 'string', default: tmpdir() },
+    },
   });
-  const bytes = Number(values.gigabytes) * gigabyte;
+  const bytes = Number(values.gigabytes ?? (values.quick ? 0.01 : 10)) * gigabyte;
   if (!(bytes >= 10 * million)) throw new Error(`expected --gigabytes from 0.01 on, got ${values.gigabytes}`);
   const folder = mkdtempSync(join(values.folder, 'murmuration-data-'));
   try {
     const sources = await prepareCorpus(join(folder, 'source'), [...latin, ...others]);
     const texts = sources.map((language) => textIn(language.folder));
-    const readMBPerSecond = await measureFormats(folder, Buffer.concat(texts.slice(0, latin.length)));
+    const readMBPerSecond = await measureFormats(
+      folder,
+      Buffer.concat(texts.slice(0, latin.length)),
+      values.quick ? 0.05 : 1,
+    );
 
     const tokenizer = join(folder, 'tokenizer.json');
     const groups = sources.map(({ language }, index) => ({

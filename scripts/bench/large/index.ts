@@ -14,14 +14,19 @@ import { bench as benchTrainer } from './torch/speed.ts';
 const parts = ['full', 'lora', 'billion', 'torch'] as const;
 
 const flags = {
-  parts: { type: 'string', default: parts.join() },
-  parameters: { type: 'string', default: '1e9' },
+  parts: { type: 'string' },
+  parameters: { type: 'string' },
   shape: { type: 'string' },
   murmur: { type: 'string' },
+  quick: { type: 'boolean', default: false },
 } as const;
 
+const usual = { parts: parts.join(), parameters: '1e9', shape: undefined };
+const quick = { parts: 'full,lora,billion', parameters: '1e7', shape: '16m' };
+
 function readOptions(options: readonly string[]) {
-  const { values } = parseArgs({ args: [...options], options: flags });
+  const given = parseArgs({ args: [...options], options: flags }).values;
+  const values = { ...(given.quick ? quick : usual), ...given };
   const wanted = parts.filter((part) => values.parts.split(',').includes(part));
   if (wanted.length < values.parts.split(',').length) throw new Error(`--parts: expected some of ${parts}`);
   const parameters = Number(values.parameters);

@@ -6,7 +6,7 @@ import { attackNotesOf } from './notes.ts';
 
 const sizes = {
   full: { count: 40, rounds: 40, every: 20, guesses: 64 },
-  quick: { count: 20, rounds: 20, every: 10, guesses: 16 },
+  quick: { count: 8, rounds: 2, every: 2, guesses: 4 },
 } as const;
 
 export async function attackAdapters(init: SettingInit): Promise<Finding[]> {

@@ -31,12 +31,12 @@ type Sizes = Readonly<Record<SettingInit['size'], NotesPlan>>;
 
 const few: Sizes = {
   full: { count: 40, rounds: 60, every: 10, guesses: 256 },
-  quick: { count: 20, rounds: 40, every: 10, guesses: 64 },
+  quick: { count: 20, rounds: 2, every: 2, guesses: 8 },
 };
 /** So many times more notes, each of which is trained on about half as often. */
 const many: Sizes = {
   full: { count: 400, rounds: 240, every: 80, guesses: 256 },
-  quick: { count: 100, rounds: 80, every: 40, guesses: 64 },
+  quick: { count: 40, rounds: 2, every: 2, guesses: 8 },
 };
 
 /**

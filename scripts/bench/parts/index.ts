@@ -27,6 +27,7 @@ export async function bench(options: readonly string[]): Promise<object> {
   const { values } = parseArgs({ args: [...options], options: flags });
   const wanted = studies.filter((study) => values.study.split(',').includes(study));
   if (wanted.length < values.study.split(',').length) throw new Error(`--study: expected some of ${studies}`);
+  const size = values.quick ? 'quick' : 'full';
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-parts-'));
   const at = (name: string): string => join(directory, name);
   let installed = values.murmur && resolve(values.murmur);
@@ -36,8 +37,8 @@ export async function bench(options: readonly string[]): Promise<object> {
   };
 
   async function withPeers(): Promise<object> {
-    const { sentBytes, ...peers } = await measurePeers(murmur(), at('peers'));
-    const keeperBytes = await measureKeeperTraffic(manyParts, at('keepers'));
+    const { sentBytes, ...peers } = await measurePeers(murmur(), at('peers'), size);
+    const keeperBytes = await measureKeeperTraffic(values.quick ? 3 : manyParts, at('keepers'));
     const percentOf = (bytes: number): number => 100 * (bytes / sentBytes.dense - 1);
     return {
       ...peers,
@@ -52,7 +53,7 @@ export async function bench(options: readonly string[]): Promise<object> {
       ...(wanted.includes('learning') && (await measureLearning({ ...values, workers }))),
       ...(wanted.includes('peers') && (await withPeers())),
       ...(wanted.includes('lora') && {
-        lora: await compareWithLora(murmur(), at('lora'), values.quick ? 2 : 24),
+        lora: await compareWithLora(murmur(), at('lora'), size),
       }),
     };
     console.log(figures);

@@ -54,10 +54,10 @@ export async function measureLearning(trainings: Trainings): Promise<Learning> {
 
   /** By the first seed. While the best rate is the lowest or the highest, one more is tried beyond it. */
   async function tuned(plan: TrainingPlan, rates: readonly number[] = firstRates): Promise<TrainingPlan> {
+    if (trainings.quick) return plan;
     const losses = (await lossesOf(rates.map((learningRate) => ({ ...plan, learningRate })))).map(mean);
     const best = losses.indexOf(Math.min(...losses));
     const learningRate = rates[best] as number;
-    if (trainings.quick) return { ...plan, learningRate };
     if (best === 0) return tuned(plan, [learningRate / 2, ...rates]);
     return best === rates.length - 1 ? tuned(plan, [...rates, 2 * learningRate]) : { ...plan, learningRate };
   }
@@ -65,7 +65,7 @@ export async function measureLearning(trainings: Trainings): Promise<Learning> {
   async function measure(
     label: string,
     plan: TrainingPlan,
-    used: readonly number[] = seeds,
+    used: readonly number[] = trainings.quick ? [1] : seeds,
   ): Promise<Losses> {
     const each = await lossesOf(used.map((seed) => ({ ...plan, seed })));
     const losses = (each[0] ?? []).map((_, index) => mean(each.map((one) => one[index] as number)));

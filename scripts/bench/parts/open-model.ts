@@ -14,13 +14,20 @@ export interface LoraComparison {
 const model = 'HuggingFaceTB/SmolLM2-135M-Instruct';
 /** 3.36 million parameters, against the 3.32 million of a default part; alpha is that of `murmur train`. */
 const lora = 'lora:r=11,alpha=88';
-const lines = { training: 600, test: 60 };
+const sizes = {
+  full: { lines: { training: 600, test: 60 }, settings: ['--rounds', '24'] },
+  quick: {
+    lines: { training: 60, test: 4 },
+    settings: ['--rounds', '1', '--steps', '1', '--batch', '1', '--context', '64'],
+  },
+} as const;
 
 export async function compareWithLora(
   murmur: string,
   directory: string,
-  rounds: number,
+  size: keyof typeof sizes,
 ): Promise<LoraComparison> {
+  const { lines, settings } = sizes[size];
   const texts = await writeTexts(directory, ['tr']);
   const [training = '', test = ''] = (['training', 'test'] as const).map((use) => {
     const [file = ''] = texts[use];
@@ -32,8 +39,7 @@ export async function compareWithLora(
   const common = [
     '--data',
     training,
-    '--rounds',
-    `${rounds}`,
+    ...settings,
     '--on-battery',
     '--no-mdns',
     '--listen',

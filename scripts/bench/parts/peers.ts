@@ -29,12 +29,23 @@ export interface PeerFigures {
   readonly sentBytes: { readonly part: number; readonly dense: number };
 }
 
-const { languages } = partsStory;
+interface Scale {
+  readonly languages: readonly string[];
+  readonly partParameters: number;
+  /** The memory limit that the dense model of the whole size must exceed. */
+  readonly denseMemory: string;
+}
+
+const memory = '2GB';
+const scales: Readonly<Record<'full' | 'quick', Scale>> = {
+  full: { languages: partsStory.languages, partParameters: 25e6, denseMemory: memory },
+  quick: { languages: partsStory.languages.slice(0, 2), partParameters: 1e6, denseMemory: '600MB' },
+};
 const shape = modelShapes['16m'];
-const partParameters = 25e6;
 const rounds = 10;
 const network = ['--json', '--no-mdns', '--listen', '/ip4/127.0.0.1/tcp/0'];
-const own = [...network, '--on-battery', '--no-until-end', '--threads', '1', '--memory', '2GB'];
+const unlimited = [...network, '--on-battery', '--no-until-end', '--threads', '1'];
+const own = [...unlimited, '--memory', memory];
 /** Seven peers share two cores, and what is measured here does not depend on how much they learn. */
 const settings = ['--rounds', `${rounds}`, '--batch', '1', '--context', '64', '--steps', '1'];
 
@@ -92,7 +103,7 @@ async function hashPaths(players: Players, newcomer: Friend, names: readonly str
   return hash.digest('hex');
 }
 
-async function playParts(players: Players, texts: readonly string[]) {
+async function playParts(players: Players, texts: readonly string[], { languages, partParameters }: Scale) {
   const found = (index: number, ...words: string[]): Friend => {
     const name = languages[index] as string;
     return players.add(
@@ -160,7 +171,6 @@ async function playParts(players: Players, texts: readonly string[]) {
 
 /** Two peers train all weights of the path that was exported last. */
 async function sentInDenseRun(players: Players, [one = '', other = '']: readonly string[]): Promise<number> {
-  const unlimited = own.slice(0, -2);
   const train = ['train', players.at('export'), '--train', 'all', '--min-peers', '2'];
   const first = players.add('dense', ...train, '--data', other, ...settings, ...unlimited);
   const second = players.add(
@@ -176,7 +186,12 @@ async function sentInDenseRun(players: Players, [one = '', other = '']: readonly
 }
 
 /** Throws if the dense model of so many parameters certifies a round under the limit. */
-async function neededByWhole(players: Players, parameters: number, text: string): Promise<number> {
+async function neededByWhole(
+  players: Players,
+  parameters: number,
+  text: string,
+  limit: string,
+): Promise<number> {
   const neurons = Math.round(parameters / (3 * shape.width * shape.layers));
   await writeRandomCheckpoint(players.at('whole'), { ...shape, hidden: shape.hidden + neurons });
   const peer = players.add(
@@ -188,7 +203,9 @@ async function neededByWhole(players: Players, parameters: number, text: string)
     '--data',
     text,
     ...settings,
-    ...own,
+    ...unlimited,
+    '--memory',
+    limit,
   );
   return until(() => {
     if (roundOf(peer) > 0) throw new Error('the dense model of the whole size trains under the limit');
@@ -196,17 +213,22 @@ async function neededByWhole(players: Players, parameters: number, text: string)
   });
 }
 
-export async function measurePeers(murmur: string, directory: string): Promise<PeerFigures> {
+export async function measurePeers(
+  murmur: string,
+  directory: string,
+  size: keyof typeof scales,
+): Promise<PeerFigures> {
+  const scale = scales[size];
   const players = new Players(murmur, directory);
   try {
     const trunk = await writeRandomCheckpoint(players.at('trunk'), shape);
-    const { training: texts } = await writeTexts(players.at('texts'), languages);
-    const { sent: part, ...played } = await playParts(players, texts);
+    const { training: texts } = await writeTexts(players.at('texts'), scale.languages);
+    const { sent: part, ...played } = await playParts(players, texts, scale);
     await players.stop();
     const dense = await sentInDenseRun(players, texts);
     await players.stop();
     const { whole, path } = played.parameters;
-    const needs = await neededByWhole(players, whole - trunk, texts[0] as string);
+    const needs = await neededByWhole(players, whole - trunk, texts[0] as string, scale.denseMemory);
     return { ...played, timesOnePeer: whole / path, denseNeedsGB: needs / 1e9, sentBytes: { part, dense } };
   } finally {
     await players.stop();

@@ -11,8 +11,8 @@ import { trainTogether } from '../leaks/train-together.ts';
 import { base } from './defaults.ts';
 
 /** The path of an ONNX file with its weights. */
-export async function baseModel(): Promise<string> {
-  const { rounds, batch, k, bits } = base;
+export async function baseModel(rounds: number): Promise<string> {
+  const { batch, k, bits } = base;
   const cache = resultsFolder(keepDefault, 'privacy');
   const path = join(cache, `english-${rounds}.onnx`);
   if (existsSync(path)) return path;

@@ -1,5 +1,5 @@
 /** The model that everybody has before: that of the demo, taught public text. */
-export const base = { rounds: 80, batch: 16, k: 1_024, bits: 8 } as const;
+export const base = { batch: 16, k: 1_024, bits: 8 } as const;
 
 /**
  * How peers teach it their records, by adapters beside its weights. A step's noise is the same however many records the
@@ -18,8 +18,8 @@ export const lesson = {
 } as const;
 
 export const sizes = {
-  full: { peers: 3, records: 20_000, rounds: 30 },
-  quick: { peers: 2, records: 5_000, rounds: 8 },
+  full: { peers: 3, records: 20_000, rounds: 30, baseRounds: 80 },
+  quick: { peers: 2, records: 5_000, rounds: 1, baseRounds: 1 },
 } as const;
 
 /** Records that nobody trains on, for the loss. */

@@ -77,14 +77,14 @@ export async function bench(options: readonly string[]): Promise<object> {
       quick: { type: 'boolean', default: false },
       audit: { type: 'boolean', default: false },
       growth: { type: 'boolean', default: false },
-      epsilon: { type: 'string', multiple: true, default: epsilons.map(String) },
+      epsilon: { type: 'string', multiple: true },
     },
   });
-  const promised = values.epsilon.map(Number);
+  const promised = values.epsilon?.map(Number) ?? (values.quick ? epsilons.slice(-1) : epsilons);
   if (!promised.every((epsilon) => epsilon > 0)) throw new Error('--epsilon: expected numbers above 0');
   if (values.audit && values.growth) throw new Error('expected --audit or --growth, got both');
   const size = values.quick ? 'quick' : 'full';
-  const { peers, records } = sizes[size];
+  const { peers, records, baseRounds } = sizes[size];
   const startedMs = performance.now();
   const tell = (what: string): void =>
     console.log(`${((performance.now() - startedMs) / 60_000).toFixed(1).padStart(5)} min  ${what}`);
@@ -93,7 +93,7 @@ export async function bench(options: readonly string[]): Promise<object> {
     const audits = values.growth ? [] : await auditPromises(join(directory, 'audit'), promised);
     if (values.audit) return { ...audits.at(-1), all: audits };
     tell('the model that everybody has');
-    const file = await baseModel();
+    const file = await baseModel(baseRounds);
     const glosses = shuffled(await readGlosses(), 'glosses');
     const laboratory = new Laboratory({ directory, file, size, glosses, tell });
     if (values.growth) return { growth: await grow(laboratory, promised) };

@@ -1,5 +1,5 @@
 /** Question `rivals`: do four peers train a transformer from scratch better than Flower in equal time? See README.md. */
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -16,10 +16,11 @@ const parts = ['ours', 'flower', 'slow'] as const;
 
 const flags = {
   parts: { type: 'string', default: parts.join() },
-  seconds: { type: 'string', default: '240' },
+  seconds: { type: 'string' },
   murmur: { type: 'string' },
   python: { type: 'string' },
   'no-search': { type: 'boolean' },
+  quick: { type: 'boolean', default: false },
 } as const;
 
 /** Two of the four peers have the slow connection, so every quorum needs one of them. */
@@ -49,19 +50,27 @@ function readOptions(options: readonly string[]) {
   const { values, positionals } = parseArgs({ args: [...options], options: flags, allowPositionals: true });
   const wanted = parts.filter((part) => values.parts.split(',').includes(part));
   if (wanted.length < values.parts.split(',').length) throw new Error(`--parts: expected some of ${parts}`);
-  const seconds = Number(values.seconds);
+  const seconds = Number(values.seconds ?? (values.quick ? 10 : 240));
   if (!(seconds >= 5)) throw new Error(`--seconds: expected at least 5, got ${values.seconds}`);
   const obstacle = wanted.includes('slow') && whyNoNamespaces();
   if (obstacle) throw new Error(`Cannot run the part slow: ${obstacle}. Pass --parts ours,flower.`);
-  return { ...values, wanted, seconds, settings: positionals };
+  return {
+    ...values,
+    wanted,
+    seconds,
+    searches: !values.quick && !values['no-search'],
+    settings: positionals,
+  };
 }
 
 export async function bench(options: readonly string[]): Promise<object> {
-  const { wanted, seconds, settings, ...given } = readOptions(options);
+  const { wanted, seconds, searches, settings, ...given } = readOptions(options);
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-rivals-'));
   const at = (name: string): string => join(directory, name);
   try {
     const texts = await writeTexts(at('texts'));
+    if (given.quick)
+      for (const path of texts.test) writeFileSync(path, readFileSync(path, 'utf8').slice(0, 2_000));
     let murmur = given.murmur && resolve(given.murmur);
     const jobOf = (founding: Job['founding']): Job => {
       murmur ??= installInto(at('installed'), packInto(at('packed')), at('npm'));
@@ -77,7 +86,7 @@ export async function bench(options: readonly string[]): Promise<object> {
     const ours = wanted.includes('ours') ? await play(jobOf('train'), at('ours')) : undefined;
     if (ours) printOutcome('ours', ours);
     const flower = wanted.includes('flower')
-      ? bestOfFlower(given.python ?? installFlower(at('python')), texts, seconds, !given['no-search'])
+      ? bestOfFlower(given.python ?? installFlower(at('python')), texts, seconds, searches)
       : undefined;
     const ratios = ours &&
       flower && {

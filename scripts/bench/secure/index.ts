@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { whyNoFirewall } from '../../../test/harness/firewall/firewall.ts';
+import { quickSettings } from '../consortium/play.ts';
 import { installFlower } from '../consortium/python.ts';
 import { ask, flags, rivals, setUp } from '../tables/setup.ts';
 import { compareLayouts } from './layouts.ts';
@@ -21,7 +22,11 @@ interface Errors {
 }
 
 export async function bench(options: readonly string[]): Promise<object> {
-  const { values } = parseArgs({ args: [...options], options: flags });
+  const { values } = parseArgs({
+    args: [...options],
+    options: { ...flags, quick: { type: 'boolean', default: false } },
+  });
+  const { quick } = values;
   const obstacle = whyNoFirewall();
   if (obstacle) throw new Error(`This benchmark ${obstacle}`);
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-secure-'));
@@ -32,14 +37,14 @@ export async function bench(options: readonly string[]): Promise<object> {
       python,
       rivals,
       'write',
-      values.tables ?? 'flchain,diabetes',
+      values.tables ?? (quick ? 'diabetes' : 'flchain,diabetes'),
       folders,
     );
     const tables = [];
     for (const [name, task] of Object.entries(tasks)) {
       const folder = join(folders, name);
       const figures = {
-        ...(await runStudy({ murmur, folder, task })),
+        ...(await runStudy({ murmur, folder, task: quick ? [...task, ...quickSettings] : task })),
         isolatedRows: await countIsolated(folder),
         ...ask<Errors>(python, join(import.meta.dirname, 'pooled.py'), folder),
       };
@@ -50,12 +55,13 @@ export async function bench(options: readonly string[]): Promise<object> {
           .join(', ')}`,
       );
     }
-    const plans = await comparePlans({ murmur, python }, join(folders, 'plans'));
+    const plans = await comparePlans({ murmur, python }, join(folders, 'plans'), quick);
     const tools = { murmur, python: values.python ?? installFlower(join(directory, 'torch')) };
-    const table = await compareTraining('table', tools, folders);
-    const images = await compareTraining('images', tools, folders);
+    const table = await compareTraining('table', tools, folders, quick);
+    const images = quick ? undefined : await compareTraining('images', tools, folders, quick);
+    const trainings = images ? [table, images] : [table];
     return {
-      equalRoots: [...tables, table, images].every(({ equalRoots }) => equalRoots),
+      equalRoots: [...tables, ...trainings].every(({ equalRoots }) => equalRoots),
       coefficientError: Math.max(
         ...[...tables, ...plans].flatMap(({ coefficientError }) => coefficientError ?? []),
       ),
@@ -65,10 +71,10 @@ export async function bench(options: readonly string[]): Promise<object> {
       delayedSeconds: Math.max(...plans.map(({ seconds }) => seconds)),
       aucError: Math.max(...tables.flatMap(({ aucError }) => aucError ?? [])),
       tableGap: table.pooled - table.masked,
-      imagesGap: images.pooled - images.masked,
-      timeRatio: Math.max(table.timeRatio, images.timeRatio),
-      sitesMax: simulatedSitesMax(),
-      ...(await compareLayouts({ python }, folders)),
+      imagesGap: images && images.pooled - images.masked,
+      timeRatio: Math.max(...trainings.map(({ timeRatio }) => timeRatio)),
+      sitesMax: simulatedSitesMax(quick),
+      ...(await compareLayouts({ python }, folders, quick)),
       tables,
       plans,
       table,

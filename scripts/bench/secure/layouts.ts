@@ -29,8 +29,12 @@ interface Layout extends Cell {
 export async function compareLayouts(
   { python }: { readonly python: string },
   directory: string,
+  isQuick: boolean,
 ): Promise<{ readonly layoutWorstPercent: number; readonly layouts: readonly Layout[] }> {
-  const studies = ask<readonly Study[]>(python, script, join(directory, 'layouts'));
+  const studies = ask<readonly Study[]>(python, script, join(directory, 'layouts')).slice(
+    0,
+    isQuick ? 1 : undefined,
+  );
   const layouts: Layout[] = [];
   for (const [name, seeds] of Map.groupBy(studies, ({ cell }) => Object.values(cell).join(', ')))
     for (const isMasked of [true, false]) {

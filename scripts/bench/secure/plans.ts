@@ -47,6 +47,7 @@ async function runPlan(lan: Lan, { murmur, folder, task }: Study): Promise<numbe
 export async function comparePlans(
   { murmur, python }: { readonly murmur: readonly string[]; readonly python: string },
   directory: string,
+  isQuick: boolean,
 ): Promise<readonly Figures[]> {
   const tasks = ask<Record<string, string[]>>(python, script, 'write', directory);
   const lan = await Lan.create({
@@ -58,7 +59,7 @@ export async function comparePlans(
   });
   const all: Figures[] = [];
   try {
-    for (const [name, task] of Object.entries(tasks)) {
+    for (const [name, task] of Object.entries(tasks).slice(0, isQuick ? 1 : undefined)) {
       const folder = join(directory, name);
       const seconds = await runPlan(lan, { murmur, folder, task });
       const figures = {

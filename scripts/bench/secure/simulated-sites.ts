@@ -8,10 +8,10 @@ const trials = [
 ] as const;
 
 /** The most sites up to which all sums equal the plain ones. */
-export function simulatedSitesMax(): number {
+export function simulatedSitesMax(isQuick: boolean): number {
   let most = 0;
   for (const [sites, sums] of trials) {
-    if (simulateSums(sites, sums).wrong > 0) break;
+    if (simulateSums(sites, isQuick ? 2 : sums).wrong > 0) break;
     most = sites;
   }
   return most;

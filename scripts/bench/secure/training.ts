@@ -1,7 +1,7 @@
 /** A job of `consortium` with and without `--sites`, one after the other, and in one place. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type Kind, play } from '../consortium/play.ts';
+import { type Kind, play, quickSettings } from '../consortium/play.ts';
 import { trainPooled, writeSites } from '../consortium/python.ts';
 
 type Figures = Readonly<Record<'masked' | 'unmasked' | 'pooled' | 'timeRatio' | 'bytesRatio', number>>;
@@ -10,10 +10,11 @@ export async function compareTraining(
   kind: Kind,
   { murmur, python }: { readonly murmur: readonly string[]; readonly python: string },
   directory: string,
+  isQuick: boolean,
 ): Promise<Figures & { readonly equalRoots: boolean }> {
   const data = join(directory, kind);
   writeSites(python, kind, data);
-  const job = { murmur, kind, data, isPrivate: false, settings: [] };
+  const job = { murmur, kind, data, isPrivate: false, settings: isQuick ? quickSettings : [] };
   const masked = await play({ ...job, isMasked: true }, `${data}-masked`);
   const unmasked = await play(job, `${data}-unmasked`);
   assert(masked.throughProxy);

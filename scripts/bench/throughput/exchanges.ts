@@ -41,6 +41,12 @@ export const tasks: Readonly<Record<string, (folder: string, isTuning: boolean) 
   e2e: (folder, isTuning) => rowsOf(folder, isTuning ? 'e2e-dev.csv' : 'e2e-test.csv'),
 };
 
+/** For `--quick` without a folder. */
+export const sums: readonly Exchange[] = Array.from({ length: 32 }, (_, index) => [
+  `What is ${index} plus ${3 * index}?`,
+  `${4 * index}`,
+]);
+
 export const turnsOf = ([prompt, answer]: Exchange): Turn[] => [
   { role: 'user', content: prompt },
   { role: 'assistant', content: answer },

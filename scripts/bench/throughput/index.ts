@@ -11,7 +11,7 @@ import { tokenizerOf } from '../../../packages/run/src/prepare/tokenizer-at.ts';
 import { installInto, packInto } from '../../install-package.ts';
 import { installPeft } from '../friends/peft.ts';
 import { installBaseline } from './baseline.ts';
-import { tasks, writeExchanges } from './exchanges.ts';
+import { sums, tasks, writeExchanges } from './exchanges.ts';
 import { parts, type Setting } from './parts.ts';
 import { model, type Version } from './version.ts';
 
@@ -34,18 +34,20 @@ const quickSettings = ['--batch', '4', '--accumulate', '1'];
 
 export async function bench(options: readonly string[]): Promise<object> {
   const { values, positionals } = parseArgs({ args: [...options], options: flags, allowPositionals: true });
-  const [folder, ...settings] = positionals;
+  const folder = positionals[0]?.startsWith('-') ? undefined : positionals[0];
+  const settings = positionals.slice(folder ? 1 : 0);
   const wanted = values.parts.split(',');
   if (!wanted.every((name) => name in parts))
     throw new Error(`--parts: expected some of ${Object.keys(parts)}`);
-  if (!folder || folder.startsWith('-'))
+  if (!folder && !values.quick)
     throw new Error(
       'The data are missing. Pass the folder with banking77-train.csv: see scripts/bench/throughput/README.md.',
     );
-  const exchanges = tasks[values.task]?.(folder, values.tuning);
+  const exchanges = folder ? tasks[values.task]?.(folder, values.tuning) : sums;
   if (!exchanges) throw new Error(`--task: expected one of ${Object.keys(tasks)}`);
   const steps = values.quick ? 1 : Number(values['private-steps']);
   if (!(steps >= 1)) throw new Error('--private-steps: expected at least 1');
+  const isAlone = values.alone || !(folder || values.before);
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-throughput-'));
   const at = (name: string): string => join(directory, name);
   const versionOf = (murmur: string, own: readonly string[] = []): Version => ({
@@ -64,7 +66,7 @@ export async function bench(options: readonly string[]): Promise<object> {
         values.murmur ?? installInto(at('installed'), packInto(at('packed')), at('npm')),
         settings,
       ),
-      before: values.alone ? undefined : versionOf(values.before ?? installBaseline(at('before'))),
+      before: isAlone ? undefined : versionOf(values.before ?? installBaseline(at('before'))),
       data,
       modelFolder,
       isQuick: values.quick,

@@ -68,7 +68,7 @@ const ourPrivate = async ({ measured, ours, data, steps }: Setting): Promise<Pri
   (measured.private ??= await privateSteps(ours, data, steps));
 
 export const parts: Readonly<Record<string, (setting: Setting) => Promise<object>>> = {
-  async plain({ ours, before, data, measured }) {
+  async plain({ ours, before, data, measured, isQuick }) {
     const plans = (before ? [ours, before] : [ours]).map((version) =>
       planOf(version, data.files[0] as string),
     );
@@ -76,8 +76,8 @@ export const parts: Readonly<Record<string, (setting: Setting) => Promise<object
     return compare(
       'plain',
       [
-        async () => (measured.plain = await plainJob(ours, data, rounds)),
-        before && (() => plainJob(before, data, roundsBefore)),
+        async () => (measured.plain = await plainJob(ours, data, rounds, isQuick)),
+        before && (() => plainJob(before, data, roundsBefore, isQuick)),
       ],
       {
         plainRatio: 'processorSeconds',

@@ -18,8 +18,8 @@ export interface PlainJob extends Times {
   readonly rounds: number;
   readonly firstRoundSeconds: number;
   readonly heldOutLoss: number;
-  /** Of the base model's score on the general prompts of `knowledge`. */
-  readonly keptPercent: number;
+  /** Of the base model's score on the general prompts of `knowledge`. Absent with `--quick`. */
+  readonly keptPercent?: number;
   /** Mean of the peers. */
   readonly uploadMB: number;
   readonly peakGB: number;
@@ -53,7 +53,12 @@ async function keptBy(directory: string): Promise<number> {
 }
 
 /** From the first command until all peers have exited. */
-export function plainJob(version: Version, { files, heldOut }: Data, rounds: number): Promise<PlainJob> {
+export function plainJob(
+  version: Version,
+  { files, heldOut }: Data,
+  rounds: number,
+  isQuick: boolean,
+): Promise<PlainJob> {
   const stopwatch = startStopwatch();
   return withPeers(version, files, ['--rounds', `${rounds}`], async ({ founder, peers, plan, peakGB }) => {
     await firstCertified(peers);
@@ -79,7 +84,7 @@ export function plainJob(version: Version, { files, heldOut }: Data, rounds: num
       rounds: log.length,
       firstRoundSeconds,
       heldOutLoss: Number(result?.loss),
-      keptPercent: await keptBy(join(founder.directory, 'murmuration-peer')),
+      ...(!isQuick && { keptPercent: await keptBy(join(founder.directory, 'murmuration-peer')) }),
       uploadMB: sum(sent) / sent.length / 1e6,
       peakGB: peakGB(),
     };
