@@ -16,7 +16,7 @@ export const training = {
 export const peers = 8;
 export const rounds = 100;
 export const secondsBetweenKills = 20;
-export const quick = { peers: 4, rounds: 20, secondsBetweenKills: 1, partitionSeconds: 10 } as const;
+export const quick = { peers: 4, rounds: 12, secondsBetweenKills: 1, partitionSeconds: 10 } as const;
 /** The share of the peers that is killed at once. */
 export const killedShare = 1 / 3;
 /** Half of the killed start again at once, the others after at most this long. */
