@@ -43,7 +43,7 @@ export async function measureFullTraining(
     const folder = join(directory, name);
     return new Friend(['env', `MURMUR_PRIVACY_LEDGER=${join(folder, 'privacy')}`, murmur], folder);
   }) as [Friend, Friend];
-  const own = ['--on-battery', '--json', '--no-mdns', '--listen', '/ip4/127.0.0.1/tcp/0'];
+  const own = ['--on-battery', '--no-until-end', '--json', '--no-mdns', '--listen', '/ip4/127.0.0.1/tcp/0'];
   const deadlineMs = performance.now() + hour;
   try {
     const trainedParameters = await writeRandomCheckpoint(model, shape);
