@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -9,20 +9,13 @@ import { figuresOf } from '../../scripts/bench/confidential/figures.ts';
 import { controlOf, jobs } from '../../scripts/bench/confidential/jobs.ts';
 import { measures } from '../../scripts/bench/confidential/measures.ts';
 import { openScorer } from '../../scripts/bench/confidential/scorer.ts';
+import { writeSyntheticData } from '../../scripts/bench/confidential/synthetic.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-confidential-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-const write = (name: string, length: number, row: (at: number) => string) =>
-  writeFileSync(
-    join(folder, `${name}.csv`),
-    ['a,b', ...Array.from({ length }, (_, at) => row(at))].join('\n'),
-  );
-for (const split of ['train', 'test'])
-  write(`banking77-${split}`, 77 * 40, (at) => `${split} ${at},intent${at % 77}`);
-for (const name of ['jav', 'sun', 'bug'])
-  write(`nusa-${name}`, 200, (at) => `${at},${`In ${name} ${at}. `.repeat(60)}`);
+writeSyntheticData(folder);
 const source = { folder, isTuning: false, isQuick: false };
 const [skill, language] = [jobs.skill(source), jobs.language(source)];
 

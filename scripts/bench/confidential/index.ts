@@ -7,16 +7,21 @@ import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { downloadModel } from '@murmuration/hub';
 import { installInto, packInto } from '../../install-package.ts';
+import { quickSettings } from '../friends/job.ts';
 import { installPeft } from '../friends/peft.ts';
+import type { Sides } from '../record.ts';
+import { folderOfSource } from '../source.ts';
 import { model } from '../throughput/version.ts';
 import { figuresOf } from './figures.ts';
 import { jobs } from './jobs.ts';
 import { type Measure, measures } from './measures.ts';
 import { type Result, resultOf, runSide, type Setting, sidesOf } from './sides.ts';
+import { writeSyntheticData } from './synthetic.ts';
 
 const flags = {
   jobs: { type: 'string', default: 'skill,language,private' },
   sides: { type: 'string', default: 'base,alone,together,pooled,control' },
+  skip: { type: 'string', default: 'none' },
   measures: { type: 'string' },
   model: { type: 'string', default: model },
   rate: { type: 'string' },
@@ -30,7 +35,8 @@ const flags = {
 
 const sideNames = [...flags.sides.default.split(','), 'alone-0', 'alone-1', 'alone-2'];
 const quick = {
-  settings: ['--min-peers', '3', '--rounds', '2', '--steps', '1', '--batch', '4', '--accumulate', '1'],
+  options: ['--jobs', 'skill', '--sides', 'together,pooled', '--measures', 'task'],
+  settings: quickSettings,
   epochs: 0.1,
 } as const;
 
@@ -45,15 +51,21 @@ function positive(flag: string, text: string): number {
   throw new Error(`--${flag}: expected a positive number, got ${text}`);
 }
 
-export async function bench(options: readonly string[]): Promise<object> {
-  const { values, positionals } = parseArgs({ args: [...options], options: flags, allowPositionals: true });
-  const [folder, ...settings] = positionals;
-  if (!folder || !existsSync(folder))
+export async function bench(options: readonly string[], recorded: Sides): Promise<object> {
+  const args = [...(options.includes('--quick') ? quick.options : []), ...options];
+  const { values, positionals } = parseArgs({ args, options: flags, allowPositionals: true });
+  const [given, ...settings] = positionals;
+  if (given ? !existsSync(given) : !values.quick)
     throw new Error(
       'The data are missing. Pass the folder with Banking77 and NusaWrites: see scripts/bench/confidential/README.md.',
     );
   const wantedJobs = listOf('jobs', values.jobs, Object.keys(jobs));
   const wantedSides = listOf('sides', values.sides, sideNames);
+  const skipped = listOf(
+    'skip',
+    values.skip,
+    Object.keys(jobs).flatMap((job) => sideNames.map((side) => `${job}/${side}`)),
+  );
   const measured = values.measures
     ? (listOf('measures', values.measures, Object.keys(measures)) as Measure[])
     : undefined;
@@ -66,10 +78,15 @@ export async function bench(options: readonly string[]): Promise<object> {
   if (!isLocal) await downloadModel({ repository: values.model, revision: 'main' });
   const scratch = mkdtempSync(join(tmpdir(), 'murmuration-confidential-'));
   const at = (name: string): string => join(scratch, name);
+  const folder = given ?? scratch;
+  if (!given) writeSyntheticData(folder);
+  const drawn = Object.entries(jobs).map(
+    ([name, draw]) => [name, draw({ folder, isTuning: values.tuning, isQuick: values.quick })] as const,
+  );
   const variant = `${basename(values.model)}${values.tuning ? '-tuning' : ''}${values.quick ? '-quick' : ''}`;
   const setting: Setting = {
     model: isLocal ? resolve(values.model) : values.model,
-    root: resolve(values.keep ?? scratch, variant),
+    root: resolve(folderOfSource(values.keep ?? scratch, 'confidential', [values.murmur, drawn]), variant),
     settings: [...(values.quick ? quick.settings : []), ...settings],
     murmur() {
       values.murmur ??= installInto(at('installed'), packInto(at('packed')), at('npm'));
@@ -83,17 +100,22 @@ export async function bench(options: readonly string[]): Promise<object> {
   try {
     const results: Record<string, Record<string, Result | null>> = {};
     const report: Record<string, object> = {};
-    for (const [name, draw] of Object.entries(jobs)) {
-      const job = draw({ folder, isTuning: values.tuning, isQuick: values.quick });
+    for (const [name, job] of drawn) {
       const isWanted = wantedJobs.includes(name);
       const sides = Object.entries(sidesOf(name, { ...job, peft: { ...job.peft, ...peft } }, setting));
-      for (const [sideName, side] of sides) {
-        if (!isWanted || !wantedSides.some((wanted) => sideName.startsWith(wanted))) continue;
-        console.log(`${name}, ${sideName}: ${side.job.peers.flat().length} records, in ${side.directory}`);
-        await runSide(side, setting, measured);
-      }
       results[name] = Object.fromEntries(sides.map(([sideName, side]) => [sideName, resultOf(side)]));
+      for (const [sideName, side] of sides) {
+        const key = `${name}/${sideName}`;
+        if (!isWanted || !wantedSides.some((wanted) => sideName.startsWith(wanted))) continue;
+        if (skipped.some((start) => key.startsWith(start))) continue;
+        results[name][sideName] = await recorded.once(key, async () => {
+          console.log(`${name}, ${sideName}: ${side.job.peers.flat().length} records, in ${side.directory}`);
+          await runSide(side, setting, measured);
+          return resultOf(side);
+        });
+      }
       const figures = figuresOf(job, results[name], name === 'private' ? results.skill?.together : undefined);
+      if (!recorded.shareProcessor(`${name}/together`, `${name}/pooled`)) figures.timeRatio = null;
       if (isWanted) console.log(`${name}: ${JSON.stringify(figures)}`);
       report[name] = { ...figures, sides: results[name] };
     }

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { Friend, onLoopback } from '../friends/friend.ts';
+import { Friend, onLoopback, stopOnInterrupt } from '../friends/friend.ts';
 import { eventsIn } from '../friends/json-output.ts';
 import { startStopwatch, type Times } from '../throughput/processor-time.ts';
 import { lineOf, oneThread, type Version } from '../throughput/version.ts';
@@ -33,9 +33,7 @@ export async function trainPeers(
     return new Friend(['env', `XDG_STATE_HOME=${home}`, murmur], home, `${home}.log`);
   });
   const founder = peers[0] as Friend;
-  const stop = (): Promise<unknown> => Promise.all(peers.map((peer) => peer.stop()));
-  const interrupt = (): void => void stop().then(() => process.exit(1));
-  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
+  const stop = stopOnInterrupt(peers);
   const stopwatch = startStopwatch();
   let [processorSeconds, rounds, read] = [0, 0, 0];
   try {
@@ -69,7 +67,6 @@ export async function trainPeers(
     } while (!founder.hasEnded);
   } finally {
     await stop();
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
   }
   if (!/"kind":"(ended|converged|budgets-spent)"/.test(founder.output))
     throw new Error(`The founder exited before the end of the run. See ${founder.directory}.log.`);

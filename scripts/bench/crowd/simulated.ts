@@ -4,13 +4,12 @@ import { calm, type Scenario, simulate } from '../../../packages/simulator/src/i
 
 const roundMs = 5 * minute;
 const hourMs = 60 * minute;
-const fewVolunteers = 100;
-const manyVolunteers = 1_000;
 
 export interface SimulatedCrowd {
   readonly simulatedVolunteers: number;
   readonly mergedPercent: number;
   readonly bytesRatio: number;
+  readonly crowds: readonly Readonly<Record<string, number>>[];
 }
 
 function scenarioOf(count: number, hours: number): Scenario {
@@ -65,10 +64,13 @@ function measure(count: number, hours: number) {
       .map((value) => value.toFixed(1))
       .join(' | ')} |`,
   );
-  return figures;
+  return { volunteers: count, ...figures };
 }
 
-export function measureSimulatedCrowd(hours: number): SimulatedCrowd {
+export function measureSimulatedCrowd(
+  hours: number,
+  [fewVolunteers, manyVolunteers]: readonly [number, number] = [100, 1_000],
+): SimulatedCrowd {
   console.log(
     "| volunteers | tokens merged, % | rounds with a delta, % | a volunteer's bytes a round | the ledger's |",
   );
@@ -79,5 +81,6 @@ export function measureSimulatedCrowd(hours: number): SimulatedCrowd {
     simulatedVolunteers: manyVolunteers,
     mergedPercent: Number(many.mergedPercent.toFixed(1)),
     bytesRatio: Number(ratio.toFixed(3)),
+    crowds: [few, many],
   };
 }

@@ -22,6 +22,17 @@ export async function until<Value>(look: () => Value | undefined): Promise<Value
   }
 }
 
+/** Peers are detached, and would outlive an interrupted benchmark. Returns the function that stops them at its end. */
+export function stopOnInterrupt(friends: readonly Friend[]): () => Promise<void> {
+  const interrupt = (): void => void stop().then(() => process.exit(1));
+  async function stop(): Promise<void> {
+    await Promise.all(friends.map((friend) => friend.stop()));
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+  }
+  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
+  return stop;
+}
+
 export class Friend {
   readonly #murmur: readonly string[];
   readonly #options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv };
@@ -61,6 +72,12 @@ export class Friend {
   get convergedAfter(): number | undefined {
     const round = [...this.outputSoFar.matchAll(/converged after round (\d+)|training resumes/g)].at(-1)?.[1];
     return round === undefined ? undefined : Number(round);
+  }
+
+  /** The same, or the last round of a run of fixed length. */
+  get lastRound(): number | undefined {
+    const round = /the run is over: round (\d+)/.exec(this.output)?.[1];
+    return round === undefined ? this.convergedAfter : Number(round);
   }
 
   /** Starts its peer, on a laptop that is so many times slower. */

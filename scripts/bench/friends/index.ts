@@ -5,9 +5,10 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { installInto, packInto } from '../../install-package.ts';
+import type { Sides } from '../record.ts';
 import { factsMax } from './facts.ts';
 import { Friend } from './friend.ts';
-import { friendCount, writeData } from './job.ts';
+import { friendCount, quickSettings, writeData } from './job.ts';
 import { installPeft, type PeftOutcome, trainWithPeft } from './peft.ts';
 import { type Job, type Outcome, play } from './play.ts';
 import { type Recipe, recipeOf } from './recipe.ts';
@@ -27,8 +28,12 @@ const flags = {
   parts: { type: 'string', default: parts.join() },
   murmur: { type: 'string' },
   python: { type: 'string' },
+  turns: { type: 'string', default: '1' },
+  quick: { type: 'boolean', default: false },
   verbose: { type: 'boolean', default: false },
 } as const;
+
+const quickOptions = ['--parts', 'together,peft', '--facts', '1', '--samples', '8', '--peft-epochs', '1'];
 
 function wholeNumber(flag: string, text: string, min: number, max: number): number {
   const value = Number(text);
@@ -38,9 +43,9 @@ function wholeNumber(flag: string, text: string, min: number, max: number): numb
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
-export async function bench(options: readonly string[]): Promise<object> {
+export async function bench(options: readonly string[], recorded: Sides): Promise<object> {
   const { values, positionals: settings } = parseArgs({
-    args: [...options],
+    args: [...(options.includes('--quick') ? quickOptions : []), ...options],
     options: flags,
     allowPositionals: true,
   });
@@ -49,6 +54,8 @@ export async function bench(options: readonly string[]): Promise<object> {
   const facts = wholeNumber('facts', values.facts, 1, Math.floor(factsMax / friendCount));
   const samples = wholeNumber('samples', values.samples, facts, 1_000_000);
   const epochs = wholeNumber('peft-epochs', values['peft-epochs'], 1, 1_000);
+  const turnCount = wholeNumber('turns', values.turns, 1, 100);
+  if (values.quick) settings.unshift(...quickSettings);
   const form = values.text ? 'text' : 'conversations';
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-friends-'));
   const at = (name: string): string => join(directory, name);
@@ -66,6 +73,7 @@ export async function bench(options: readonly string[]): Promise<object> {
 
     async function playIfWanted(how: 'together' | 'uneven'): Promise<Outcome | undefined> {
       if (!wanted.includes(how)) return undefined;
+      removeTree(at(how));
       const outcome = await play(job, at(how), how);
       const { known, rounds, seconds, wrong, outputs } = outcome;
       if (values.verbose) console.log(outputs.join('\n'));
@@ -84,28 +92,36 @@ export async function bench(options: readonly string[]): Promise<object> {
       return outcome;
     }
 
-    const together = await playIfWanted('together');
-    const plain = wanted.includes('peft') ? await withPeft('plain PEFT', epochs) : undefined;
-    const peft = plain && together && (await withPeft('PEFT', await recipeOf(job, together, at('together'))));
-    const uneven = await playIfWanted('uneven');
-    return {
-      facts: asked,
-      known: together && sum(together.known),
-      knownOfLate: uneven?.known[2],
-      knownOfSlow: uneven?.known[1],
-      seconds: together?.seconds,
-      peftSeconds: peft?.seconds,
-      ratio: together && peft && together.seconds / peft.seconds,
-      commands: job.files.length,
-      model: job.model,
-      rounds: together?.rounds,
-      knownUneven: uneven && sum(uneven.known),
-      unevenSeconds: uneven?.seconds,
-      peftKnown: peft?.known,
-      peftTrainingSeconds: peft?.trainingSeconds,
-      plainPeftSeconds: plain?.seconds,
-      plainPeftKnown: plain?.known,
-    };
+    async function playTurn(): Promise<object> {
+      const together = await playIfWanted('together');
+      const plain = wanted.includes('peft') ? await withPeft('plain PEFT', epochs) : undefined;
+      const peft =
+        plain && together && (await withPeft('PEFT', await recipeOf(job, together, at('together'))));
+      const uneven = await playIfWanted('uneven');
+      return {
+        facts: asked,
+        known: together && sum(together.known),
+        knownOfLate: uneven?.known[2],
+        knownOfSlow: uneven?.known[1],
+        seconds: together?.seconds,
+        peftSeconds: peft?.seconds,
+        ratio: together && peft && together.seconds / peft.seconds,
+        commands: job.files.length,
+        model: job.model,
+        rounds: together?.rounds,
+        knownUneven: uneven && sum(uneven.known),
+        unevenSeconds: uneven?.seconds,
+        peftKnown: peft?.known,
+        peftTrainingSeconds: peft?.trainingSeconds,
+        plainPeftSeconds: plain?.seconds,
+        plainPeftKnown: plain?.known,
+      };
+    }
+
+    const turns: object[] = [];
+    for (let turn = 1; turn <= turnCount; turn++)
+      turns.push(await recorded.once(`${values.parts}/${turn}`, playTurn));
+    return { ...turns[0], turns };
   } finally {
     removeTree(directory);
   }

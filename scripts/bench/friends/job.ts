@@ -4,6 +4,9 @@ import { dataOf, drawFacts, type Form } from './facts.ts';
 import type { Job } from './play.ts';
 
 export const friendCount = 3;
+/** For `murmur train` under `--quick`. */
+export const quickSettings: readonly string[] =
+  '--min-peers 3 --rounds 2 --steps 1 --batch 4 --accumulate 1'.split(' ');
 /** Each question starts a process, so of many facts a sample is asked for. */
 const askedMax = 12;
 

@@ -1,7 +1,7 @@
 /** Three friends type one command each, and the founder asks the model. */
 import { join } from 'node:path';
 import { type Fact, type Form, isKnown, promptOf } from './facts.ts';
-import { Friend, onLoopback, until } from './friend.ts';
+import { Friend, onLoopback, stopOnInterrupt, until } from './friend.ts';
 
 export interface Job {
   /** The words that start the command. */
@@ -33,7 +33,7 @@ const replyBytes = 60;
 
 const convergence = (friends: readonly Friend[]): Promise<number> =>
   until(() => {
-    const [first, ...others] = friends.map(({ convergedAfter }) => convergedAfter);
+    const [first, ...others] = friends.map(({ lastRound }) => lastRound);
     return others.every((round) => round === first) ? first : undefined;
   });
 
@@ -65,6 +65,7 @@ export async function play(job: Job, directory: string, how: 'together' | 'uneve
     ...onLoopback,
     ...peerOptions,
   ];
+  const stop = stopOnInterrupt(friends);
   const startedMs = performance.now();
   try {
     founder.start(['train', model, ...data(founder), ...settings]);
@@ -89,6 +90,6 @@ export async function play(job: Job, directory: string, how: 'together' | 'uneve
       outputs: friends.map(({ output }) => output),
     };
   } finally {
-    await Promise.all(friends.map((friend) => friend.stop()));
+    await stop();
   }
 }

@@ -7,18 +7,20 @@ import { removeTree } from '@murmuration/files';
 import { whyNoHomes } from '../../../test/harness/homes/homes.ts';
 import { installInto, packInto } from '../../install-package.ts';
 import { Friend } from '../friends/friend.ts';
+import type { Sides } from '../record.ts';
 import { connect, equalRoots, packetsWhenOff, reconnect, throughObserver } from './connecting.ts';
 import { fineTune, model, transfer } from './real-model.ts';
 import { Trial } from './trial.ts';
 
-const attempts = 20;
+const full = { attempts: 20 } as const;
+const quick = { attempts: 2, cases: ['plain'] } as const;
 
-const cases: Readonly<Record<string, (fresh: () => Trial) => Promise<object>>> = {
-  async plain(fresh) {
+const cases: Readonly<Record<string, (fresh: () => Trial, attempts: number) => Promise<object>>> = {
+  async plain(fresh, attempts) {
     const plainSeconds = await fresh().run((trial) => connect(trial, 'plain', 'plain', attempts));
     return { plainConnected: plainSeconds.filter((seconds) => seconds <= 5).length, plainSeconds };
   },
-  async random(fresh) {
+  async random(fresh, attempts) {
     const randomSeconds = await fresh().run((trial) => connect(trial, 'plain', 'random', attempts));
     return { randomConnected: randomSeconds.filter(Number.isFinite).length, randomSeconds };
   },
@@ -43,12 +45,17 @@ const cases: Readonly<Record<string, (fresh: () => Trial) => Promise<object>>> =
   'fine-tuning': async (fresh) => ({ fineTuning: await fresh().run(fineTune) }),
 };
 
-export async function bench(options: readonly string[]): Promise<object> {
+export async function bench(options: readonly string[], recorded: Sides): Promise<object> {
   const { values } = parseArgs({
     args: [...options],
-    options: { cases: { type: 'string' }, murmur: { type: 'string' } },
+    options: {
+      cases: { type: 'string' },
+      murmur: { type: 'string' },
+      quick: { type: 'boolean', default: false },
+    },
   });
-  const names = values.cases?.split(',') ?? Object.keys(cases);
+  const names = values.cases?.split(',') ?? (values.quick ? [...quick.cases] : Object.keys(cases));
+  const { attempts } = values.quick ? quick : full;
   if (!names.every((name) => Object.hasOwn(cases, name)))
     throw new Error(`--cases: expected some of ${Object.keys(cases)}, got ${values.cases}`);
   const problem = whyNoHomes();
@@ -64,7 +71,7 @@ export async function bench(options: readonly string[]): Promise<object> {
       await new Friend(murmur, scratch).run(['train', model, '--observer', '--dry-run']);
     const figures = {};
     for (const name of names) {
-      const found = await cases[name]?.(() => new Trial(murmur));
+      const found = await recorded.once(name, async () => cases[name]?.(() => new Trial(murmur), attempts));
       console.log(name, found);
       Object.assign(figures, found);
     }

@@ -5,7 +5,9 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { installInto, packInto } from '../../install-package.ts';
+import { quickSettings } from '../friends/job.ts';
 import { installPeft, mergeWithPeft } from '../friends/peft.ts';
+import type { Sides } from '../record.ts';
 import { type Job, readArticles, together, writeChats, writeDocuments } from './jobs.ts';
 import { play } from './play.ts';
 import { general } from './questions.ts';
@@ -14,11 +16,13 @@ import { type Score, score } from './score.ts';
 import { bestSentence } from './search.ts';
 
 const flags = {
-  jobs: { type: 'string', default: 'chats,documents' },
+  jobs: { type: 'string' },
   model: { type: 'string', default: 'HuggingFaceTB/SmolLM2-135M-Instruct' },
   seed: { type: 'string', default: 'friends' },
   squad: { type: 'string' },
   articles: { type: 'string' },
+  xquad: { type: 'string' },
+  quick: { type: 'boolean', default: false },
   murmur: { type: 'string' },
   python: { type: 'string' },
   keep: { type: 'string' },
@@ -29,7 +33,12 @@ const flags = {
 /** 16 steps a turn on conversations, and 20 on the default pages. */
 const peftEpochs = { chats: 2, documents: 10 } as const;
 
-interface Sides {
+/** Counted from 0. None was used for tuning. */
+const xquadArticles = '6,7,8';
+const quickQuestions = 4;
+
+interface Setting {
+  readonly isQuick: boolean;
   readonly model: string;
   readonly settings: readonly string[];
   /** A side without its program is skipped. */
@@ -49,29 +58,37 @@ function trainInOnePlace({ peft }: Job, python: string, model: string, directory
 
 async function measure(
   job: Job,
-  { model, settings, murmur, python }: Sides,
+  { model, settings, murmur, python, isQuick }: Setting,
   directory: string,
+  once: Sides['once'],
 ): Promise<object> {
-  const { questions } = job;
-  const asked = [...questions, ...general];
+  const count = isQuick ? quickQuestions : undefined;
+  const [questions, common] = [job.questions.slice(0, count), general.slice(0, count)];
+  const asked = [...questions, ...common];
   const withPassage = questions.map((each) => ({
     ...each,
     prompt: `${each.passage}\n\nAnswer from the text above. ${each.prompt}`,
   }));
   const base = await askBase(model, [...asked, ...withPassage]);
   const scoreOf = async (name: string, place: Parameters<typeof ask>[0]): Promise<Score> =>
-    score(questions, await ask(place, asked), base, join(directory, name));
-  const before = score(questions, base, base, join(directory, 'before'));
-  const openBook = score(withPassage, base, base, join(directory, 'openBook'));
-  const bm25 = job.passages && score(questions, bestSentence(job.passages), base, join(directory, 'bm25'));
-  const run = murmur ? await play(job, [murmur], [model, ...settings], directory) : undefined;
+    score(questions, await ask(place, asked), base, join(directory, name), common);
+  const before = score(questions, base, base, join(directory, 'before'), common);
+  const openBook = score(withPassage, base, base, join(directory, 'openBook'), common);
+  const bm25 =
+    job.passages && score(questions, bestSentence(job.passages), base, join(directory, 'bm25'), common);
+  const run = murmur
+    ? await once('peers', async () => {
+        const { store, ...outcome } = await play(job, [murmur], [model, ...settings], directory);
+        return { ...outcome, after: await scoreOf('after', { directory: store }) };
+      })
+    : undefined;
   if (run)
     console.log(
       `  ${run.rounds} rounds, ${run.seconds.toFixed(1)} s, ${run.processorSeconds ?? '?'} processor s`,
     );
-  const after = run && (await scoreOf('after', { directory: run.store }));
+  const after = run?.after;
   const peft = python
-    ? await scoreOf('peft', { model: trainInOnePlace(job, python, model, directory) })
+    ? await once('peft', () => scoreOf('peft', { model: trainInOnePlace(job, python, model, directory) }))
     : undefined;
   return {
     before: before.accuracy,
@@ -89,7 +106,7 @@ async function measure(
   };
 }
 
-export async function bench(options: readonly string[]): Promise<object> {
+export async function bench(options: readonly string[], recorded: Sides): Promise<object> {
   const { values, positionals: settings } = parseArgs({
     args: [...options],
     options: flags,
@@ -97,22 +114,29 @@ export async function bench(options: readonly string[]): Promise<object> {
   });
   const articles = readArticles(values.squad, values.articles);
   const writers = new Map<string, (folder: string) => Job>([
-    ['chats', (folder) => writeChats(folder, values.seed, together, peftEpochs.chats)],
-    ['documents', (folder) => writeDocuments(folder, articles, peftEpochs.documents)],
+    ['chats', (folder) => writeChats(folder, values.seed, together, values.quick ? 1 : peftEpochs.chats)],
+    ['documents', (folder) => writeDocuments(folder, articles, values.quick ? 1 : peftEpochs.documents)],
   ]);
+  const names = values.jobs?.split(',') ?? (values.quick ? ['documents'] : [...writers.keys()]);
+  if (values.xquad) {
+    const heldOut = readArticles(values.xquad, xquadArticles);
+    writers.set('xquad', (folder) => writeDocuments(folder, heldOut, peftEpochs.documents));
+    if (!names.includes('xquad')) names.push('xquad');
+  }
   const scratch = mkdtempSync(join(tmpdir(), 'murmuration-knowledge-'));
   const at = (name: string): string => join(scratch, name);
   try {
-    const jobs = values.jobs.split(',').map((name) => {
+    const jobs = names.map((name) => {
       const write = writers.get(name);
-      if (!write) throw new Error(`--jobs: expected some of ${flags.jobs.default}, got ${name}`);
+      if (!write) throw new Error(`--jobs: expected some of ${[...writers.keys()]}, got ${name}`);
       const folder = resolve(values.keep ?? scratch, name);
       if (existsSync(folder)) throw new Error(`--keep: ${folder} exists. Remove it, or name another folder.`);
       return { name, folder, write };
     });
-    const sides: Sides = {
+    const setting: Setting = {
       model: existsSync(values.model) ? resolve(values.model) : values.model,
-      settings,
+      settings: [...(values.quick ? quickSettings : []), ...settings],
+      isQuick: values.quick,
       murmur: values['no-peers']
         ? undefined
         : resolve(values.murmur ?? installInto(at('installed'), packInto(at('packed')), at('npm'))),
@@ -121,7 +145,9 @@ export async function bench(options: readonly string[]): Promise<object> {
     const figures: Record<string, object> = {};
     for (const { name, folder, write } of jobs) {
       console.log(name);
-      figures[name] = await measure(write(folder), sides, folder);
+      figures[name] = await recorded.once(name, () =>
+        measure(write(folder), setting, folder, (side, run) => recorded.once(`${name}/${side}`, run)),
+      );
     }
     return { ...figures, model: values.model };
   } finally {

@@ -14,9 +14,6 @@ export interface Outcome {
   readonly rounds: number;
 }
 
-const lastRound = (peer: Friend): number =>
-  Number(/the run is over: round (\d+)/.exec(peer.output)?.[1] ?? peer.convergedAfter ?? 0);
-
 function contributionsOf({ output, directory }: Friend): number {
   if (!/round.* certified, with/.test(output)) return 0;
   const store = openStore({ directory: join(directory, 'murmuration-peer'), readOnly: true });
@@ -65,7 +62,7 @@ export async function play(
       rounds = await until(() => {
         const { roundsMax } = job;
         if (roundsMax && joined.every((peer) => contributionsOf(peer) >= roundsMax)) return rounds;
-        const [round = 0, ...others] = [founder, ...joined].map(lastRound);
+        const [round = 0, ...others] = [founder, ...joined].map(({ lastRound }) => lastRound);
         return round > rounds && others.every((other) => other === round) ? round : undefined;
       });
     }

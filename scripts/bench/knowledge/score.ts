@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { OwnQuestion } from './jobs.ts';
-import { general, type Question, type Verdict, verdictOf } from './questions.ts';
+import { general as generalSet, type Question, type Verdict, verdictOf } from './questions.ts';
 import type { Replies } from './replies.ts';
 
 export interface Score {
@@ -16,7 +16,13 @@ export interface Score {
 }
 
 /** Prints the score, and writes every reply with its verdict to `path`.jsonl. */
-export function score(own: readonly OwnQuestion[], replies: Replies, base: Replies, path: string): Score {
+export function score(
+  own: readonly OwnQuestion[],
+  replies: Replies,
+  base: Replies,
+  path: string,
+  general: readonly Question[] = generalSet,
+): Score {
   const judged = (questions: readonly Question[], verdict: Verdict, by = replies): readonly Question[] =>
     questions.filter((question) => verdictOf(question, by(question)) === verdict);
   const share = (questions: readonly Question[], verdict: Verdict): number =>

@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { bundleCode } from '../../bundle-code.ts';
 import { keepDefault } from '../kept-results.ts';
+import type { Sides } from '../record.ts';
 import { measureAge, type Trial } from './age.ts';
 import { measureAmendments } from './amend.ts';
 
@@ -15,19 +16,20 @@ const parts: Readonly<Record<string, (trial: Trial) => Promise<object>>> = {
   amend: measureAmendments,
 };
 
-export async function bench(options: readonly string[]): Promise<object> {
+export async function bench(options: readonly string[], recorded: Sides): Promise<object> {
   const { values } = parseArgs({
     args: [...options],
     options: {
       parts: { type: 'string' },
-      rounds: { type: 'string', default: '1000000' },
+      rounds: { type: 'string' },
+      quick: { type: 'boolean', default: false },
       keep: { type: 'string', default: keepDefault },
     },
   });
   const names = values.parts?.split(',') ?? Object.keys(parts);
   if (!names.every((name) => Object.hasOwn(parts, name)))
     throw new Error(`--parts: expected some of ${Object.keys(parts)}, got ${values.parts}`);
-  const rounds = Number(values.rounds);
+  const rounds = Number(values.rounds ?? (values.quick ? 10_000 : 1_000_000));
   if (!Number.isSafeInteger(rounds) || rounds < 10_000)
     throw new Error(`--rounds: expected an integer of at least 10000, got ${values.rounds}`);
   const command = join(keepDefault, 'lifetime-command');
@@ -38,7 +40,9 @@ export async function bench(options: readonly string[]): Promise<object> {
   try {
     const figures = {};
     for (const name of names) {
-      const found = await parts[name]?.({ murmur, scratch: join(scratch, name), keep: values.keep, rounds });
+      const found = await recorded.once(name, async () =>
+        parts[name]?.({ murmur, scratch: join(scratch, name), keep: values.keep, rounds }),
+      );
       console.log(name, found);
       Object.assign(figures, found);
     }

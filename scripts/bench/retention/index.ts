@@ -2,8 +2,11 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { removeTree } from '@murmuration/files';
 import { installInto, packInto } from '../../install-package.ts';
-import { keepDefault, resultsFolder } from '../kept-results.ts';
+import { keepDefault } from '../kept-results.ts';
+import type { Sides } from '../record.ts';
+import { folderOfSource } from '../source.ts';
 import { jobs } from './jobs.ts';
 import { type Side, sideOf, type Visit } from './side.ts';
 
@@ -15,7 +18,10 @@ const flags = {
   tuning: { type: 'boolean', default: false },
   murmur: { type: 'string' },
   keep: { type: 'string' },
+  quick: { type: 'boolean', default: false },
 } as const;
+
+const quick = { options: ['--jobs', 'languages', '--visitors', '2'], roundsMax: 3 } as const;
 
 const meanOf = (visits: readonly Visit[], value: (visit: Visit) => number): number =>
   visits.reduce((sum, visit) => sum + value(visit), 0) / visits.length;
@@ -37,14 +43,24 @@ function costsOf(on: Side, off: Side): { readonly newcomerPercent: number; reado
   };
 }
 
-export async function bench(options: readonly string[]): Promise<object> {
-  const { values, positionals } = parseArgs({ args: [...options], options: flags, allowPositionals: true });
+export async function bench(options: readonly string[], recorded: Sides): Promise<object> {
+  const args = [...(options.includes('--quick') ? quick.options : []), ...options];
+  const { values, positionals } = parseArgs({ args, options: flags, allowPositionals: true });
   const { model, visitors, tuning } = values;
   if (!(Number.isInteger(Number(visitors)) && Number(visitors) >= 2))
     throw new Error(`--visitors: expected 2 or more, got ${visitors}`);
   const keep = resolve(
-    values.keep ?? resultsFolder(keepDefault, ['retention', model, visitors, tuning, values.murmur]),
+    folderOfSource(values.keep ?? keepDefault, 'retention', [
+      model,
+      visitors,
+      tuning,
+      values.murmur,
+      values.quick,
+      positionals,
+    ]),
   );
+  // A quick form that reused its trainings would check nothing.
+  if (values.quick) removeTree(keep);
   function tasks(): string {
     if (positionals[0] && existsSync(positionals[0])) return positionals[0];
     throw new Error(
@@ -64,16 +80,21 @@ export async function bench(options: readonly string[]): Promise<object> {
     if (!write) throw new Error(`--jobs: expected some of ${flags.jobs.default}, got ${name}`);
     console.log(name);
     mkdirSync(directory, { recursive: true });
-    const job = await write({ directory, model, peers: Number(visitors) + 1, isTuning: tuning, tasks });
+    const full = await write({ directory, model, peers: Number(visitors) + 1, isTuning: tuning, tasks });
+    const job = values.quick ? { ...full, roundsMax: quick.roundsMax } : full;
     const side = (replay: 'on' | 'off'): Promise<Side> | undefined =>
-      values.replay.includes(replay) ? sideOf(job, murmur, replay, join(directory, replay)) : undefined;
+      values.replay.includes(replay)
+        ? recorded.once(`${name}/${replay}`, () => sideOf(job, murmur, replay, join(directory, replay)))
+        : undefined;
     const [on, off] = [await side('on'), await side('off')];
     const costs = on && off && costsOf(on, off);
-    if (costs) ratios.push(costs.stepRatio);
+    const stepRatio = recorded.shareProcessor(`${name}/on`, `${name}/off`) ? costs?.stepRatio : undefined;
+    if (stepRatio !== undefined) ratios.push(stepRatio);
     figures[name] = {
       retainedPercent: on && retained(on),
       withoutPercent: off && retained(off),
       ...costs,
+      stepRatio,
       on,
       off,
     };

@@ -3,11 +3,13 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
+import type { Sides } from '../record.ts';
 import { ask, flags, rivals, setUp } from './setup.ts';
 import { runStudy } from './study.ts';
 
 /** Log loss, RMSE, or for survival, which has no `xgboost`, the concordance index. */
 interface Scores {
+  readonly metric: string;
   readonly ours: number;
   readonly linear: number;
   readonly xgboost?: number;
@@ -15,7 +17,7 @@ interface Scores {
   readonly riskErrorPercent?: number;
 }
 
-interface Result extends Scores {
+export interface Result extends Scores {
   readonly name: string;
   readonly gapPercent: number | undefined;
   readonly rounds: number;
@@ -38,26 +40,39 @@ function summaryOf(results: readonly Result[]): object {
   };
 }
 
-export async function bench(options: readonly string[]): Promise<object> {
-  const { values, positionals } = parseArgs({ args: [...options], options: flags, allowPositionals: true });
+export async function bench(options: readonly string[], recorded: Sides): Promise<object> {
+  const { values, positionals } = parseArgs({
+    args: [...options],
+    options: { ...flags, quick: { type: 'boolean', default: false } },
+    allowPositionals: true,
+  });
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-tables-'));
   try {
     const { murmur, python } = setUp(directory, values);
     const results: Result[] = [];
     const folders = resolve(values.keep ?? directory);
     for (const [name, task] of Object.entries(
-      ask<Record<string, string[]>>(python, rivals, 'write', values.tables ?? 'reported', folders),
+      ask<Record<string, string[]>>(
+        python,
+        rivals,
+        'write',
+        values.tables ?? (values.quick ? 'diabetes' : 'reported'),
+        folders,
+      ),
     )) {
       const folder = join(folders, name);
-      const startedMs = performance.now();
-      const rounds = await runStudy({ murmur, folder, task: [...task, ...positionals] });
-      const seconds = (performance.now() - startedMs) / 1_000;
-      const scores = ask<Scores>(python, rivals, 'score', name, folder);
-      const gapPercent = scores.xgboost && 100 * (scores.ours / Math.min(scores.linear, scores.xgboost) - 1);
-      const figures = { ...scores, gapPercent, rounds, seconds };
+      const figures = await recorded.once(name, async () => {
+        const startedMs = performance.now();
+        const rounds = await runStudy({ murmur, folder, task: [...task, ...positionals] });
+        const seconds = (performance.now() - startedMs) / 1_000;
+        const scores = ask<Scores>(python, rivals, 'score', name, folder);
+        const gapPercent =
+          scores.xgboost && 100 * (scores.ours / Math.min(scores.linear, scores.xgboost) - 1);
+        return { ...scores, gapPercent, rounds, seconds };
+      });
       results.push({ name, ...figures });
       const shown = Object.entries(figures).flatMap(([key, value]) =>
-        value === undefined ? [] : `${key} ${Number(value.toPrecision(4))}`,
+        typeof value !== 'number' ? [] : `${key} ${Number(value.toPrecision(4))}`,
       );
       console.log(`${name}: ${shown.join(', ')}`);
     }

@@ -105,7 +105,8 @@ def main(verb: str, names: str, folder: str) -> object:
     """NAMES is `reported`, `tuning`, or names with commas."""
     tables = REPORTED | TUNING
     if verb == "score":
-        return score(tables[names], Path(folder))
+        metric = {"number": "RMSE", "survival": "concordance"}.get(tables[names].kind, "log loss")
+        return {"metric": metric, **score(tables[names], Path(folder))}
     wanted = {"reported": REPORTED, "tuning": TUNING}.get(names, names.split(","))
     return {name: write(tables[name], Path(folder) / name) for name in wanted}
 

@@ -1,6 +1,6 @@
 /** Three sites type one command each. The smallest then predicts the test set. */
 import { join } from 'node:path';
-import { Friend, onLoopback, until } from '../friends/friend.ts';
+import { Friend, onLoopback, stopOnInterrupt, until } from '../friends/friend.ts';
 
 export interface Study {
   readonly murmur: readonly string[];
@@ -23,6 +23,7 @@ export async function runStudy({ murmur, folder, task }: Study): Promise<number>
     ...onLoopback,
     '--no-until-end',
   ];
+  const stop = stopOnInterrupt(sites);
   try {
     large.start(['train', ...task, '--min-peers', `${names.length}`, ...own('large')]);
     const link = await until(() => large.link);
@@ -35,6 +36,6 @@ export async function runStudy({ murmur, folder, task }: Study): Promise<number>
     await small.run(['predict', '--data', at('test.csv'), '--out', at('predicted.csv')]);
     return rounds;
   } finally {
-    await Promise.all(sites.map((site) => site.stop()));
+    await stop();
   }
 }

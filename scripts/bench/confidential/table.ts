@@ -1,0 +1,66 @@
+import { barChart } from '../bar-chart.ts';
+import { type Figure, type Figures, fixed, markdown, outOf, times } from '../cells.ts';
+import type { Result } from './sides.ts';
+
+type Job = Figures & { readonly sides: Readonly<Record<string, Result | null>> };
+type Report = Readonly<Record<'skill' | 'language' | 'private', Job>>;
+
+const accuracy = (value: Figure): string => fixed(times(value, 100), 1, '%');
+const bits = (value: Figure): string => fixed(value, 2);
+
+export function table({ skill, language, private: noisy }: Report): string {
+  const row = (label: string, cell: (job: Job, score: typeof bits) => string): string[] => [
+    label,
+    cell(skill, accuracy),
+    cell(language, bits),
+    cell(noisy, accuracy),
+  ];
+  const { control } = skill.sides;
+  const rows = [
+    row('base model', (job, score) => score(job.base)),
+    row('alone', (job, score) => (job.alonePeers ? `${score(job.alone)} (best of ${job.alonePeers})` : '–')),
+    row('**together**', (job, score) => `**${score(job.together)}**`),
+    row('pooled PEFT', (job, score) => score(job.pooled)),
+    row("share of PEFT's gain", (job) => fixed(job.percentOfPooled, 0, '%')),
+    row(
+      'processor minutes; ratio to PEFT',
+      (job) => `${fixed(times(job.sides.together?.processorSeconds, 1 / 60))}; ${fixed(job.timeRatio, 2)}`,
+    ),
+    row(
+      'general score kept; by PEFT',
+      (job) => `${fixed(job.keptPercent, 0, '%')}; ${fixed(job.sides.pooled?.keptPercent, 0, '%')}`,
+    ),
+    row('secrets extracted', (job) => outOf(job.extracted, job.canaries)),
+    row('AUC of membership inference', (job) => fixed(job.auc, 2)),
+    [
+      'control with `--memorize`: secrets; AUC',
+      `${outOf(control?.extraction?.extracted, skill.canaries)}; ${fixed(control?.auc, 2)}`,
+      '',
+      '',
+    ],
+    [
+      'the small language: alone; together',
+      '',
+      `${bits(language.smallAlone)}; ${bits(language.smallTogether)}`,
+      '',
+    ],
+  ];
+  const head = ['', '`skill`, accuracy', '`language`, bits per byte', '`private`, accuracy'];
+  return `${markdown(head, rows)}\n\n![Scores alone, together and pooled](results.svg)`;
+}
+
+export const chart = ({ skill, language }: Report): string =>
+  barChart(
+    'Scores alone, together and pooled',
+    [
+      { job: skill, title: 'A skill: accuracy (higher is better)', format: accuracy },
+      { job: language, title: 'Three languages: bits per byte (lower is better)', format: bits },
+    ].map(({ job, ...panel }) => ({
+      ...panel,
+      bars: [
+        { label: 'best peer alone', value: job.alone, isOurs: false },
+        { label: 'together', value: job.together, isOurs: true },
+        { label: 'pooled (PEFT)', value: job.pooled, isOurs: false },
+      ],
+    })),
+  );

@@ -1,0 +1,28 @@
+import { type Figures, fixed, markdown } from '../cells.ts';
+
+export const table = (report: Figures): string =>
+  markdown(
+    ['Key', 'Meaning', 'Result'],
+    [
+      [
+        '`restartRatio`',
+        'Time from `murmur start` to the first announced delta, against a ledger of 1,024 rounds; medians of three, in turn',
+        fixed(report.restartRatio, 2),
+      ],
+      ['`restartMB`', 'Peak memory of peer and engine together until then', fixed(report.restartMB)],
+      ['`youngRestartMB`', 'The same with the short ledger', fixed(report.youngRestartMB)],
+      [
+        '`joinSeconds`',
+        'From `murmur join` with an ordinary link to the first delta on a recent round',
+        fixed(report.joinSeconds),
+      ],
+      [
+        '`amendPauseSeconds`',
+        'From `murmur amend` until all three have certified a round of the successor',
+        report.amendPauseSeconds,
+      ],
+      ['`weightsDownloaded`', 'For that amendment', report.weightsDownloaded],
+      ['`rollbackExact`', 'The parameters equal those of the named round, bit for bit', report.rollbackExact],
+      ['`oldLinkRefused`', 'After the new secret', report.oldLinkRefused],
+    ],
+  );
