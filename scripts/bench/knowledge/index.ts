@@ -34,7 +34,7 @@ const flags = {
 const peftEpochs = { chats: 2, documents: 10 } as const;
 
 /** Counted from 0. None was used for tuning. */
-const xquadArticles = '6,7,8';
+const xquadArticles = '7,8,9';
 const quickQuestions = 4;
 
 interface Setting {
