@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { installInto, packInto } from '../install-package.ts';
@@ -46,9 +46,19 @@ async function runEach(
   const scratch = mkdtempSync(join(tmpdir(), 'murmuration-series-'));
   process.once('exit', () => removeTree(scratch));
   function pythonFor(name: string): Words {
-    if (!takePython.includes(name)) return [];
-    python ??= installPeft(join(scratch, 'python'), 'opacus', 'flwr==1.42.0', 'pillow', ...rivalPackages);
-    return ['--python', python];
+    if (!takePython.includes(name) && name !== 'large') return [];
+    python ??= installPeft(
+      join(scratch, 'python'),
+      'opacus',
+      'flwr==1.42.0',
+      'pillow',
+      'onnx',
+      ...rivalPackages,
+    );
+    if (name !== 'large') return ['--python', python];
+    // Its peers start their trainer by name.
+    process.env.PATH = dirname(python) + delimiter + process.env.PATH;
+    return [];
   }
   const outcomes: Record<string, object> = {};
   for (const name of names) {

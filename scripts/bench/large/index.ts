@@ -59,7 +59,7 @@ export async function bench(options: readonly string[]): Promise<object> {
       }),
     }),
     billion: async () => ({ billion: await measureRounds(at('rounds'), parameters) }),
-    torch: () => benchTrainer(['--part', 'speed', '--size', '124M']),
+    torch: () => benchTrainer(['--size', '124M']),
   };
   const figures = {};
   try {
