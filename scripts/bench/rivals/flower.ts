@@ -37,7 +37,7 @@ export function bestOfFlower(
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'inherit'],
       timeout: 1_000 * (seconds + slackSeconds),
-      env: { ...process.env, PYTHONPATH: pathOf('../timed-models'), FLWR_TELEMETRY_ENABLED: '0' },
+      env: { ...process.env, PYTHONPATH: pathOf('../large/torch'), FLWR_TELEMETRY_ENABLED: '0' },
     });
     const outcome = JSON.parse(output) as Outcome;
     printOutcome(`Flower, rounds of ${settings.roundSeconds.toFixed(1)} s, rate ${settings.rate}`, outcome);
