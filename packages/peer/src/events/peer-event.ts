@@ -185,7 +185,7 @@ export type PeerEvent =
       readonly round: number;
       readonly bytes: number;
       readonly steps: number;
-      /** As in `PeerStatus`; absent where the peer trains with noise, and does not say it. */
+      /** As in `PeerStatus`; absent where the peer uses differential privacy. */
       readonly loss?: number | undefined;
     }
   /**

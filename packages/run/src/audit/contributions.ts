@@ -10,7 +10,7 @@ import {
 
 /** A contribution, with what its block made of it. */
 export interface ContributionLine extends Omit<Contribution, 'loss' | 'testimony'> {
-  /** As its author says it; `null` where it does not, as those that train with noise. */
+  /** As its author reports it; `null` if it does not, as with differential privacy. */
   readonly loss: number | null;
   readonly isMember: boolean;
   readonly weight: number;

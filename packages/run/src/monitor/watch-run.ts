@@ -110,7 +110,7 @@ export interface RunWatch {
   look(): RunPicture;
   /** From a round on; measurements, which come later than their rounds, from `measuredFrom` up to `measuredTo`. */
   curves(from?: number, measuredFrom?: number, measuredTo?: number): LearningCurves;
-  /** Whether the peer trains with noise or its run has sites: then others should not see what it measures on its data. */
+  /** Whether the peer uses differential privacy or its run has sites: then others should not see what it measures on its data. */
   isPrivate(): boolean;
   /** The common model and the peer's model alone, on each evaluation set; the same list while nothing is new. */
   sets(): readonly SetCurves[];

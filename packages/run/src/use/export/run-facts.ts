@@ -48,7 +48,7 @@ export interface RunFacts {
   readonly sites?: number;
   /**
    * What the folder's peer measured on data that nobody trains on, at this round or the last one before it; a peer that
-   * trains with noise, or is a site of secure aggregation, keeps that to itself.
+   * uses differential privacy, or is a site of secure aggregation, keeps that to itself.
    */
   readonly heldOut: MeasuredRound | undefined;
   /** Of a classifier or a regression after this very round; absent too in a run that requires differential privacy. */
