@@ -27,6 +27,8 @@ for (const seed of [9, 16, 54])
 
 /** What random sequences have found, shortened. */
 const regressions = {
+  'a missing voter is named as the cause of a stall while another has a new vote key':
+    'amend+three 2: start founder; start friend; start third; wait 8; stop third; wait 14; backup friend; restore friend; wait 14; exclude third; wait 10',
   'a host whose files are locked encodes its delta once':
     'pools 1: start founder; start friend; wait 7; exclude friend; hold founder',
   'files that are locked during an amendment end no peer':

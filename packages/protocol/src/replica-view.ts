@@ -15,6 +15,7 @@ import {
 } from './machine/machine.ts';
 import { peersMissing } from './machine/peers/first-peers.ts';
 import { isOriented, witnessedFinal } from './machine/peers/peer-activity.ts';
+import { uncountedVoters } from './machine/votes/vote-key.ts';
 import { endNow } from './machine/work/endings.ts';
 import { hasTurn, waitingOwn } from './machine/work/own-contributions.ts';
 import { renewalsOf } from './machine/work/waiting-changes.ts';
@@ -48,6 +49,7 @@ export function viewOf(machine: Machine): RosterView {
   const end = endNow(machine);
   const observes = machine.init.role === 'observer';
   const missing = peersMissing(machine);
+  const uncounted = uncountedVoters(machine, votersOf(machine));
   return {
     role: observes ? 'observer' : isMember(machine) ? 'member' : 'guest',
     epoch: epochOf(machine),
@@ -85,6 +87,7 @@ export function viewOf(machine: Machine): RosterView {
     ...(hasConverged(headOf(machine).state) && { converged: true }),
     ...scheduleAt(headOf(machine)),
     ...(missing > 0 && { peersMissing: missing }),
+    ...(uncounted.length > 0 && { uncounted }),
     ...(final.height === machine.rules.run.follows?.height && {
       unheard: votersOf(machine).filter(
         (peer) => peer !== machine.init.self && !machine.peers.standings.has(peer),

@@ -14,6 +14,8 @@ export interface RoundWait {
   readonly relayed: readonly PeerId[];
   /** Before the first round after an amendment: voters that are connected, and have not followed it. */
   readonly unfollowed?: readonly PeerId[];
+  /** Restored or moved voters whose votes count only once a round has registered their new vote key. */
+  readonly uncounted?: readonly PeerId[];
 }
 
 export class RoundWaitWatch {
@@ -44,10 +46,11 @@ export class RoundWaitWatch {
   }
 
   look(
-    { head, members, phase, unheard }: Pick<ReplicaView, 'head' | 'members' | 'phase' | 'unheard'>,
+    view: Pick<ReplicaView, 'head' | 'members' | 'phase' | 'unheard' | 'uncounted'>,
     connected: readonly PeerId[],
     isTrusted: boolean,
   ): RoundWait {
+    const { head, members, phase, unheard, uncounted } = view;
     const nowMs = this.#now();
     if (phase !== 'running' || this.#round?.head !== head.height)
       this.#round = { head: head.height, sinceMs: nowMs };
@@ -60,6 +63,7 @@ export class RoundWaitWatch {
       guests: guests.slice(0, listedGuestsMax),
       relayed: members.filter((member) => this.#heardMs.has(member) && !connected.includes(member)),
       ...(unheard && { unfollowed: unheard.filter((voter) => connected.includes(voter)) }),
+      ...(uncounted && { uncounted }),
     };
   }
 }

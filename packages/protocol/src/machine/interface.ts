@@ -245,6 +245,8 @@ export interface ReplicaView {
   readonly peersMissing?: number;
   /** Before the first round after an amendment: the other voters from which no message of this run has come. */
   readonly unheard?: readonly PeerId[];
+  /** Restored or moved voters whose votes count only once a round has registered their new vote key. */
+  readonly uncounted?: readonly PeerId[];
   /** The recovery that has the engine: where it began, who votes in it, and its newest final block. */
   readonly recovery:
     | {

@@ -138,7 +138,7 @@ function missingOf(saved: SavedStatus, facts: Facts): MissingMembers | undefined
   const gone = met
     .filter(({ peer, isConnected }) => !isConnected && peers.includes(peer))
     .map(({ sinceMs }) => sinceMs);
-  const stops = roster.length - peers.length < facts.quorum;
+  const stops = roster.length - new Set([...peers, ...(wait?.uncounted ?? [])]).size < facts.quorum;
   const newestMs = stops ? facts.certifiedMs.at(-1) : undefined;
   const sinceMs = gone.length > 0 ? Math.max(...gone) : newestMs;
   return {

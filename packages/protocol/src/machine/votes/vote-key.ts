@@ -53,16 +53,18 @@ const keyNow = (machine: Machine, peer: PeerId): PeerId | undefined =>
     ? ownVoteKey(machine).key
     : (renewalOf(machine, peer)?.key ?? keyOf(tipOf(machine).state, peer));
 
-/**
- * How many of these voters can be in one certificate of an epoch in which members have these keys: of those with newer
- * keys only so many count.
- */
-export function countVotes(
+type Electorate = Pick<LedgerState, 'members' | 'voters'>;
+
+/** Those of `peers` that do not fit into one certificate, which takes only a few keys that the ledger does not know yet. */
+export const uncountedVoters = (
   machine: Machine,
   peers: readonly PeerId[],
-  electorate: Pick<LedgerState, 'members' | 'voters'> = tipOf(machine).state,
-): number {
-  const renewed = peers.filter((peer) => keyNow(machine, peer) !== keyOf(electorate, peer)).length;
-  const counting = renewalsMax(machine.rules.run.quorum, electorate.voters.length);
-  return peers.length - renewed + Math.min(renewed, counting);
-}
+  electorate: Electorate = tipOf(machine).state,
+): readonly PeerId[] =>
+  peers
+    .filter((peer) => keyNow(machine, peer) !== keyOf(electorate, peer))
+    .slice(renewalsMax(machine.rules.run.quorum, electorate.voters.length));
+
+/** How many of these voters can be in one certificate. */
+export const countVotes = (machine: Machine, peers: readonly PeerId[], electorate?: Electorate): number =>
+  peers.length - uncountedVoters(machine, peers, electorate).length;
