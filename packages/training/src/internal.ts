@@ -5,5 +5,5 @@ export { amendedGenesis } from './graph/first-weights.ts';
 export type { PoolTrainer } from './local-trainer.ts';
 export { withPrivateTuning } from './private/private-tuning.ts';
 export { samplerSeedOf } from './served-trainer.ts';
-export { type Absence, hasGenerativeReplay } from './steps/absence.ts';
+export { type Absence, hasGenerativeReplay, isGenerativeReplayOn } from './steps/absence.ts';
 export { exposureOf } from './steps/exposure.ts';

@@ -124,7 +124,7 @@ function memorizingInWords({ choice, studies }: NonNullable<PeerStatus['memorizi
 const tagInWords = ({ allowsTag }: PeerStatus): string =>
   allowsTag
     ? 'allowed: the model learns to write prompts like yours, for generative replay after you leave'
-    : 'none: nobody replays this peer after it leaves, unless you pass --memorize or --no-memorize';
+    : 'none: pass --memorize or --no-memorize, without MURMUR_GENERATIVE_REPLAY=off, to be replayed after you leave; a tag that was learned earlier stays';
 
 function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): string[][] {
   const { step, loss, heldOut, sets = [], tokensPerSecond, unit, time, device, blobs, traffic } = status;

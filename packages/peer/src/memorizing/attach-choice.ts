@@ -1,6 +1,7 @@
 /** Asks a new peer's owner about memorizing, before the model is downloaded and before an engine reads the data. */
 import type { Cid } from '@murmuration/base';
 import { fineTunesText } from '@murmuration/base/internal';
+import { isGenerativeReplayOn } from '@murmuration/training/internal';
 import { fetchTokenizer } from '../fetching/fetch-run.ts';
 import type { RunNetwork } from '../ports.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
@@ -34,6 +35,9 @@ export function attachChoice({ onReview, choose }: ChoiceInit, peer: PeerScope):
     status: () =>
       studies === undefined
         ? undefined
-        : { memorizing: { choice: config.memorize ?? null, studies }, allowsTag: allowsTag(store) },
+        : {
+            memorizing: { choice: config.memorize ?? null, studies },
+            allowsTag: isGenerativeReplayOn() && allowsTag(store),
+          },
   };
 }

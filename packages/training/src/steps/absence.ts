@@ -18,9 +18,11 @@ export interface Absence {
   readonly allowsUntagged: boolean;
 }
 
+export const isGenerativeReplayOn = (): boolean => process.env.MURMUR_GENERATIVE_REPLAY !== 'off';
+
 /** A lot of DP-SGD, a site's summed step and a part's prompts must consist of the peer's own samples. */
 export const hasGenerativeReplay = ({ run, data, privacy }: TrainingInit): boolean =>
   run.data.kind === 'text' &&
   data.length > 0 &&
   !(privacy || run.sites || run.partOf || run.delta.localFrom) &&
-  process.env.MURMUR_GENERATIVE_REPLAY !== 'off';
+  isGenerativeReplayOn();
