@@ -27,7 +27,7 @@ function recitationInWords({
     : 'That is no evidence of recitation';
   const verdict = isReciting ? 'The model recites your text' : otherwise;
   return (
-    `${training.completed} of ${counted(training.passages, 'training passage')} are partly completed word for word${control}. ` +
+    `${training.completed} of ${counted(training.passages, 'training passage')} ${training.completed === 1 || training.passages === 1 ? 'is' : 'are'} partly completed word for word${control}. ` +
     `${verdict}${hasStopped ? `${isReciting ? '' : '. An earlier round recited'}, so this peer has stopped contributing` : ''}`
   );
 }

@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ownOutcomeRows } from '../../src/words/own-outcome-in-words.ts';
+
+test('ownOutcomeRows matches the verb to the count of passages', () => {
+  for (const [completed, passages, text] of [
+    [1, 1, /1 of 1 training passage is /],
+    [0, 1, /0 of 1 training passage is /],
+    [1, 3, /1 of 3 training passages is /],
+    [2, 3, /2 of 3 training passages are /],
+  ] as const) {
+    const recitation = { training: { completed, passages }, heldOut: { completed: 0, passages: 0 } };
+    assert.match(ownOutcomeRows({ recitation }).join(), text);
+  }
+});
