@@ -28,10 +28,10 @@ type Forms = string | (Partial<Record<Intl.LDMLPluralRule, string>> & { readonly
 
 export interface Words {
   readonly language: string;
-  /** Whether the dashboard is in the home screen, where no message names a flag or a command. */
+  /** Whether the dashboard is in the home screen, where none of `texts` names a flag or a command. */
   readonly isHome: boolean;
   readonly texts: Texts;
-  /** An English remark of the peer. In the home screen it lacks its later clauses that name a flag. */
+  /** What a kind of traffic is for, in English. The home screen cannot turn off local discovery. */
   remark(text: string): string;
   /** Fills a text in; `count` chooses among its forms. */
   say(forms: Forms, facts?: Facts): string;
@@ -98,7 +98,7 @@ export function wordsOf(language: string, isHome = false): Words {
     language,
     isHome,
     texts,
-    remark: (text) => (isHome ? text.replace(/[,;][^,;]* --[a-z][^,;]*/g, '') : text),
+    remark: (text) => (isHome ? text.replace(', unless --no-mdns', '') : text),
     say,
     count: (value) => compact.format(value),
     number: (value) => whole.format(value),

@@ -86,6 +86,8 @@ export interface HomeRun {
   readonly startsAtLogin: boolean;
   readonly activity: Activity | undefined;
   readonly problem: Problem | undefined;
+  /** Warnings of the peer's start, in English. */
+  readonly notices: readonly string[];
   /** What an amendment needs from the owner. */
   readonly needs: 'consent' | 'link' | undefined;
 }

@@ -30,13 +30,10 @@ for (const language of Object.keys(languages))
       assert.ok(existsSync(new URL(`../../../${page}`, import.meta.url)), page);
   });
 
-test('remark drops clauses about flags in the home screen only', () => {
-  for (const [text, plain] of [
+test('remark drops nothing but --no-mdns, in the home screen only', () => {
+  for (const [text, plain = text] of [
     ['peer discovery on the local network, unless --no-mdns', 'peer discovery on the local network'],
-    [
-      'it needs CUDA 13, cuDNN 9; --trainer torch needs only PyTorch; no GPU',
-      'it needs CUDA 13, cuDNN 9; no GPU',
-    ],
+    ['it needs CUDA 13, cuDNN 9; --trainer torch needs only PyTorch; no GPU'],
   ] as const)
     assert.deepEqual([wordsOf('en').remark(text), wordsOf('en', true).remark(text)], [text, plain]);
 });

@@ -18,7 +18,7 @@ import { readRun } from '../overview/read-run.ts';
 import { reviewsMax } from './defaults.ts';
 import { type JobNews, startJob } from './job.ts';
 import { listFolder, typedPath } from './list-folder.ts';
-import { HomeProblem, withoutCommands } from './problem.ts';
+import { HomeProblem, inHomeWords } from './problem.ts';
 import type { RunList } from './run-list.ts';
 
 interface Reviewed {
@@ -67,7 +67,7 @@ async function amendmentIn(directory: string): ReturnType<HomeActions['amendment
     };
     acceptAmendment({ directory, confirm: decline }).catch(reject);
   });
-  return { plan, successor: successors[0] ?? '', note: withoutCommands(problem) };
+  return { plan, successor: successors[0] ?? '', note: inHomeWords(problem) };
 }
 
 /** `newStore` is a path on the disk that a new run would use. */

@@ -10,7 +10,8 @@ import { createPeerLog } from '../terminal/peer-log.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { activityEveryMs } from './defaults.ts';
 import type { JobNews, Task } from './job.ts';
-import { problemOf, withoutCommands } from './problem.ts';
+import { createNotices } from './notices.ts';
+import { inHomeWords, problemOf } from './problem.ts';
 
 const send = (news: JobNews): Promise<unknown> => new Promise((resolve) => process.send?.(news, resolve));
 
@@ -42,7 +43,7 @@ function onEvent(event: PeerEvent): void {
   if (['opened', 'installed', 'certified', 'data-unusable'].includes(event.kind)) show(null);
   if (event.kind === 'documents') void send({ problem: null });
   if (event.kind === 'data-unusable')
-    void send({ problem: { code: 'text', message: withoutCommands(event.reason) } });
+    void send({ problem: { code: 'text', message: inHomeWords(event.reason) } });
 }
 
 async function review({ form, store }: Task & { kind: 'review' }, signal: AbortSignal): Promise<void> {
@@ -54,14 +55,12 @@ async function review({ form, store }: Task & { kind: 'review' }, signal: AbortS
   await send({
     review: {
       ...rest,
-      files: files.map((file) =>
-        file.reason ? { ...file, reason: withoutCommands(file.reason) || 'excluded' } : file,
-      ),
+      files: files.map((file) => (file.reason ? { ...file, reason: inHomeWords(file.reason) } : file)),
+      // The list of files reports unticked paths that have moved.
       warnings: warnings
-        .filter((text) => !/ match(es)? no file\./.test(text))
-        .map(withoutCommands)
-        .filter(Boolean),
-      obstacle: obstacle && withoutCommands(obstacle),
+        .filter((text) => !/^--exclude ([a-z]:)?[\\/].* matches no file\./is.test(text))
+        .map(inHomeWords),
+      obstacle: obstacle && inHomeWords(obstacle),
     },
   });
 }
@@ -79,15 +78,20 @@ async function train({ form, store, privacy }: Task & { kind: 'peer' }, signal: 
     void send({ hasSavedForm: true });
   }
   const log = createPeerLog();
+  const note = createNotices((notices) => void send({ notices }));
   const request: PeerRequest = {
     directory: store,
     serves: true,
     privacy,
     signal,
-    onProgress,
+    onProgress(progress) {
+      onProgress(progress);
+      if (progress.kind === 'notice') note(progress);
+    },
     onEvent(event) {
       log.show(event.kind === 'documents' ? { ...event, beginning: '' } : event);
       onEvent(event);
+      note(event);
       noteSaving(event);
     },
   };

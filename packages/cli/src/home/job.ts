@@ -15,6 +15,7 @@ export type Task = { readonly store: string } & (
 export interface JobNews {
   readonly activity?: Activity | null;
   readonly problem?: Problem | null;
+  readonly notices?: readonly string[];
   readonly review?: StartReview;
   readonly hasSavedForm?: true;
 }

@@ -63,7 +63,7 @@ export class ManagedRun {
 
   look(): HomeRun {
     const [id, pending, glance] = [basename(this.store), this.pending(), readRun(this.store)];
-    const { activity, problem } = this.#news;
+    const { activity, problem, notices = [] } = this.#news;
     const status = statusNow(glance, Date.now());
     const running = activity && !needsOf(status) ? 'starting' : runningState(status);
     const stopped = pending ? 'unfinished' : 'stopped';
@@ -77,6 +77,7 @@ export class ManagedRun {
       startsAtLogin: this.#startsAtLogin(),
       activity: activity ?? undefined,
       problem: problem ?? damage,
+      notices,
       needs: needsOf(status),
     };
   }
@@ -186,7 +187,8 @@ export class ManagedRun {
       output?.on('data', (text: Buffer) => appendLog(`${this.store}.log`, text));
     const end = (error?: unknown): void => {
       this.#job = undefined;
-      this.#news = error && !this.#isStopping ? { problem: problemOf(error) } : {};
+      this.#news =
+        error && !this.#isStopping ? { problem: problemOf(error), notices: this.#news.notices ?? [] } : {};
     };
     this.#job = { child, ended: ended.then(end, end) };
   }

@@ -13,32 +13,22 @@ const codes: readonly (readonly [RegExp, Problem['code']])[] = [
   [/^\w+ (no-documents|no-text|too-little-text|bad-data-path|no-data):/, 'text'],
 ];
 
-const nouns: Readonly<Record<string, string>> = {
-  '--privacy': 'differential privacy',
-  '--memorize': 'memorizing',
-  '--no-memorize': 'training without memorizing',
-  '--data': 'the files',
-};
+const rewordings: readonly (readonly [RegExp, string])[] = [
+  [/^(Warning|Note): /, ''],
+  [/\bPass --privacy\./g, 'Choose differential privacy.'],
+  [/(?<=\b(?:of|with|without|use) )--privacy(?![\w-]| \S+=)/g, 'differential privacy'],
+  [/(?<=^|, and )--memorize(?= )/g, 'memorizing'],
+  [/(?<=^|despite )--no-memorize/g, 'training without memorizing'],
+  [/^--exclude(?= .* matches no file)/, 'The exclusion'],
+  [/(?<=Cannot read )--data(?=:)/, 'the files'],
+  [/(?<=Check )`murmur status`/, 'the dashboard'],
+  [/, or pass the link to `murmur doctor`(?=\.)/, ''],
+  [/ \(--replay 0 turns that off\)/, ''],
+];
 
-const flag = /(?<=^|[\s(`])--[a-z][a-z-]*(?![\w-]|\.\w)/g;
-const namesCommand = (text: string): boolean => text.search(flag) >= 0 || /(^|[\s`])murmur [a-z]/.test(text);
-
-/** Replaces a flag that stands for a thing, and drops any other clause with a flag or a command. */
-export function withoutCommands(message: string): string {
-  if (!namesCommand(message)) return message;
-  return message
-    .replace(/(?<![.:;])\n/g, '. ')
-    .replace(/ \([^()]*\)/g, (aside) => (namesCommand(aside) ? '' : aside))
-    .split(/(?<=[.;:]) (?=\S)|\n|(?<=,) (?=or (?:pass|run|use|stop)\b)/)
-    .map((clause) =>
-      /\b(pass|add|omit|use|run|try) `?-/i.test(clause)
-        ? clause
-        : clause.replace(flag, (name) => nouns[name] ?? name),
-    )
-    .filter((clause) => !namesCommand(clause))
-    .join(' ')
-    .replace(/[,;:]$/, '.');
-}
+/** Rewords known phrases. Any other flag or command stays: its clause may be the warning, the cause or the only remedy. */
+export const inHomeWords = (message: string): string =>
+  rewordings.reduce((text, [phrase, plain]) => text.replace(phrase, plain), message);
 
 export class HomeProblem extends Error {
   readonly code: Problem['code'];
@@ -55,5 +45,5 @@ export function problemOf(error: unknown): Problem {
     error instanceof HomeProblem
       ? error.code
       : codes.find(([pattern]) => pattern.test(`${name} ${code}: ${message}`))?.[1];
-  return { code: known ?? 'other', message: withoutCommands(message) };
+  return { code: known ?? 'other', message: inHomeWords(message) };
 }

@@ -29,6 +29,9 @@ function Consent({
   );
 }
 
+/** More would push the dashboard off the screen. */
+const unfoldedMax = 3;
+
 /** A run's state and controls: in the list, or with `isOpen` above its dashboard. */
 export function RunCard({
   run,
@@ -44,6 +47,11 @@ export function RunCard({
   const openForm = (): void => perform(() => request(accessKey, 'form', { run: id }).then(onForm));
   const toggle =
     state === 'unfinished' ? openForm : (): void => act(isStopped ? 'start' : 'stop', { run: id });
+  const notices = run.notices.map((text) => (
+    <p key={text} class="finding notice">
+      <English text={text} />
+    </p>
+  ));
   return (
     <section class="run" aria-label={`${name} (${id})`}>
       <div class="row">
@@ -101,6 +109,13 @@ export function RunCard({
         </p>
       )}
       {needs === 'link' && isOpen && <JoinCard onForm={onForm} />}
+      {notices.slice(0, unfoldedMax)}
+      {notices.length > unfoldedMax && (
+        <details>
+          <summary>+{words.number(notices.length - unfoldedMax)}</summary>
+          {notices.slice(unfoldedMax)}
+        </details>
+      )}
     </section>
   );
 }

@@ -22,7 +22,7 @@ function DeviceInWords({ device, words }: Pick<ViewProps, 'words'> & { readonly 
       {name === 'cpu' ? mine.processor : say(mine.graphics, { name })} · {why}
       {wish !== name && (
         <p class="quiet" lang="en" dir="ltr">
-          <Said text={words.remark(reason)} />
+          <Said text={reason} />
         </p>
       )}
     </>
