@@ -114,7 +114,7 @@ export function nameChunks(
   return { cid: cidOfDigest(hash(manifestBytes), 'dag-cbor'), manifest, manifestBytes };
 }
 
-/** Names a blob that lies in memory. */
+/** Computes the CID of an in-memory blob. */
 export function nameBlob(bytes: Uint8Array, hash: (bytes: Uint8Array) => Uint8Array = sha256): NamedBlob {
   const chunks: Uint8Array[] = [];
   for (let at = 0; at === 0 || at < bytes.length; at += blobChunkBytes)

@@ -5,7 +5,7 @@ export interface ErrorFacts<Code extends string> {
 }
 
 /**
- * An error as facts. Each package has one subclass with its own union of codes.
+ * An error with a machine-readable `code` and structured `facts`. Each package has one subclass with its own codes.
  *
  * @example
  * class DeltaError extends FactError<'truncated' | 'too-long'> {}

@@ -34,7 +34,9 @@ const patterns = z
 const fileSettings = {
   /** Glob patterns of files and folders to leave out. They also apply to new data. */
   exclude: patterns,
-  /** Of those to read despite ignore files, with their credentials and hidden text. Other data reset them. */
+  /**
+   * Glob patterns to read despite ignore files, including credentials and hidden text. Changing the data resets them.
+   */
   include: patterns,
 };
 

@@ -271,11 +271,11 @@ export const runConfigSchema = z.strictObject({
     weights: z.literal(['text', 'samples']).exactOptional(),
   }),
   /**
-   * Members score each other's deltas by what these do to the loss on their own held-out data. `weigh`: whose deltas do
-   * harm weighs less. Absent: nobody scores.
+   * Members score each other's deltas by the effect on their own validation loss; `weigh` down-weights harmful peers.
+   * Absent: no scoring.
    */
   scores: z.strictObject({ weigh: z.boolean() }).exactOptional(),
-  /** Members measure the common model on these sets at each height divisible by `every`. Absent: on none. */
+  /** Members evaluate the shared model on these sets at each height divisible by `every`. Absent: no evaluation. */
   evaluation: z
     .strictObject({ every: count, sets: z.array(evaluationSetSchema).min(1).max(evaluationSetsMax) })
     .exactOptional(),
@@ -287,13 +287,13 @@ export const runConfigSchema = z.strictObject({
   quorum: z.enum(['crash', 'byzantine']),
   founders: z.array(peerId).min(1).max(signersMax),
   /**
-   * Keys that no peer runs with. Of founders and spares together a quorum reopens a run that has lost its own, so that
-   * one of two founders can go on. Absent: more than two thirds of the founders do.
+   * Offline recovery keys. A quorum of founders and spare keys can reopen a stalled run, so that one of two founders
+   * can continue. Absent: reopening requires more than two thirds of the founders.
    */
   spares: z.array(peerId).min(1).max(signersMax).exactOptional(),
   /**
-   * Each contribution says what its author promises to the people in its data. `asked`: at least that, or it does not
-   * count; without a `unit`, for whichever. `null`: whatever it is, also nothing. Absent: contributions say nothing of it.
+   * Each contribution declares its differential privacy guarantee. `asked` is the minimum accepted, for any privacy
+   * unit unless it has a `unit`; `null` accepts any guarantee or none. Absent: nothing is declared.
    */
   privacy: z
     .strictObject({
@@ -362,5 +362,5 @@ export const runConfigSchema = z.strictObject({
 
 /** The validated settings of a run. */
 export type RunConfig = z.infer<typeof runConfigSchema>;
-/** The same before validation: CIDs and peer ids are plain text. */
+/** A run's settings before validation, with CIDs and peer ids as plain strings. */
 export type RunConfigInput = z.input<typeof runConfigSchema>;

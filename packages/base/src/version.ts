@@ -3,7 +3,7 @@
  * version would not understand; each version goes on to read and speak all earlier formats.
  */
 
-/** What a murmur tells others of itself. */
+/** The software version and run format that a peer advertises. */
 export interface Release {
   /** The version of the program. */
   readonly version: string;

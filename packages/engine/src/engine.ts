@@ -76,7 +76,7 @@ export interface EngineState {
   readonly privacy?: PrivacyState | undefined;
 }
 
-/** One child process serves all three interfaces, in the order of their calls. */
+/** A handle to the child process that holds the parameters, trains and evaluates; it serves calls in order. */
 export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator {
   /**
    * Loads the checkpoint, or θ₀ from the run's seed at block `genesis`. Throws `EngineError` `bad-initial-state` when

@@ -11,7 +11,7 @@ import { surprises } from './surprise.ts';
 export const millionths = 1_000_000;
 
 export interface SetResult {
-  /** In millionths: bits per byte of texts; of questions and prompts the share that was right. */
+  /** In millionths: bits per byte for text, accuracy for questions and prompts. */
   readonly value: number;
   /** How many texts, questions or prompts. */
   readonly items: number;

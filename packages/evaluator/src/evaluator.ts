@@ -12,7 +12,7 @@ export interface Evaluation extends Metrics {
   readonly bitsPerByte: number | undefined;
   /** Bytes of text that were predicted, or of arrays that were read. */
   readonly bytes: number;
-  /** Which part of the data was measured, and how many tokens of text, or samples, that were. */
+  /** The evaluated split; `measured` is its size in tokens or samples. */
   readonly part: MeasuredPart;
   readonly measured: number;
   readonly unit: 'tokens' | 'samples';
@@ -20,13 +20,13 @@ export interface Evaluation extends Metrics {
   readonly recall?: number;
   /** If asked for: the share of the base model's confident next-token predictions that the model still makes, on general prompts that are never replayed. */
   readonly kept?: number;
-  /** If asked for, of a table with 2 to 500 columns. */
+  /** Feature importance, if requested, for a table with 2 to 500 columns. */
   readonly importance?: Importance;
   /** Present if a trainer evaluates: the time until it was free. */
   readonly waitedMs?: number;
-  /** Of all values that the model got: the same samples have the same. Absent of a model in a file. */
+  /** A hash of the model's inputs, equal for equal samples. Absent for a model file. */
   readonly digest?: string;
-  /** Samples that were not measured, or not whole: a value is invalid, or they are too long; `first` says why. */
+  /** Samples skipped or truncated because they are invalid or too long; `first` is the first reason. */
   readonly skipped?: { readonly count: number; readonly first: string };
   /** Present if a table's validation split is by patient. */
   readonly patients?: { readonly column: string; readonly count: number };
@@ -57,17 +57,17 @@ export interface Evaluator {
   /** `Evaluation.kept` of the certified parameters. It needs no data. */
   evaluateKept(): Promise<number | undefined>;
   /**
-   * Measures the certified parameters on evaluation sets, all of each, in their order: the same passes on every peer.
-   * Training goes on meanwhile. Throws `not-a-text-model`.
+   * Evaluates the certified parameters on each complete set, in order, with the same passes on every peer. Training
+   * continues meanwhile. Throws `not-a-text-model`.
    */
   evaluateSets(sets: readonly EvaluationSet[]): Promise<readonly SetResult[]>;
   /** A float32 value of the graph for one batch, with the certified parameters. Only the inputs that it depends on are needed. */
   forward(inputs: Inputs, output: string): Promise<Float32Array>;
   /**
-   * What deltas of applied blocks do to the loss on held-out samples: positive where they help, in units of what the same
-   * values would do with signs by chance. 0 for one that is next to nothing, or that another author said in an earlier
-   * block. Takes about a thirtieth of the time that was trained since the last call. `undefined` where nothing can be
-   * measured, and for a peer with `privacy`, whose held-out samples nobody may hear of.
+   * Scores applied deltas by their effect on the validation loss: positive if they help, in units of the effect of the
+   * same values with random signs. A negligible delta, or a copy of another author's from an earlier block, scores 0.
+   * Takes about a thirtieth of the training time since the last call. `undefined` if nothing can be measured, and with
+   * `privacy`, since scores would leak validation data.
    */
   scoreDeltas(
     deltas: readonly ScoredDelta[],

@@ -12,7 +12,7 @@ import { tokenizerMetadata } from './exported-tokenizer.ts';
 
 /** How a model is written. */
 export interface ExportOptions {
-  /** Adapters become part of the weights that they adapt. */
+  /** Merges LoRA adapters into the base weights. */
   readonly merge?: boolean;
 }
 

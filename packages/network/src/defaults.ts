@@ -23,11 +23,11 @@ export const protectedBytesMax: number = 128 * 1_024 * MiB;
 /** The largest gossip message; anything larger is a blob. */
 export const gossipBytesMax: number = 16 * KiB;
 
-/** Numbers that a person may tune; `NetworkInit.limits` overrides them one by one. */
+/** Connection, timeout and transfer limits; `NetworkInit.limits` overrides them individually. */
 export interface NetworkLimits {
   /** Connections in all, in both directions. */
   readonly connectionsMax: number;
-  /** Beyond them, places for members of the run, so that strangers cannot keep them out. */
+  /** Additional connection slots reserved for members, so that untrusted peers cannot crowd them out. */
   readonly memberPlaces: number;
   /** New inbound connections per second from one host. Peers behind one router, or on one machine, start together. */
   readonly inboundPerHostMax: number;
@@ -39,7 +39,7 @@ export interface NetworkLimits {
   /** First and longest pause between two searches for peers of the run, in ms. */
   readonly searchFirstMs: number;
   readonly searchLongestMs: number;
-  /** A transfer without one new byte for this long, in ms, fails. Slow is fine, silent is not. */
+  /** The idle timeout of a transfer, in ms; any new byte resets it. */
   readonly stallMs: number;
   /** Chunk requests outstanding per source. */
   readonly requestWindow: number;
@@ -57,13 +57,13 @@ export interface NetworkLimits {
   /** Ledger entries and their bytes per answer. */
   readonly entriesMax: number;
   readonly entriesBytesMax: number;
-  /** Gossip messages in judgement at once, waiting in all, and waiting per sender; the rest is ignored. */
+  /** Gossip validation limits: concurrent, queued in total, and queued per sender; excess messages are ignored. */
   readonly judgedAtOnce: number;
   readonly waitingMax: number;
   readonly waitingPerPeerMax: number;
 }
 
-/** For peers at home and in data centers alike; the interface says what each number bounds. */
+/** The default `NetworkLimits`, for both home and data-center peers. */
 export const defaultLimits: NetworkLimits = {
   connectionsMax: 512,
   memberPlaces: 64,

@@ -1,5 +1,6 @@
 import { FactError } from '@murmuration/base';
 
+/** The codes of `NetworkError`. */
 export type NetworkErrorCode =
   /** A multiaddr cannot be parsed, listened on or dialed. */
   | 'bad-address'

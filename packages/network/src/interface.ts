@@ -17,12 +17,12 @@ import type { Uplink } from './streams/uplink.ts';
 import type { Surroundings } from './surroundings.ts';
 import type { CertificateFiles } from './websocket/certificate.ts';
 
-/** Who we are, where we listen, and whom we know. */
+/** The options of `createNetwork`: identity, listen addresses and peer discovery. */
 export interface NetworkInit {
   readonly runId: Cid;
   /** 32-byte seed of the Ed25519 key. */
   readonly seed: Uint8Array;
-  /** 32 bytes that the peers of a closed run share; whoever lacks them cannot connect. */
+  /** The 32-byte pre-shared key required to connect to a closed run. */
   readonly secret?: Uint8Array | undefined;
   readonly listen: readonly string[];
   /**
@@ -40,48 +40,48 @@ export interface NetworkInit {
   readonly rendezvousServe?: string | undefined;
   readonly mdns: boolean;
   /**
-   * Whether this node only looks around: it hears no gossip, and others neither count it among the peers of the run nor
-   * remember it. Default no.
+   * Whether this node is a temporary client: it receives no gossip, and peers neither count nor remember it. `false`
+   * by default.
    */
   readonly isVisitor?: boolean;
-  /** Whether to ask a home's router to forward our port. Default no. */
+  /** Whether to request port forwarding from the router; `false` by default. */
   readonly mapPort?: boolean;
   /** DHT server or client. By default a server unless nobody on the internet could reach it. */
   readonly dht?: 'server' | 'client';
-  /** Multiaddrs learned in earlier lives. */
+  /** Multiaddrs saved from earlier starts. */
   readonly knownAddresses?: readonly string[];
-  /** What the others are told of this program; by default what it is. */
+  /** The version to advertise; by default the actual one. */
   readonly release?: Release;
   /** Overrides of `defaultLimits`, one by one. */
   readonly limits?: Partial<NetworkLimits>;
 }
 
-/** What the network needs of its owner: blobs and entries to serve, a judge of messages. */
+/** The dependencies of `createNetwork`: blobs and ledger entries to serve, a gossip validator, and callbacks. */
 export interface NetworkComponents {
   readonly blobs: BlobSource;
   readonly ledger: LedgerSource;
   /**
-   * Judges each gossip message (≤ 16 KiB) of its author `from`, whose signature is already checked. `accept` passes it
-   * on, `reject` counts against whoever delivered it, `ignore` does neither. Throwing counts as `ignore`.
+   * Validates each gossip message (≤ 16 KiB) by `from`, whose signature is already verified. `accept` forwards it,
+   * `reject` penalizes the delivering peer, and `ignore` does neither. Throwing counts as `ignore`.
    */
   onMessage(from: PeerId, bytes: Uint8Array): Verdict | Promise<Verdict>;
   /** Whether a peer may connect, in either direction; asked at each connection. Absent: everybody may. */
   admits?(peer: PeerId): boolean;
-  /** Absent: none are told or taken. */
+  /** Absent: no notices are exchanged. */
   readonly notices?: Notices;
   onConnect?(peer: PeerId): void;
   onDisconnect?(peer: PeerId): void;
-  /** Whether a peer is a member of the run: members find a place where strangers do not. */
+  /** Whether a peer is a member of the run; members have reserved connection slots. */
   isMember?(peer: PeerId): boolean;
-  /** Whether the ledger alone would tell what our owner must know: then a slow line is spared the gossip. */
+  /** Whether the ledger alone suffices for the caller, so that a low-bandwidth node can skip gossip. */
   canFollowLedger?(): boolean;
-  /** What came of dialling one of the `bootstrap` addresses. */
+  /** Receives the result of dialing a `bootstrap` address. */
   onDial?(report: DialReport): void;
   /** Another node with our key is in the run, as its own signature shows. The one that started later must stop. */
   onCopy?(copy: RunningCopy): void;
-  /** Which murmur a connected peer of the run is; once per connection, after `onConnect`. */
+  /** Receives a connected peer's version, once per connection, after `onConnect`. */
   onRelease?(peer: PeerId, release: Release): void;
-  /** Hears of all that leaves, before it does. */
+  /** Called before each message is sent. */
   readonly onSend?: OnSend;
 }
 
@@ -90,17 +90,17 @@ export interface Network {
   readonly peer: PeerId;
   /** The first port that this node listens on. */
   readonly port: number | undefined;
-  /** Own multiaddrs with /p2p/<id>, those first by which most can reach this node. */
+  /** This node's multiaddrs with /p2p/<id>, the most widely reachable first. */
   addresses(): string[];
-  /** Whether others can reach this node, what they have tried, and what the router says. */
+  /** This node's reachability, other peers' dial attempts, and the port mapping. */
   surroundings(): Surroundings;
-  /** Whether gossip comes in; if not, the line is too slow for it, and the ledger tells what is new. */
+  /** Whether the node receives gossip; with too little bandwidth, it follows the ledger instead. */
   isListening(): boolean;
   /** Peers of this run that are connected now. */
   connected(): PeerId[];
-  /** The same peers, and the lines to them. */
+  /** The connected peers, with connection details. */
   neighbours(): Neighbour[];
-  /** Multiaddrs of peers of this run, for the next life. */
+  /** Multiaddrs of this run's peers, to save for the next start. */
   knownAddresses(): string[];
   /** Dials these multiaddrs as it does `knownAddresses`; what is no multiaddr is ignored. */
   dialKnown?(addresses: readonly string[]): void;
@@ -148,7 +148,7 @@ export interface Network {
       readonly countMax?: number;
       readonly signal?: AbortSignal;
       readonly opening?: Cid | undefined;
-      /** Only as many as the line has carried lately in a few seconds. */
+      /** Limits the response to a few seconds of transfer at the recent bandwidth. */
       readonly soon?: boolean;
     },
   ): Promise<{ readonly height: number; readonly bytes: Uint8Array }[]>;
@@ -171,15 +171,13 @@ export interface Network {
     options?: { readonly signal?: AbortSignal },
   ): Promise<{ readonly height: number; readonly steps: readonly Uint8Array[] } | undefined>;
   /**
-   * Tells a peer our notices and takes its own. `NetworkError` `unavailable` (also for one that knows of none) |
-   * `bad-message` | `timeout` | `aborted`.
+   * Exchanges notices with a peer. Throws `NetworkError` `unavailable` (also if the peer does not support notices),
+   * `bad-message`, `timeout`, `aborted`.
    */
   exchangeNotices(peer: PeerId): Promise<void>;
-  /** Disconnects peers that `admits` refuses, for when it has changed its mind. */
+  /** Disconnects the peers that `admits` refuses; call it after the admission rules change. */
   dropRefused(): void;
-  /**
-   * Lets only so much cross the line from now on, on average: blobs and the ledger wait for it, gossip and votes do not.
-   */
+  /** Limits the average bandwidth: blob and ledger transfers are throttled, gossip and votes are not. */
   limitRates(rates: Rates): void;
   traffic(): Traffic;
   uplink(): Uplink;

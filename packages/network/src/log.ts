@@ -5,14 +5,14 @@
 import { logger } from '@libp2p/logger';
 import { logLineLengthMax } from './defaults.ts';
 
-/** Writes a line; it is made only if somebody wants its scope. */
+/** A debug logger that calls `line` only if its namespace is enabled. */
 export type Log = (line: () => string) => void;
 
 /** What could move a terminal's cursor, end the line, or turn its direction: peers choose some of the words. */
 const unprintable = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 const escaped = (character: string): string => `\\u{${character.codePointAt(0)?.toString(16)}}`;
 
-/** The log of `murmuration:<scope>`. */
+/** Creates a debug logger for the namespace `murmuration:<scope>`. */
 export function createLog(scope: string): Log {
   const write = logger(`murmuration:${scope}`);
   return (line) => {
@@ -20,5 +20,5 @@ export function createLog(scope: string): Log {
   };
 }
 
-/** A peer or a blob by the end of its name. */
+/** Abbreviates a peer id or CID to its last 8 characters. */
 export const shortName = (name: string): string => `…${name.slice(-8)}`;

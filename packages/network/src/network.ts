@@ -464,7 +464,10 @@ interface Parts {
   readonly surroundings: SurroundingsWatch;
 }
 
-/** Starts a node. `NetworkError` `bad-seed` | `bad-address` | `bad-certificate` | `port-in-use`; nothing is left running then. */
+/**
+ * Starts a libp2p node for a run. Throws `NetworkError` `bad-seed`, `bad-address`, `bad-certificate` or `port-in-use`,
+ * and then leaves nothing running.
+ */
 export function createNetwork(init: NetworkInit, components: NetworkComponents): Promise<Network> {
   return createRunNetwork(init, components);
 }

@@ -54,9 +54,9 @@ const interfaceAddresses = (): string =>
     .sort()
     .join();
 
-/** What a node knows of its way to others. */
+/** A node's connectivity: reachability, port mapping, dial results and rendezvous. */
 export interface Surroundings extends Reachability {
-  /** What the router said, if it was asked. */
+  /** The result of port mapping, if attempted. */
   readonly mapping?: PortMapping;
   /** The latest outcome for each address of the link. */
   readonly dialled?: readonly DialReport[];

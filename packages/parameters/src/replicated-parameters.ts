@@ -19,8 +19,8 @@ export interface ExecutionInput {
 /** The parameters θ that all peers compute alike from the blocks of the ledger. */
 export interface ReplicatedParameters {
   /**
-   * Whether foreign bytes are a valid delta of this run: header, bounds, norm. Never throws for bad bytes. `like`: where
-   * the run minds copies, deltas of others that say nearly the same.
+   * Validates an untrusted delta's header, bounds and norm; never throws for invalid bytes. `like` lists other
+   * authors' near-duplicate deltas, if the run detects copies.
    */
   validate(
     blob: Uint8Array,
@@ -29,12 +29,14 @@ export interface ReplicatedParameters {
     | { readonly valid: true; readonly like?: readonly Cid[] }
     | { readonly valid: false; readonly reason: string }
   >;
-  /** The name of θ after this execution; θ itself is unchanged. `parent` is the head or an undoable block's state. */
+  /**
+   * Returns the CID of θ after this execution, without changing θ. `parent` is the head or an undoable block's state.
+   */
   execute(execution: ExecutionInput, blobs: ReadonlyMap<Cid, Uint8Array>): Promise<Cid>;
   /**
-   * Makes θ that of `block`; rebases the local parameters; `own` are our blobs among the inputs, where the engine does
-   * not know them as on their way any more. What the block says is in the local parameters already when they were
-   * `carried` over a `rewind`: then they stay.
+   * Advances θ to `block` and rebases the local parameters. `own` lists this peer's input blobs that the engine no
+   * longer tracks as pending. Local parameters `carried` over a `rewind` already contain the block's update, and stay
+   * unchanged.
    */
   apply(
     block: Cid,
@@ -47,7 +49,7 @@ export interface ReplicatedParameters {
   undo(block: Cid): Promise<void>;
   /** The block (and all before it) will never be undone. */
   settle(block: Cid): Promise<void>;
-  /** The delta `blob` will never enter a block: the next one says again what it said. */
+  /** Marks the delta `blob` as never entering a block, so that the next delta includes its update. */
   expire(blob: Cid): Promise<void>;
   /** Writes θ to a file whose bytes are the blob `tensors`. */
   snapshot(): Promise<{
@@ -74,9 +76,9 @@ export interface ReplicatedParameters {
    */
   fork(block: Cid): Promise<void>;
   /**
-   * Makes θ what `fork` kept of `block`, after checking that it is `tensors`. Of the local parameters the difference to
-   * θ is kept; with `carry` they stay as they are, so that what blocks since the fork said comes back with later
-   * deltas. Nothing before can be undone, no delta is on its way. Throws `bad-snapshot`.
+   * Restores the θ that `fork` saved at `block`, after verifying it against `tensors`. The local parameters keep their
+   * offset from θ or, with `carry`, their values, so that later deltas resend the updates since the fork. Clears the
+   * undo history and pending deltas. Throws `bad-snapshot`.
    */
   rewind(state: {
     readonly block: Cid;

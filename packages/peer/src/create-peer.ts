@@ -33,7 +33,7 @@ import { loggedCalls } from './session/logged.ts';
 import { checkOwnSites } from './sums/check-sites.ts';
 import { readPlan } from './sums/plan-file.ts';
 
-/** Starts a peer; resolves as soon as it listens. Everything after that is told by events. */
+/** Starts a peer and resolves once it listens; events report all later progress. */
 export async function createPeer(init: PeerInit, components: PeerComponents = {}): Promise<Peer> {
   const { directory } = parsePeerConfig(init.config);
   const { saved, runId: known } = earlierLife(directory, init.runId);

@@ -42,7 +42,7 @@ export type TextModelConfig = Omit<GptConfig, 'vocabulary'> &
     readonly tokenizer?: TokenizerSource | undefined;
   };
 
-/** A run's settings name a tokenizer by its file. */
+/** Returns a tokenizer's entry in the run's settings, which identifies its file by CID. */
 export const nameTokenizer = ({ file, vocabulary, begin, end, chat }: TokenizerSource): TokenizerFile => ({
   file: nameBlob(file, hashBytes).cid,
   bytes: file.length,
@@ -62,7 +62,7 @@ export const withText = (
   ...(tokenizer && { tokenizer: tokenizer.file }),
 });
 
-/** A fresh transformer over bytes, or over the tokens of a tokenizer. */
+/** Builds a GPT-style transformer to train from scratch, on bytes or on a tokenizer's tokens. */
 export function textModel({ tokenizer, vocabulary, ...sizes }: TextModelConfig): RunModel {
   const graph = gpt({
     vocabulary: vocabulary ?? tokenizer?.vocabulary ?? byteTokenizer.vocabulary,
@@ -84,15 +84,15 @@ const nameSet = ({ file, ...set }: EvaluationSetFile): NamedSet => ({
   bytes: file.length,
 });
 
-/** What a founder may choose; everything but name, nonce, founders and model has a default. */
+/** The settings of a new run; only `name`, `nonce`, `founders` and `model` are required. */
 export interface RunOptions {
   readonly name: string;
   /** 32 hex digits, fresh for every run. */
   readonly nonce: string;
   readonly founders: readonly PeerId[];
-  /** Keys in drawers, by which founders who are left reopen the run. */
+  /** Offline recovery keys, with which the remaining founders can reopen the run. */
   readonly spares?: readonly PeerId[];
-  /** What contributions say of the people in their authors' data, and must at least; unless given, nothing. */
+  /** The minimum differential privacy guarantee that contributions must declare; none by default. */
   readonly privacy?: RunConfigInput['privacy'];
   readonly model: RunModel;
   readonly quorum?: 'crash' | 'byzantine';
@@ -103,16 +103,16 @@ export interface RunOptions {
   readonly overlapSteps?: number;
   readonly batch?: number;
   readonly inner?: Partial<RunConfigInput['inner']>;
-  /** Values sent of every 4,096 by a peer with a fast uplink, and at least (16 by default, or `k` if less). */
+  /** Top-k: values sent per 4,096 on a fast uplink; `kMin` is the minimum (16 by default, or `k` if less). */
   readonly k?: number;
   readonly kMin?: number;
   readonly bits?: RunConfig['delta']['bits'];
-  /** How the deltas of a block become one; the mean by default. */
+  /** The aggregation rule; the mean by default. */
   readonly aggregation?: AggregationRuleName;
-  /** What defends a run that is open to strangers. */
+  /** Robust-aggregation settings for a run with untrusted peers. */
   readonly defence?: Pick<RunConfigInput['aggregation'], 'before' | 'liars' | 'weights'>;
   readonly scores?: RunConfigInput['scores'];
-  /** Among people who trust each other: guests count as much as members. */
+  /** For mutually trusted peers: guests have the same weight as members. */
   readonly trusted?: RunConfigInput['trusted'];
   /** Of a pretrained language model: replay and study material. */
   readonly fineTuning?: RunConfigInput['fineTuning'];
@@ -122,17 +122,17 @@ export interface RunOptions {
   readonly sites?: readonly string[];
   /** What those sites compute from a table. Default, without `privacy`: the usual cell count, and no plan. */
   readonly study?: RunConfig['study'];
-  /** Sets that members measure the common model on, after so many rounds each. */
+  /** The evaluation sets that members run on the shared model, and the interval in rounds. */
   readonly evaluation?: { readonly every: number; readonly sets: readonly EvaluationSetFile[] };
   readonly kappa?: number;
   readonly outerStep?: number;
   readonly feedback?: number;
   readonly ahead?: number;
-  /** Rounds after which peers say their second moments, to go on from the mean; 0: each keeps its own. */
+  /** The interval in rounds at which peers average their optimizers' second moments; 0 disables it. */
   readonly momentsEvery?: number;
-  /** Parts of θ that take turns in being said; 1 by default. */
+  /** The number of model fragments, sent in turn; 1 by default. */
   readonly fragments?: number;
-  /** How fast peers learn what they alone keep saying, to leave it out; without, they do not. */
+  /** Client-drift correction; off by default. */
   readonly shift?: RunConfig['delta']['shift'];
   readonly snapshotEvery?: number;
   /** How long a round waits for a member that contributed lately, and for a proposer, ms. */
@@ -144,7 +144,7 @@ export interface RunOptions {
 /** 128 random bits in hex. */
 export const freshNonce = (): string => toText(crypto.getRandomValues(new Uint8Array(16)), 'base16');
 
-/** A run's settings, and all that a newcomer needs of it, by name. */
+/** A run's settings and id, and the blobs that joining peers need, by CID. */
 export interface CreatedRun {
   readonly run: RunConfig;
   readonly runId: Cid;
@@ -191,7 +191,7 @@ export function createRun(
   return { ...created, blobs: new Map([...created.blobs, ...loaded]) };
 }
 
-/** A run whose weights have not been read: their names, and so its id, are placeholders. */
+/** A run whose weights have not been read, so that their CIDs and the run id are placeholders. */
 export interface RunDraft extends CreatedRun {
   /** Streams the weights into the store. Returns the run, whose `blobs` are all the others. Throws as `importSources`. */
   storeWeights(store: Store, options?: HashOptions): Promise<CreatedRun>;
@@ -338,7 +338,7 @@ function runAround(
   return { run, runId, blobs };
 }
 
-/** Makes a folder the run's, with all that newcomers will ask for. */
+/** Binds a store to a run, and stores and pins the blobs that joining peers download. */
 export async function storeRun(store: Store, { runId, blobs }: CreatedRun): Promise<void> {
   store.bindRun(runId);
   for (const [cid, bytes] of blobs) {

@@ -3,7 +3,7 @@ import type { Store } from '@murmuration/store';
 import { improvementShareMin } from './defaults.ts';
 import type { MetricsReport } from './session/measured-metrics.ts';
 
-/** The loss of a round on samples that nobody trains on: of text nats per byte, as in training. */
+/** A round's loss on held-out samples; in nats per byte for text, like the training loss. */
 export interface MeasuredRound {
   readonly round: number;
   readonly loss: number;
@@ -20,15 +20,18 @@ const namesOf = (set: string | undefined): { readonly loss: string; readonly sam
     ? { loss: 'held-out', sample: 'held-out-sample' }
     : { loss: `set:${set}`, sample: `set-sample:${set}` };
 
-/** Losses on the same samples as the newest one. */
+/** Losses by round, all on the same samples as the latest evaluation. */
 export interface MeasuredCurve {
-  /** Names these samples; 0 where nothing was measured. */
+  /** A fingerprint of the samples; 0 if nothing was evaluated. */
   readonly sample: number;
   /** In their order. Round 0 is the model that the run began with. */
   readonly rounds: readonly MeasuredRound[];
 }
 
-/** From `from` up to `to`, on an evaluation set, by its path; unless given, on the held-out part of the peer's own data. */
+/**
+ * Returns the loss curve for rounds `from` to `to`, on the evaluation set at the path `set` or else on the validation
+ * split.
+ */
 export function measuredCurve(
   store: Pick<Store, 'metrics'>,
   set?: string,
@@ -48,8 +51,8 @@ export function measuredCurve(
 }
 
 /**
- * From `from` on, all trained rounds that were measured on the same held-out samples as the newest one, in their order.
- * Round 0 is none of them: it is never the best one.
+ * Returns the validation losses from round `from` on that used the same samples as the latest one, oldest first. Round
+ * 0 is excluded, so it is never the best round.
  */
 export const measuredRounds = (store: Pick<Store, 'metrics'>, from = 0): readonly MeasuredRound[] =>
   measuredCurve(store, undefined, Math.max(1, from)).rounds;
@@ -70,7 +73,7 @@ export function putMeasured(
   });
 }
 
-/** The lowest loss; of equals the earliest round. */
+/** Returns the round with the lowest loss; the earliest on a tie. */
 export const bestOf = (rounds: readonly MeasuredRound[]): MeasuredRound | undefined =>
   rounds.reduce<MeasuredRound | undefined>(
     (best, round) => (best === undefined || round.loss < best.loss ? round : best),

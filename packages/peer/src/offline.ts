@@ -31,7 +31,7 @@ import { savedConfig } from './peer-config.ts';
 import { bestReplay } from './releases/best-replay.ts';
 import { type KeptState, keptState, type StateChoice } from './releases/kept-state.ts';
 
-/** A peer's folder opened without a network: to evaluate, generate, export. */
+/** A data directory opened without networking, for evaluation, generation and export. */
 export interface OfflineRun {
   readonly run: RunConfig;
   readonly store: Store;
@@ -143,9 +143,8 @@ async function toRebuilt(engine: Engine, { parameters, ...round }: RebuiltRound)
 }
 
 /**
- * Opens the folder of a peer, with an engine at the newest certified round, whoever else has it open. Nothing of a
- * running peer is touched.
- * Throws `PeerError` `no-run`, `no-best`, `no-release`, `no-round`, or the store's and the engine's errors.
+ * Opens a data directory without networking, with an engine at the latest certified round by default. A running peer
+ * is not affected. Throws `PeerError` `no-run`, `no-best`, `no-release`, `no-round`, and store and engine errors.
  */
 export async function openOffline(options: OfflineOptions): Promise<OfflineRun> {
   const { store, isLocked } = openFolder(options.directory);

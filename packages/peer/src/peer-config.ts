@@ -22,9 +22,9 @@ const peerConfigSchema = z.strictObject({
   /** Text files or folders to train on; none only for an observer. */
   data: z.array(z.string().min(1)).default([]),
   ...dataSettings,
-  /** What the common model is measured on besides, and this peer does not train on: paths as `data` has them. */
+  /** Additional evaluation sets that this peer does not train on: paths, as in `data`. */
   evaluate: z.array(z.string().min(1)).max(evaluationSetsMax).default([]),
-  /** `guest` becomes a member once its invitation is certified; founders are members whatever they say here. */
+  /** A `guest` becomes a member once its invitation is certified; founders are members regardless. */
   role: z.enum(['guest', 'observer']).default('guest'),
   /** This machine stays online, and holds votes. Absent: only an observing founder, in a run without `minPeers`. */
   alwaysOn: z.boolean().optional(),
@@ -32,7 +32,7 @@ const peerConfigSchema = z.strictObject({
   pool: z.int().min(0).max(1_024).optional(),
   /** None: the peer dials others, and nobody can dial it. */
   listen: z.array(z.string().min(1)).default([...defaults.listen]),
-  /** Where others reach this peer though it does not listen there. */
+  /** Public addresses to advertise, where they differ from the listen addresses. */
   announce: z.array(z.string().min(1)).max(16).default([]),
   /** PEM files for `/tls/ws` addresses in `listen`. Without `key`, it is in `cert` or beside it. */
   tls: z.strictObject({ cert: z.string().min(1), key: z.string().min(1).optional() }).optional(),
@@ -40,7 +40,7 @@ const peerConfigSchema = z.strictObject({
   /** File of the peers that may connect, one id a line; `null`: anybody may. */
   allow: z.string().min(1).nullable().default(null),
   mdns: z.boolean().default(true),
-  /** Whether to ask a home's router to forward our port; absent: if `mdns` lets the peer speak to the local network. */
+  /** Whether to request port forwarding from the router; follows `mdns` by default. */
   mapPort: z.boolean().optional(),
   /** Whether to find peers in HyperDHT and punch holes; absent: as the link says, unless this peer is restricted. */
   rendezvous: z.boolean().optional(),
@@ -53,11 +53,11 @@ const peerConfigSchema = z.strictObject({
   ...computeSettings,
   threads: computeSettings.threads.default(defaults.threads),
   /**
-   * A program beside the peer that makes its inner steps, in words: `torch` and options of the trainer that comes along, or
-   * any other. `null`: the peer makes them.
+   * The external trainer's command as an argument list: `torch` and its options, or another program. `null`: the
+   * built-in engine trains.
    */
   trainer: z.array(z.string()).min(1).nullable().default(null),
-  /** What starts it, in words: in the place of `python3`, or before a program of one's own. */
+  /** The trainer's launcher as an argument list; it replaces `python3`, or precedes a custom program. */
   launch: z.array(z.string()).min(1).nullable().default(null),
   ...privacySettings,
   /** The peer ids of all sites of secure aggregation, as this peer's owner has checked them. */
@@ -69,24 +69,22 @@ const peerConfigSchema = z.strictObject({
       'expected the path of a TOML file',
     )
     .optional(),
-  /**
-   * Of a founder: lets the run end once so many rounds have brought no lower loss on held-out data; `null`: never.
-   */
+  /** For a founder: ends the run after this many rounds without a lower validation loss; `null`: never. */
   patience: z.int().min(1).nullable().default(null),
-  /** Old blobs go beyond this many bytes. */
+  /** The size in bytes above which old blobs are deleted. */
   blobBytesMax: z.int().min(1).default(defaults.blobBytesMax),
-  /** Every blob that comes stays, whatever `blobBytesMax` says: the ledger can be replayed from here. */
+  /** Keeps every received blob regardless of `blobBytesMax`, so that the ledger can be replayed. */
   archive: z.boolean().default(false),
   /** `full` keeps every ledger entry and metric, and any number of blobs. Absent: as the directory has it. */
   retention: z.enum(['full', 'bounded']).optional(),
 });
 
-/** What is one peer's own business: where its data and its store are, how it is reached, how much it may use. */
+/** A peer's validated local settings: data, storage, networking and resource use. */
 export type PeerConfig = z.infer<typeof peerConfigSchema>;
 /** The options of `murmur start`. A peer validates and saves them. */
 export type PeerConfigInput = z.input<typeof peerConfigSchema>;
 
-/** What was chosen for a folder's peer the last time. */
+/** Returns the options saved at the peer's last start. */
 export function savedConfig(store: Pick<Store, 'getSetting'>): Partial<PeerConfigInput> {
   return getJson(store, configSetting) ?? {};
 }

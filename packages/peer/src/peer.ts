@@ -8,7 +8,7 @@ import type { LimitsChange, PeerLimits } from './limits/peer-limits.ts';
 import type { OnReview } from './memorizing/review.ts';
 import type { PeerConfigInput } from './peer-config.ts';
 
-/** Which run, in which folder, and how. */
+/** The options of `createPeer`. */
 export interface PeerInit {
   /** Which run; absent: the one that the folder belongs to. */
   readonly runId?: Cid | undefined;
@@ -20,15 +20,15 @@ export interface PeerInit {
   /** 32 bytes that the peers of a closed run share; kept in the folder. */
   readonly secret?: Uint8Array | undefined;
   /**
-   * Whether the peer goes on after the run's end, for those who come late or slept: `finished` then waits until it is
-   * stopped. Founders may let the run go on.
+   * Keeps serving late peers after the run ends, so `finished` waits until the peer is stopped. Founders may still
+   * extend the run.
    */
   readonly serves?: boolean;
-  /** A final block that is trusted: the ledger begins there. Only a folder without a ledger heeds it. */
+  /** A trusted final block at which the ledger begins; ignored if the data directory already has a ledger. */
   readonly checkpoint?: Checkpoint | undefined;
   /**
-   * What the owner allows the peer from now on; what is not said here stays as the folder remembers it. Where neither
-   * says anything, nothing is limited, and the peer trains on battery, too.
+   * Changes to the saved resource limits. If limits were never set, nothing is limited and the peer also trains on
+   * battery.
    */
   readonly limits?: LimitsChange | undefined;
   /**
@@ -42,15 +42,15 @@ export interface PeerInit {
 
 /** The callbacks of a peer. */
 export interface PeerComponents {
-  /** The first listener: it also hears what happens before `createPeer` resolves. */
+  /** The first listener; it also receives the events before `createPeer` resolves. */
   onEvent?(event: PeerEvent): void;
-  /** Hears of each message that the peer sends, before it leaves. The folder's book has them, too. */
+  /** Called before each message is sent; the egress log also records it. */
   readonly onSend?: OnSend;
   /** Called once, before a new peer without `memorize` fine-tunes a language model. The answer is saved as `memorize`. */
   readonly onReview?: OnReview | undefined;
 }
 
-/** A peer that runs. */
+/** A handle to a running peer. */
 export interface Peer {
   readonly id: PeerId;
   addresses(): string[];
@@ -65,18 +65,18 @@ export interface Peer {
    * them until then.
    */
   readonly finished: Promise<void>;
-  /** Asks the others to be a member no more; the event `retired` says when that is final. It goes on contributing. */
+  /** Requests retirement from membership, which the event `retired` confirms; the peer continues to contribute. */
   leave(): void;
   /**
-   * Trains nothing until `resume`, also after a restart; the peer goes on to follow the run, to vote and to serve.
-   * `PeerStatus.rests` says so.
+   * Pauses training until `resume`, even across restarts, as `PeerStatus.rests` shows. The peer still follows the run,
+   * votes and serves blobs.
    */
   pause(): void;
-  /** Trains again, unless the limits say otherwise. */
+  /** Resumes training, subject to the limits. */
   resume(): void;
-  /** What the owner allows this peer, as remembered in its folder. */
+  /** Returns the saved resource limits. */
   limits(): PeerLimits;
-  /** Takes the place of all limits from before, at once and for later starts. Throws `PeerError` `bad-settings`. */
+  /** Replaces all limits, immediately and for later starts. Throws `PeerError` `bad-settings`. */
   setLimits(limits: PeerLimits): void;
   /** Saves everything and stops; safe to call twice. */
   stop(): Promise<void>;

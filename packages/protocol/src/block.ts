@@ -24,7 +24,7 @@ export interface Contribution {
   readonly steps: number;
   /** Mean training loss over the steps, of text in nats per byte; for display only. 0: its author does not say it. */
   readonly loss: number;
-  /** Only where the run's settings have `privacy`; `null`: its author promises nothing. */
+  /** The author's differential privacy guarantee, or `null` for none; only in runs with `privacy`. */
   readonly claim?: PrivacyClaim | null | undefined;
   /** Only in runs that are open to strangers. */
   readonly testimony?: Testimony | undefined;

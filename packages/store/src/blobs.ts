@@ -70,7 +70,7 @@ export interface Blobs {
   newestSnapshot?(): { readonly path: string; readonly tensors: Cid; readonly height: number } | undefined;
   /** Bytes of all blobs that are no snapshots. */
   blobBytes(): number;
-  /** From now on blobs beyond so many bytes go, oldest first; those that are too many go at once. */
+  /** Sets the blob storage limit in bytes, and immediately prunes the excess, oldest first. */
   limitBlobs(bytesMax: number): void;
   /**
    * For serving: the bytes that hash to `cid`, checked, at most 256 KiB of them, read piecewise. That is a short blob,
@@ -92,7 +92,7 @@ export interface Blobs {
     /** Stores the file as an ordinary blob, which is pruned like others. */
     readonly isBlob?: boolean;
   }): Promise<void>;
-  /** What a name is part of: the blob itself, or the one that it is a chunk of. */
+  /** Resolves the CID of a blob or a chunk to the whole blob. */
   wholeOf(cid: Cid): { readonly cid: Cid; readonly size: number; readonly isSnapshot: boolean } | undefined;
   /** Where the file of a whole blob or snapshot lies, if kept: for a process that reads it there. */
   blobPath(cid: Cid): string | undefined;

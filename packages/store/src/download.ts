@@ -44,7 +44,7 @@ export interface Download {
 export interface Downloads {
   /** Downloads that are not finished, with the bytes that they have on disk. */
   downloads(): { readonly cid: Cid; readonly bytes: number }[];
-  /** Begins the download of a state, or goes on with it; the newest two that are not finished are kept. */
+  /** Starts or resumes a snapshot download; the two newest unfinished downloads are kept. */
   openDownload(cid: Cid): Promise<Download>;
 }
 

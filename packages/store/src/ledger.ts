@@ -28,9 +28,7 @@ export interface Records {
   putRecord(record: StoredRecord): void;
   /** In the order in which they were put last. */
   records(): StoredRecord[];
-  /**
-   * Records of a lower height go: those whose keys begin with `prefix`, which is `recovery/`, or (absent) all others.
-   */
+  /** Deletes records below a height: those whose keys begin with `prefix` (`recovery/`) or, without it, all others. */
   forgetRecords(belowHeight: number, prefix?: 'recovery/'): void;
 }
 
@@ -47,7 +45,7 @@ export interface Entries {
   chainEntries?(fromHeight: number, countMax: number, bytesMax?: number): StoredEntry[];
   /** All entries from a height on (absent: from the first one), as far as each follows the one before. */
   everyEntry(fromHeight?: number): Iterable<StoredEntry>;
-  /** Keeps what the ledger says after a block; the newest `statesKept` by height stay. */
+  /** Stores the ledger state after a block; the newest `statesKept` by height are kept. */
   putState(height: number, bytes: Uint8Array): void;
   state(height: number): Uint8Array | undefined;
   firstHeight(): number | undefined;

@@ -50,19 +50,21 @@ export interface SentSum extends Pick<SentLine, 'kind' | 'times' | 'bytes'> {
 }
 
 export interface SentBook {
-  /** What the peer has spent of its privacy budget with a thing that is not sent yet; its lines will say so. */
+  /** Records the privacy budget spent with an item that is not sent yet, for its egress log entries. */
   noteSpent(name: string, spent: number | undefined): void;
-  /** Survives the process once it returns; a power failure may take the last moments. */
+  /**
+   * Adds to the egress log; survives a process crash once it returns, but a power failure may lose the latest entries.
+   */
   noteSent(sending: Sending): void;
-  /** What left at this time or later, the oldest first. */
+  /** The egress log entries from this time on, oldest first. */
   sent(sinceMs?: number): SentLine[];
-  /** All of it, by kinds. */
+  /** The egress log's totals by message kind. */
   sentSums(): SentSum[];
-  /** Whether a thing has left, and of which round it is. */
+  /** Looks up whether an item was sent, and its round. */
   sentThing(kind: string, name: string): Pick<SentLine, 'round'> | undefined;
   /**
-   * Since when all that leaves is noted: `always`, where the folder was made by a release that does so; `never`, where
-   * only earlier ones have run.
+   * When egress logging began: `always` if since the directory's creation, `never` if only releases without it have
+   * run.
    */
   sentNotedSince(): number | 'always' | 'never';
 }

@@ -41,7 +41,7 @@ export interface StoreInit {
   readonly readOnly?: boolean;
 }
 
-/** The opened folder of one peer. */
+/** A peer's open data directory: keys, ledger, blobs, metrics and egress log. */
 export interface Store
   extends Ledger,
     Blobs,
@@ -53,9 +53,9 @@ export interface Store
     Retaining {
   readonly directory: string;
   readonly identity: Identity;
-  /** What the peers of a closed run share; `undefined` for an open one. */
+  /** A closed run's pre-shared key; `undefined` for an open run. */
   readonly runSecret: Uint8Array | undefined;
-  /** Takes the 32 bytes of a closed run; durable when it returns. */
+  /** Stores a closed run's 32-byte secret; durable on return. */
   putRunSecret(secret: Uint8Array): void;
   readonly voteKey: VoteKey;
   /**
@@ -63,11 +63,11 @@ export interface Store
    * vote is cast the key must be renewed. Stays true until then, also when the folder is opened again.
    */
   readonly isRestored: boolean;
-  /** Makes a new vote key and says so; what the old one signed no longer matters. Durable when it returns. */
+  /** Creates and returns a new vote key, which supersedes the old key's signatures; durable on return. */
   renewVoteKey(): VoteKey;
   /** What a bounded retention keeps: so many blobs, and all metrics of so many rounds. */
   bounds?(): { readonly blobs: number; readonly metricRounds: number };
-  /** Folds the write-ahead log into the ledger and releases the lock. Twice is once. */
+  /** Merges the write-ahead log into the ledger and releases the lock. Idempotent. */
   close(): void;
 }
 

@@ -23,13 +23,13 @@ export interface TrainProgress {
 }
 
 /**
- * Where the wall time since the first inner step of this process went. Utilisation is the share of training in it; what
- * none of the three took, the engine waited.
+ * A breakdown of the wall time since this process's first inner step. Utilization is the training share; the time
+ * outside the three categories is idle.
  */
 export interface TimeUse {
   readonly wallSeconds: number;
   readonly trainingSeconds: number;
-  /** Evaluations and continuations that somebody asked for. */
+  /** Requested evaluation and text generation. */
   readonly evaluationSeconds: number;
   /** Encoding, judging and applying deltas, checkpoints, snapshots. */
   readonly callsSeconds: number;
@@ -38,9 +38,9 @@ export interface TimeUse {
 /** Inner steps on this peer's data, and the deltas that result from them. */
 export interface LocalTrainer {
   /**
-   * Does inner steps on the local parameters at this round's learning rate, until done or paused. Steps that are not
-   * finite are not taken and do not count. Ends early where the certified parameters, too, give nothing finite. Throws
-   * `budget-spent` where what was promised allows no further step.
+   * Runs inner steps at this round's learning rate, until done or paused. Non-finite steps are skipped and not
+   * counted; training ends early if the certified parameters also give non-finite results. Throws `budget-spent` if
+   * the privacy budget allows no further step.
    */
   train(plan: {
     readonly steps: number;
@@ -51,10 +51,10 @@ export interface LocalTrainer {
   /** Ends a running `train` within one step. */
   pause(): Promise<void>;
   /**
-   * Encodes what was trained since the last time, with error feedback; durable (checkpoint and blob) when it resolves.
-   * Each block may be the base of one delta. Of each chunk `k` values are sent, within the run's bounds; as many as it
-   * allows unless given. Throws `EngineError` `not-finite` when the local parameters are not: what was trained is then
-   * given up; `budget-spent` where what was promised does not allow it.
+   * Encodes the update since the last call, with error feedback; checkpoint and blob are durable when it resolves.
+   * Each block may be the base of one delta. `k` values per chunk are sent, within the run's bounds; by default the
+   * maximum. Throws `EngineError` `not-finite` for non-finite local parameters, discarding the update, and
+   * `budget-spent` if the privacy budget does not allow it.
    */
   encode(from: {
     readonly base: Cid;

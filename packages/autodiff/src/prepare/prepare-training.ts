@@ -39,16 +39,13 @@ export interface TrainingRequest {
   /** The model reads text: tokens, and inputs that follow from them. Without it samples are arrays by input name. */
   readonly text?: TextInputs;
   /**
-   * How dropout and batch normalization work while training: as in the file (default), or all by batch statistics and
-   * random masks (refused for a file that has neither), or all as outside training.
+   * The mode of dropout and batch normalization during training: as exported (default), training (refused for a model
+   * with neither), or inference.
    */
   readonly mode?: 'as-exported' | 'training' | 'inference';
-  /**
-   * Whether an output head that is a copy of the embedding becomes one weight with it (default), as it was before its
-   * export.
-   */
+  /** Whether to tie an output head that equals the embedding (default). */
   readonly tying?: boolean;
-  /** How matrices that never train are stored, in the run's blob and in memory; 32 unless given. */
+  /** Bits per weight of the frozen matrices, on disk and in memory; 32 by default. */
   readonly frozenBits?: FrozenBits;
 }
 

@@ -11,18 +11,18 @@ export interface LeftFile {
 export interface Amount {
   readonly files: number;
   readonly documents: number;
-  /** Of text, as UTF-8. */
+  /** The size of the text in UTF-8. */
   readonly bytes: number;
-  /** 0 where nobody makes tokens. */
+  /** 0 if the text was not tokenized. */
   readonly tokens: number;
 }
 
 /** What was read from the files, and what was left out. */
 export interface DocumentsReport extends Amount {
-  /** By the formats' names. */
+  /** Totals by file format. */
   readonly formats: Readonly<Record<string, Amount>>;
   readonly left: readonly LeftFile[];
-  /** Files in a code page that is not sure, and what they were read as. */
+  /** Files with an uncertain character encoding, and the encoding used. */
   readonly guesses: readonly { readonly path: string; readonly guess: string }[];
   /** For each chat export; absent where there is none. */
   readonly speakers?: readonly (ChatSpeakers & { readonly path: string })[];

@@ -30,7 +30,10 @@ export function isAddress(text: string): boolean {
 /** From where an address can be dialled: anywhere, the same local network, or the same machine. */
 export type Reach = 'public' | 'local' | 'loopback';
 
-/** How far a multiaddr reaches by its first part; names count as public. `NetworkError` `bad-address`. */
+/**
+ * Classifies a multiaddr as loopback, local or public by its host; DNS names count as public. Throws `NetworkError`
+ * `bad-address`.
+ */
 export function reachOf(address: string | Multiaddr): Reach {
   const parsed = typeof address === 'string' ? parseAddress(address) : address;
   if (isLoopback(parsed)) return 'loopback';

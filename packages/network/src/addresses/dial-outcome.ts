@@ -1,9 +1,9 @@
 /**
- * What came of a dial. `silent`: no answer in time; `refused`: a machine answered, no program listens there;
- * `unknown-name`: the name has no address; `no-route`: this machine has no way there; `other-peer`: a peer with another
- * id answered; `not-admitted`: our owner lets this peer not connect; `no-handshake`: what answers is of a closed run
- * whose secret we lack, refuses us, or is no peer; `foreign`: a private address of another network; `other-run`: the peer follows
- * another run; `failed`: anything else, such as a program that is no peer.
+ * The result of a dial. `silent`: timeout; `refused`: nothing listens on the port; `unknown-name`: DNS lookup failed;
+ * `no-route`: no route to the host; `other-peer`: a different peer id responded; `not-admitted`: this node does not
+ * admit that peer; `no-handshake`: the remote requires a different secret, refuses this node, or is not a peer;
+ * `foreign`: a private address of another network; `other-run`: the peer is in another run; `failed`: any other
+ * failure, such as a program that is not a peer.
  */
 export type DialOutcome =
   | 'connected'

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
-/** Addresses to listen on to be reached on every interface, by IPv4 and, where this machine has it, IPv6. */
+/** Returns the multiaddrs for listening on all interfaces: IPv4 and, if available, IPv6. */
 export function everywhere(port: number): string[] {
   const hasIpv6 = Object.values(networkInterfaces())
     .flat()
@@ -9,7 +9,7 @@ export function everywhere(port: number): string[] {
   return [`/ip4/0.0.0.0/tcp/${port}`, ...(hasIpv6 ? [`/ip6/::/tcp/${port}`] : [])];
 }
 
-/** A port that no program listens on: both kinds of addresses are to have the same. */
+/** Finds an unused TCP port, so that IPv4 and IPv6 can listen on the same one. */
 export function freePort(): Promise<number> {
   const server = createServer();
   return new Promise((resolve, reject) => {

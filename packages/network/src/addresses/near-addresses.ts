@@ -30,7 +30,7 @@ export class NearAddresses {
   }
 }
 
-/** Whether the address is in one of the networks that this machine is in. */
+/** Whether the address is in the subnet of one of this machine's non-loopback interfaces. */
 export function isInOurNetwork(address: Multiaddr): boolean {
   const host = hostOf(address) ?? '';
   const networks = new BlockList();

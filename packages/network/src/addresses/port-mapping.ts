@@ -10,17 +10,17 @@ import { mappingSeconds, pmpMs, upnpMs } from '../defaults.ts';
 import { limited } from '../limited.ts';
 import { routerName } from './router-name.ts';
 
-/** What a router has said to our request for a port. */
+/** The router's response to a port-forwarding request. */
 export interface PortMapping {
-  /** Where the router forwards from; absent if it does not. */
+  /** The external address; absent if no port is forwarded. */
   readonly address?: string;
-  /** How we asked, or why there is no address. */
+  /** The mapping method, or why there is no address. */
   readonly reason: string;
-  /** What the router calls itself, if it says so by UPnP. */
+  /** The router's name, if reported by UPnP. */
   readonly router?: string;
 }
 
-/** Where a machine that has private IPv4 addresses only is in its own network: it is behind a router. */
+/** Returns this machine's LAN address if all its IPv4 addresses are private (behind NAT); otherwise `undefined`. */
 export function hostBehindRouter(): string | undefined {
   const hosts = Object.values(networkInterfaces())
     .flat()

@@ -12,7 +12,7 @@ import { bare, hostOf, isPublic } from './address.ts';
 import type { DialOutcome } from './dial-outcome.ts';
 import type { OwnAddresses } from './own-addresses.ts';
 
-/** What the others found when they dialled this node. */
+/** The results of other peers' attempts to dial this node. */
 export interface Reachability {
   /** Absent until a peer from beyond our own network has tried. */
   readonly reachable?: boolean;

@@ -20,7 +20,7 @@ import { type Dialled, dial } from './dial.ts';
 export const jittered = (ms: number, random: Random): number =>
   ms * (1 + backOffJitter * (2 * random.unit() - 1));
 
-/** What came of dialling an address that the owner gave. */
+/** The result of dialing a configured address. */
 export interface DialReport extends Route {
   readonly address: string;
   readonly outcome: DialOutcome;

@@ -36,16 +36,16 @@ export interface RunPeersInit {
   readonly muteMs: number;
 }
 
-/** A connected peer of the run, and the line to it. */
+/** A connected peer of the run, with its connection details. */
 export interface Neighbour {
   readonly peer: PeerId;
-  /** Its murmur; absent until it has said so. */
+  /** Its murmur version; absent until received. */
   readonly version?: string;
-  /** Where it is, as a multiaddr. */
+  /** Its multiaddr. */
   readonly address: string;
   /** Whether it dialled us. */
   readonly isInbound: boolean;
-  /** There and back; absent until a ping has measured it. */
+  /** The round-trip time; absent until a ping has measured it. */
   readonly roundTripMs?: number;
 }
 

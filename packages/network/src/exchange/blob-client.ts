@@ -34,6 +34,7 @@ import type { Turns } from './turns.ts';
 
 const log = createLog('network:blobs');
 
+/** The progress of a blob download, in bytes. */
 export interface DownloadProgress {
   readonly size: number;
   /** Those from earlier attempts included. */

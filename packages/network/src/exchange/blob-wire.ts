@@ -19,7 +19,7 @@ const notHere = 1;
 export const encodeRequest = (cid: Cid): Uint8Array =>
   concat([Uint8Array.of(hasManifest(cid) ? 1 : 0), digestOfCid(cid)]);
 
-/** The CID that a request names; `NetworkError` `bad-message` on anything else. */
+/** Decodes the CID in a blob request. Throws `NetworkError` `bad-message` for a malformed request. */
 export function decodeRequest(bytes: Uint8Array): Cid {
   const kind = kinds[bytes[0] ?? kinds.length];
   if (bytes.length !== requestBytes || !kind)

@@ -13,8 +13,8 @@ import type { RequestProtocol } from '../streams/serve.ts';
 const log = createLog('network:notices');
 
 /**
- * Small signed byte strings that every peer of the run keeps, at most 1,024 and 512 KiB of them. `take` judges those of
- * another peer; `false` counts against it.
+ * Small signed messages that every peer of the run stores, at most 1,024 and 512 KiB in total. `take` validates
+ * another peer's notices; `false` penalizes that peer.
  */
 export interface Notices {
   list(): readonly Uint8Array[];
@@ -25,7 +25,10 @@ export interface Notices {
 const envelopeBytes = 128;
 const prefixBytes = 3;
 
-/** Several kinds as one; each takes those of its kind. What does not fit into a message is left out, the last kind first. */
+/**
+ * Combines several `Notices`; each receives all incoming notices. Outgoing notices beyond the message limit are
+ * dropped, and earlier arguments have priority.
+ */
 export const joinNotices = (...kinds: readonly Notices[]): Notices => ({
   list() {
     let bytes = envelopeBytes;

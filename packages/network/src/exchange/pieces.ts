@@ -28,7 +28,7 @@ import {
 import { piecesWaitingMin, slowPieceMs } from '../defaults.ts';
 import { NetworkError } from '../errors.ts';
 
-/** Where the chunks of a long blob go as they come, so that an interrupted download goes on where it was. */
+/** Receives a large blob's chunks as they arrive, so that an interrupted download can resume. */
 export interface ChunkSink {
   /** From an earlier attempt. */
   readonly manifest?: Uint8Array | undefined;

@@ -15,7 +15,7 @@ import type { MeshSize } from './mesh-size.ts';
 
 const log = createLog('network:gossip');
 
-/** What becomes of a gossip message. */
+/** The result of validating a gossip message. */
 export type Verdict = 'accept' | 'ignore' | 'reject';
 
 /** Judges a message of its author `from`. */

@@ -9,7 +9,7 @@
 import type { AbstractStream } from '@libp2p/utils';
 import { ByteRate } from './byte-rate.ts';
 
-/** What crossed the streams so far. */
+/** The bytes sent and received since the node started. */
 export interface Traffic {
   /** Bytes through all streams since the start, framing included, as counted at the streams. */
   readonly sent: number;

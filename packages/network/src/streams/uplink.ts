@@ -5,9 +5,9 @@
  */
 import { uplinkAnswerBytesMin, uplinkBusyMinMs, uplinkMemoryMs } from '../defaults.ts';
 
-/** What others pull from us. */
+/** The measured upload bandwidth, and the bytes served to other peers. */
 export interface Uplink {
-  /** While somebody pulled; the way to them included. Absent until enough was pulled to tell. */
+  /** The end-to-end throughput while serving blobs; absent until enough data were sent. */
   readonly bytesPerSecond: number | undefined;
   /** Blob bytes in all. */
   readonly servedBytes: number;

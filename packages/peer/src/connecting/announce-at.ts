@@ -3,7 +3,7 @@ import { putJson } from '../json-settings.ts';
 import { configSetting, type PeerConfigInput } from '../peer-config.ts';
 import { saveAddresses } from './saved-addresses.ts';
 
-/** Settles where the peer of a new folder will be reached, for its links and for its first start. */
+/** Saves a new peer's public addresses, for its links and its first start. */
 export function announceAt(store: Settings, addresses: readonly string[]): void {
   const config: Partial<PeerConfigInput> = { announce: [...addresses] };
   putJson(store, configSetting, config);

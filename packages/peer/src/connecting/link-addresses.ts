@@ -7,6 +7,7 @@ import { lastStatus } from '../events/saved-status.ts';
 import { linkFacts, type SavedAddresses, savedAddresses } from './saved-addresses.ts';
 import { excludedPeers } from './stored-exclusions.ts';
 
+/** The bootstrap addresses for a run link, and their reachability. */
 export interface LinkAddresses {
   /** Multiaddrs, each with `/p2p/<peer id>`, and then those of rendezvous nodes. */
   readonly addresses: readonly string[];
@@ -16,8 +17,9 @@ export interface LinkAddresses {
   readonly isUnconfirmed?: true;
 }
 
+/** Selects which addresses a run link contains. */
 export interface LinkAddressOptions {
-  /** Addresses of the local network, too, also where there are public ones. */
+  /** Includes LAN addresses even if there are public ones. */
   readonly lan?: boolean;
 }
 
@@ -97,7 +99,7 @@ function passersBy(store: Pick<Store, 'getSetting'>): {
   return { here: peersOf(here), gone: peersOf(gone) };
 }
 
-/** Addresses for a link to the run of a folder, whose peer may be running: its own first, then those of others. */
+/** Selects the addresses for a run link: the peer's own first, then those of other peers. The peer may be running. */
 export function linkAddresses(
   store: Pick<Store, 'getSetting' | 'identity'>,
   { lan = false }: LinkAddressOptions = {},

@@ -36,7 +36,7 @@ export async function openAtUsualPort<Opened>(
   });
 }
 
-/** The port that a folder's peer will listen on; `undefined` while any free one will do. */
+/** Returns the peer's configured or last used port; `undefined` if it has neither. */
 export function usualPort(store: Pick<Store, 'getSetting'>): number | undefined {
   const ports = (savedConfig(store).listen ?? []).map((address) =>
     Number(isPort(address) ? address : (/\/tcp\/(\d+)/.exec(address)?.[1] ?? 0)),

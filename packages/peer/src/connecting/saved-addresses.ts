@@ -87,7 +87,7 @@ export const savePort = (store: Pick<Settings, 'putSetting'>, port: number): voi
 export const knownAddresses = (store: Pick<Settings, 'getSetting'>): readonly string[] =>
   addressesIn(store, knownAddressesSetting);
 
-/** Addresses that the folder's peer and others of its run had last, its own first. */
+/** Returns the last known addresses of this peer, followed by those of other peers of the run. */
 export const lastAddresses = (store: Pick<Settings, 'getSetting'>): readonly string[] => [
   ...addressesIn(store, ownAddressesSetting),
   ...knownAddresses(store),

@@ -7,7 +7,7 @@ import { readCommand } from '../commands/commands.ts';
 const statementsSetting = 'exclusions';
 const peersSetting = 'excluded-peers';
 
-/** All that a folder knows, whose peer may be running. */
+/** Loads the exclusion statements that a peer has received or signed. The peer may be running. */
 export function loadExclusions(store: Pick<Store, 'getSetting' | 'directory'>, run: RunConfig): Exclusions {
   const exclusions = new Exclusions({ run, runId: runIdOf(run), verify: verifySignature });
   const heard = store.getSetting(statementsSetting);
@@ -25,7 +25,7 @@ export function saveExclusions(store: Pick<Store, 'putSetting'>, exclusions: Exc
   store.putSetting(peersSetting, encodeCbor(exclusions.peers()));
 }
 
-/** Who was excluded when the folder's peer heard of it last. */
+/** Returns the peer's saved list of excluded peers. */
 export function excludedPeers(store: Pick<Store, 'getSetting'>): readonly PeerId[] {
   const peers = store.getSetting(peersSetting);
   return peers ? (decodeCbor(peers) as PeerId[]) : [];

@@ -26,21 +26,23 @@ import { openAtUsualPort } from './listen-addresses.ts';
 import { rendezvousOf } from './rendezvous.ts';
 import { knownAddresses } from './saved-addresses.ts';
 
+/** The options of `tryNetwork`. */
 export interface NetworkTrialInit {
   readonly runId: Cid;
-  /** Folder of a peer that does not run; absent: a key for this time only. */
+  /** A stopped peer's data directory; without it, a temporary key is used. */
   readonly directory?: string | undefined;
   /** Multiaddrs of a link, besides those that the folder knows. */
   readonly peers?: readonly string[];
   /** That of a closed run; absent: the folder's. */
   readonly secret?: Uint8Array | undefined;
-  /** `false`: say nothing on the local network, and do not ask the router; absent: as the folder's peer does. */
+  /** `false` disables mDNS and port mapping; defaults to the peer's saved setting. */
   readonly mdns?: boolean | undefined;
   readonly signal?: AbortSignal;
 }
 
+/** The result of the connectivity test `tryNetwork`. */
 export interface NetworkTrial {
-  /** What came of dialling each address. */
+  /** The result of dialing each address. */
   readonly dialled: readonly DialReport[];
   /** Peers of the run that answered. */
   readonly connected: readonly PeerId[];
@@ -57,7 +59,10 @@ export const visitorComponents: Pick<NetworkComponents, 'blobs' | 'ledger' | 'on
 
 const noSettings: Pick<Store, 'getSetting'> = { getSetting: () => undefined };
 
-/** Throws `StoreError` `locked` while the folder's peer runs, and the network's errors. */
+/**
+ * Tests connectivity to a run with a temporary node. Throws `StoreError` `locked` while the data directory's peer is
+ * running, and network errors.
+ */
 export async function tryNetwork(init: NetworkTrialInit): Promise<NetworkTrial> {
   const { directory } = init;
   if (directory === undefined)

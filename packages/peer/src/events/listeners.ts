@@ -1,5 +1,6 @@
 import type { PeerEvent } from './peer-event.ts';
 
+/** A callback that receives a peer's events. */
 export type PeerListener = (event: PeerEvent) => void;
 
 interface Listening {

@@ -2,11 +2,11 @@ import type { PeerId } from '@murmuration/base';
 import type { Neighbour } from '@murmuration/network';
 import { metPeersMax } from '../defaults.ts';
 
-/** A peer of the run that is connected, or was in this life of the peer. */
+/** A peer of the run that has been connected since this peer started. */
 export interface MetPeer extends Partial<Neighbour> {
   readonly peer: PeerId;
   readonly isConnected: boolean;
-  /** Since when it is, or is not. */
+  /** When the peer last connected or disconnected. */
   readonly sinceMs: number;
 }
 

@@ -30,7 +30,7 @@ type ToldReport<One extends Report> = {
     : One[Field];
 };
 
-/** What a newcomer fetches before its engine can start. */
+/** An item that a joining peer downloads before its engine can start. */
 export type RunPart =
   | 'run settings'
   | 'model graph'
@@ -40,6 +40,7 @@ export type RunPart =
   | 'evaluation set'
   | 'checkpoint';
 
+/** An event that a running peer emits, distinguished by `kind`. */
 export type PeerEvent =
   /** The peer has started its network and listens on `addresses`. */
   | {
@@ -73,15 +74,15 @@ export type PeerEvent =
       readonly head: number;
       readonly parameters: number;
       readonly restored: boolean;
-      /** Of a run that fine-tunes beside frozen weights: its name, and how many those are. */
+      /** When fine-tuning with frozen weights: the name, and the number of frozen parameters. */
       readonly pretrained?: { readonly name: string; readonly frozen: number };
       /** Whether the run began with the weights of a model that its founder supplied, frozen or not. */
       readonly hasGivenWeights?: true;
       /** Where inner steps run, and why there. */
       readonly device: DeviceChoice;
-      /** What the program calls itself that makes the steps; absent where the peer does. */
+      /** The external trainer's name, if any. */
       readonly trainer?: string;
-      /** The peer reads text for long, follows and votes meanwhile, and is opened again when it trains. */
+      /** The peer is still tokenizing; it follows and votes, and sends `opened` again when training starts. */
       readonly isReading?: true;
     }
   /**

@@ -12,15 +12,15 @@ import type { PrivacyStatus } from '../privacy/privacy-watch.ts';
 import type { SetStatus } from '../session/evaluation-sets.ts';
 import type { RoundWait } from './round-wait.ts';
 
-/** A program that makes a peer's steps. */
+/** The status of an external trainer, which runs a peer's inner steps. */
 export interface TrainerStatus {
-  /** What it calls itself. */
+  /** The trainer's self-reported name. */
   readonly name: string;
-  /** How often it has ended or hung so far, when the last time, and why. It went on from the peer's parameters. */
+  /** The number of exits and hangs, with the time and reason of the last; it restarted from the peer's parameters. */
   readonly stopped?: { readonly count: number; readonly timeMs: number; readonly reason: string };
 }
 
-/** Where a peer is, in all that a person or a program may want to know. */
+/** A peer's current state: consensus, training, network and resource use. */
 export interface PeerStatus {
   /** Present while the peer cannot follow an amendment. */
   readonly amendment?: PendingAmendment;
@@ -82,17 +82,17 @@ export interface PeerStatus {
   readonly connected: number;
   /** What the current round has received; absent before the run is known, and from older releases. */
   readonly wait?: RoundWait | undefined;
-  /** Inner steps that this peer's engine has done in all its lives. */
+  /** The total number of inner steps, across restarts. */
   readonly step: number;
-  /** Mean of the latest steps; of text in nats per byte, whatever its tokens are. */
+  /** The mean training loss of the latest steps; in nats per byte for text, regardless of the tokenizer. */
   readonly loss: number | undefined;
-  /** The common model on this peer's held-out data, as `loss`; absent before the first time. */
+  /** The shared model's validation loss on this peer, in the unit of `loss`; absent before the first evaluation. */
   readonly heldOut?: HeldOutStatus | undefined;
   /** The same on each evaluation set that was measured; older releases had none. */
   readonly sets?: readonly SetStatus[];
   /** Of a fine-tuned language model: what it has gained, recalls and recites of this peer's data, and what it has kept of the base model. */
   readonly outcome?: Outcome;
-  /** What the engine trains on per second, counted in `unit`. */
+  /** Training throughput, in `unit` per second. */
   readonly tokensPerSecond: number;
   /** How much of a long step is done, from 0 to 1. */
   readonly stepProgress?: number;
@@ -101,11 +101,11 @@ export interface PeerStatus {
   readonly time: TimeUse | undefined;
   /** Where the engine trains; absent before it is open. */
   readonly device: DeviceChoice | undefined;
-  /** What makes the steps in its place; absent where the engine does. */
+  /** The external trainer, if any. */
   readonly trainer?: TrainerStatus | undefined;
-  /** Bytes of all blobs that are no snapshots, and of how many at most old ones stay; `null`: all stay. */
+  /** The size of all blobs except snapshots, and the pruning limit; `null`: unlimited. */
   readonly blobs: { readonly bytes: number; readonly bytesMax: number | null };
-  /** What stays besides: so many blobs, all metrics of so many rounds, and the larger of two spans of the ledger. */
+  /** The retention limits: blob count, rounds with full metrics, and the larger of two spans of the ledger. */
   readonly retention?:
     | { readonly kind: 'full' }
     | {
@@ -124,17 +124,19 @@ export interface PeerStatus {
   readonly memory: { readonly peer: number; readonly engine: number };
   /** In how many parts each micro-batch is computed, where there is too little memory for one; absent as `device`. */
   readonly stepParts?: StepParts | undefined;
-  /** What it promises to the people in its data; absent where it trains without noise, and before its engine is open. */
+  /**
+   * The differential privacy guarantee and budget; absent without differential privacy, and before the engine is open.
+   */
   readonly privacy?: PrivacyStatus | undefined;
   /** In fine-tuning: the owner's `memorize`, and whether the data are study material. */
   readonly memorizing?: { readonly choice: boolean | null; readonly studies: boolean };
   /** In fine-tuning: whether the owner's own choice allows a tag for generative replay. */
   readonly allowsTag?: boolean;
-  /** What the owner allows this peer. Older releases did not note it. */
+  /** The resource limits; absent from older releases. */
   readonly limits?: PeerLimits;
   /** Limits that have no effect on this machine; absent if there are none. */
   readonly unenforced?: readonly UnenforcedLimit[];
-  /** Why the peer trains nothing at the moment, though it would; absent while it trains. */
+  /** Why training is paused; absent while the peer trains. */
   readonly rests?: Rest | undefined;
   /** The newest copy of this peer that was started while this one ran. */
   readonly copy?: StartedCopy | undefined;

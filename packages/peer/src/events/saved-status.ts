@@ -6,13 +6,13 @@ import type { PeerStatus } from './peer-status.ts';
 
 const setting = 'status';
 
-/** A status as a running peer left it for others to read. */
+/** The status that a running peer saves for other processes. */
 export interface SavedStatus {
   readonly timeMs: number;
   readonly status: PeerStatus;
   /** The members of the run by their ids; absent before they are known, and from older releases. */
   readonly roster?: readonly PeerId[] | undefined;
-  /** Whom the peer has met since its start; older releases did not note it. */
+  /** The peers that have connected since the start; absent from older releases. */
   readonly met?: readonly MetPeer[];
 }
 
@@ -25,7 +25,7 @@ export function saveStatus(
   putJson(store, setting, saved);
 }
 
-/** The status that the folder's peer saved last, running or not. */
+/** Returns the peer's last saved status, whether or not it is running. */
 export function lastStatus(store: Pick<Store, 'getSetting'>): SavedStatus | undefined {
   return getJson(store, setting);
 }

@@ -185,9 +185,8 @@ export async function fetchTokenizer(
 }
 
 /**
- * The run's settings and its graph, from the store or from whoever has them; waits until somebody does. Afterwards its
- * files are in the store too. Throws `PeerError` `bad-run` for a run of which a part is too large or not what it
- * says.
+ * Returns a run's settings and graph, and downloads its missing files into the store, waiting until a peer supplies
+ * them. Throws `PeerError` `bad-run` if a file is too large or does not match the settings.
  */
 export async function fetchRun(
   runId: Cid,

@@ -17,8 +17,9 @@ import { byteTokenizer } from '@murmuration/tokenizer';
 import { freshNonce, type TextModelConfig, withText } from '../create-run.ts';
 import type { RunModel } from './run-model.ts';
 
+/** The options of `pathModel`. */
 export interface PathModelConfig extends TextModelConfig {
-  /** Of the parameters that a peer holds, about. */
+  /** The local part's approximate fraction of a peer's parameters. */
   readonly partShare: number;
   readonly seed?: string;
 }

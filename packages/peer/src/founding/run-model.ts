@@ -2,7 +2,7 @@ import type { FrozenValues } from '@murmuration/autodiff';
 import type { RunConfigInput } from '@murmuration/base';
 import type { Model } from '@murmuration/onnx';
 
-/** What a run trains. */
+/** A run's training graph, initial weights and data format. */
 export interface RunModel {
   /** A training model: its parameters and frozen weights are inputs. */
   readonly graph: Model;
@@ -24,7 +24,10 @@ export interface RunModel {
   readonly tokenizer?: Uint8Array;
 }
 
-/** @deprecated Pass `frozen` as `{ values, blob }`, with the blob of `storeWeights`. */
+/**
+ * A `RunModel` whose frozen weights are not yet encoded as a blob.
+ * @deprecated Pass `frozen` as `{ values, blob }`, with the blob of `storeWeights`.
+ */
 export interface UnstoredRunModel extends Omit<RunModel, 'frozen'> {
   /** All values in the order of `frozenOf`, or `frozen` of `prepareTraining`. */
   readonly frozen?: Float32Array | FrozenValues;

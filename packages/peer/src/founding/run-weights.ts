@@ -55,5 +55,5 @@ export function sizesOfWeights({ initial, isSeeded, frozen }: RunWeights): RunSi
   };
 }
 
-/** The sizes of a run of this model, but for that of a delta. */
+/** Returns the sizes of a run of this model, except the delta size. */
 export const sizesOfModel = (model: RunModel): RunSizes => sizesOfWeights(weightsOf(model, ''));

@@ -17,18 +17,15 @@ import { storedSuccessions } from './stored-successions.ts';
 export interface LedgerSource {
   readonly run: RunConfig;
   readonly runId: Cid;
-  /** What it begins with, where it begins at a checkpoint. */
+  /** The initial ledger state, if the ledger begins at a trusted block or was pruned. */
   readonly base: Uint8Array | undefined;
   /** The ends of the epochs that lead from genesis to `base`. Absent where `base` is only trusted. */
   readonly epochs?: (() => Iterable<Uint8Array>) | undefined;
   /** Height of the newest block when it was opened, if that is known before it is read. */
   readonly height: number | undefined;
-  /**
-   * From the first block (after the checkpoint) on, as far as the ledger goes. Where one is missing the next one
-   * follows.
-   */
+  /** Iterates over all entries from the first block, or from after `base`, skipping missing ones. */
   entries(): AsyncIterable<LedgerEntry>;
-  /** A blob's bytes, checked by its name; `undefined` where nobody keeps it. */
+  /** Returns a blob verified against its CID; `undefined` if unavailable. */
   blob(cid: Cid, bytesMax: number): Promise<Uint8Array | undefined>;
   /** Of an amended run: the earlier ones, the oldest first, and the unverified notices that link them. They close with it. */
   readonly chain?: { readonly earlier: readonly LedgerSource[]; readonly successions: readonly Uint8Array[] };
@@ -64,7 +61,9 @@ function earlierLedger(stored: StoredRun, heightMax: number): LedgerSource {
   };
 }
 
-/** Opens a peer's folder for reading, also while its peer runs. Throws `PeerError` `no-run`, or the store's errors. */
+/**
+ * Opens a data directory's ledger read-only. The peer may be running. Throws `PeerError` `no-run`, and store errors.
+ */
 export const openStoredLedger = (directory: string): Promise<LedgerSource> =>
   openLedgerNear(directory, () => 0);
 

@@ -25,24 +25,25 @@ import type { NamedRun } from './ledger-base.ts';
 import type { LedgerSource } from './ledger-source.ts';
 import { RemoteChain } from './remote-chain.ts';
 
+/** The options of `openRemoteLedger`. */
 export interface RemoteLedgerInit {
   readonly runId: Cid;
   /** The successor that a link names. Later ones are followed, too. */
   readonly amended?: Cid | undefined;
   /** Multiaddrs of peers that keep the ledger; they, or others of the run that they know, are asked. */
   readonly peers: readonly string[];
-  /** That of a closed run. */
+  /** A closed run's secret. */
   readonly secret?: Uint8Array | undefined;
   readonly mdns?: boolean | undefined;
   readonly rendezvous?: boolean | undefined;
-  /** How long to wait for somebody who answers, ms. */
+  /** The connection timeout, in ms. */
   readonly connectMs?: number;
   readonly signal?: AbortSignal;
 }
 
 /**
- * Connects to the peers of a run. Throws `PeerError` `unreachable` when nobody answers in time, `bad-run`, `stopped`,
- * or the network's errors.
+ * Connects to a run's peers to read their ledger. Throws `PeerError` `unreachable` if no peer responds in time,
+ * `bad-run`, `stopped`, and network errors.
  */
 export async function openRemoteLedger(init: RemoteLedgerInit): Promise<LedgerSource> {
   const { runId, peers, secret, mdns = false, connectMs = auditConnectMs } = init;

@@ -17,7 +17,7 @@ import type { AggregationInput, Block } from '@murmuration/protocol';
 import { hashBytes } from '@murmuration/store';
 import type { LedgerSource } from './ledger-source.ts';
 
-/** Blocks whose θ was computed and found to be what they say. */
+/** A range of blocks whose parameters were recomputed and match their state roots. */
 export interface ReplayedRange {
   readonly from: number;
   readonly to: number;

@@ -14,30 +14,27 @@ import { auditAhead, openingsMax } from '../defaults.ts';
 import type { LedgerSource } from './ledger-source.ts';
 import { createReplay, type ReplayedRange } from './replay.ts';
 
-/** How far an audit has come. */
+/** The progress of ledger verification. */
 export interface AuditProgress {
   readonly height: number;
   readonly rounds: number;
 }
 
-/** What an audit found. */
+/** The result of verifying a ledger. */
 export interface LedgerVerdict {
-  /** The first block that does not follow, if there is one. */
+  /** The first invalid block, if any. */
   readonly fault: LedgerFault | undefined;
-  /**
-   * Height of the checkpoint that the ledger begins at, which its peer was told to trust, or of the newest amendment; 0: it begins at the first
-   * block.
-   */
+  /** The height of the trusted block or latest amendment at which the ledger begins; 0 for a complete ledger. */
   readonly checkpoint: number;
   /** Of a pruned ledger, whose first block is proven rather than trusted: the ends of epochs that lead to it. */
   readonly provenEpochs?: number;
-  /** The newest block before it that a certificate covers, and the state after it. */
+  /** The last valid certified block; the following fields describe the state after it. */
   readonly height: number;
   readonly stateRoot: string;
   readonly epoch: number;
   readonly members: readonly PeerId[];
   readonly tokens: number;
-  /** The last openings that the chain went on by: who relies on blocks after one by founders relies on those. */
+  /** The latest recovery statements; trusting the blocks after one by founders means trusting those founders. */
   readonly openings: readonly AuditedOpening[];
   /** Blocks after it that no certificate covers yet. */
   readonly uncovered: number;
@@ -77,8 +74,8 @@ function proveBase({ run, runId, base, epochs }: LedgerSource): number | string 
 }
 
 /**
- * Reads a ledger from its first block on and checks all that it says: structure, signatures, certificates, the roster's
- * changes, and the parameters wherever the deltas are at hand.
+ * Verifies a ledger from its first block: structure, signatures, certificates, membership changes and, where deltas
+ * are available, the parameters.
  */
 export async function verifyLedger(
   source: LedgerSource,

@@ -15,5 +15,5 @@ export function hoursBegin({ from, to }: Hours, now: Date): number | undefined {
   return today > now.getTime() ? today : at(now, 1, from);
 }
 
-/** How long they last, in hours of a day of 24. */
+/** Returns the length of a daily time window in hours; 24 if `from` equals `to`. */
 export const lengthOf = ({ from, to }: Hours): number => (to - from + 24) % 24 || 24;

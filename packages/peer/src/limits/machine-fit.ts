@@ -13,7 +13,7 @@ import { memoryShareMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 
-/** What a peer may use. */
+/** The memory and disk space available to a peer. */
 export interface MachineRoom {
   readonly memoryBytes: number;
   /** Free on the disk of the data directory, plus what the peer has there already. */
@@ -30,15 +30,18 @@ export interface Shortfall {
 export const roleOf = (config: Pick<PeerConfig, 'data' | 'role' | 'trainer'>): Role =>
   !trainsWith(config) ? 'observer' : config.trainer ? 'external-trainer' : 'training';
 
-/** `storedBytes`: what the directory already has of the run. */
+/**
+ * Returns the memory and disk space available to a peer; `storedBytes`, the run's data already on disk, count as
+ * available.
+ */
 export const machineRoom = (directory: string, storedBytes: number = 0): MachineRoom => ({
   memoryBytes: Math.floor(memoryShareMax * machineMemory().bytes),
   diskBytes: diskOf(directory).freeBytes + storedBytes,
 });
 
 /**
- * What the machine lacks for the role, or without one, for storing the weights. A small model is never refused: the
- * estimate is too coarse for it, and its peer pauses training by itself when something runs out.
+ * Returns the resource that is insufficient for the role or, without a role, for storing the weights. A small model is
+ * never refused: the estimate is too coarse, and its peer pauses training when memory or disk space runs out.
  */
 export function shortfallOf(
   sizes: RunSizes,
@@ -63,15 +66,15 @@ const activities: Readonly<Record<Role, string>> = {
   training: 'training',
 };
 
-/** Other settings of a run that is yet to be founded. */
+/** Alternative flags for a new run, and the resulting sizes. */
 export interface Alternative {
   readonly flags: string;
   readonly sizes: RunSizes;
 }
 
 /**
- * The cause and the remedies, or `undefined` if the machine suffices. Only what fits this machine is proposed: the
- * first of the `alternatives` that does, and the lighter roles.
+ * Explains why a run does not fit this machine; `undefined` if it fits. It suggests only remedies that fit: the first
+ * such entry of `alternatives`, and lighter roles.
  */
 export function misfitInWords(
   sizes: RunSizes,

@@ -1,22 +1,25 @@
 /** What a peer may take of its owner's machine. All of it is the owner's choice, and none of it the run's. */
 
-/** Hours of the day by the machine's clock, 0 to 24, such as 20.5; over midnight where `to` is the smaller one. */
+/** A daily window in local hours from 0 to 24, such as 20.5; it spans midnight if `to` is less than `from`. */
 export interface Hours {
   readonly from: number;
   readonly to: number;
 }
 
-/** What is absent is not limited. */
+/**
+ * A peer's resource limits. An absent key means no limit, except that saved limits pause training on battery unless
+ * `onBattery` is set.
+ */
 export interface PeerLimits {
-  /** Of the peer's two processes together, bytes. */
+  /** The combined memory limit of the peer and engine processes, in bytes. */
   readonly memoryBytesMax?: number | undefined;
-  /** Of the peer's folder, bytes: old blobs go earlier. */
+  /** The size limit of the data directory, in bytes; old blobs are pruned earlier to meet it. */
   readonly diskBytesMax?: number | undefined;
   readonly upBytesPerSecond?: number | undefined;
   readonly downBytesPerSecond?: number | undefined;
   /** The peer trains in these hours only. */
   readonly hours?: Hours | undefined;
-  /** Whether the peer trains only while other programs have next to nothing to do. */
+  /** Whether the peer trains only while the machine is otherwise idle. */
   readonly whenIdle?: boolean | undefined;
   /** Whether the peer also trains while the machine runs on its battery. */
   readonly onBattery?: boolean | undefined;
@@ -28,16 +31,17 @@ export interface UnenforcedLimit {
   readonly cause: string;
 }
 
+/** The resource limits and pause that a peer's owner has set. */
 export interface OwnersWish {
   readonly limits: PeerLimits;
-  /** Whether the owner has told the peer to train nothing until told otherwise. */
+  /** Whether the owner has paused training. */
   readonly paused: boolean;
 }
 
-/** What an owner changes: `null` takes a limit back, and what is absent stays. */
+/** An update of resource limits: `null` removes a limit, and an absent key keeps it. */
 export type LimitsChange = { readonly [Limit in keyof PeerLimits]: PeerLimits[Limit] | null };
 
-/** Why a peer trains nothing at the moment. It follows the run, votes and serves all the same. */
+/** Why training is paused; the peer still follows the run, votes and serves blobs. */
 export interface Rest {
   readonly reason:
     | 'paused'

@@ -28,7 +28,7 @@ export interface JoinPlan {
   readonly review: DataReview;
   /** The choice of the request, or else the saved one. */
   readonly memorize?: boolean | undefined;
-  /** Likewise the guarantee. */
+  /** The requested differential privacy guarantee, or else the saved one. */
   readonly privacy?: PeerConfig['privacy'];
   /** Columns that are not learned, and data that differential privacy protects already. */
   readonly warnings?: readonly string[];

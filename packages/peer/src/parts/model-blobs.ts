@@ -3,7 +3,7 @@ import type { Catalog } from '@murmuration/parts';
 import type { Trunk } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 
-/** What a trunk has beside its settings. */
+/** Returns the CIDs of a trunk's graph, weights and tokenizer. */
 export const trunkFilesOf = ({ run: { model, initial, data } }: Trunk): readonly Cid[] =>
   [model.graph, initial.tensors, model.frozen?.tensors, tokenizerFileOf(data)?.file].filter(
     (cid) => cid !== undefined,

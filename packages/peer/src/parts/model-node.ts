@@ -39,7 +39,7 @@ export interface ModelNodeInit extends KeeperInit {
 
 const keepersSetting = 'keepers';
 
-/** The neighbours of the directory's keeper, as it saw them last. */
+/** Returns the other keepers that were last connected to this one. */
 export const savedKeepers = ({ store }: Catalog): readonly Omit<KnownKeeper, 'offers'>[] =>
   getJson(store, keepersSetting) ?? [];
 

@@ -17,7 +17,10 @@ import { readPolicy } from '../policy/policy.ts';
 import type { PeerScope, ProcessAttachment, RunAttachment, RunScope } from '../running/attachment.ts';
 import { ModelNode } from './model-node.ts';
 
-/** An allowlist or a policy says whom the directory talks to, so there only `murmur part` enters the model's network. */
+/**
+ * Whether a peer may connect to the network of a model with parts automatically; with an allowlist or a policy, only
+ * `murmur part` connects.
+ */
 export const mayEnterUnasked = ({
   directory,
   allow,

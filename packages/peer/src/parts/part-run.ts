@@ -11,7 +11,10 @@ import type { Trunk } from '@murmuration/protocol';
 import { hashBytes } from '@murmuration/store';
 import { draftRun, type RunDraft, type RunOptions } from '../create-run.ts';
 
-/** `options.model` has the trunk's graph and tokenizer, and no weights but the part's, if it is not new. Throws `RunConfigError`. */
+/**
+ * Drafts a run that trains a part on `trunk`. `options.model` contains the trunk's graph and tokenizer, and only the
+ * part's weights (none for a new part). Throws `RunConfigError`.
+ */
 export function draftPartRun(trunk: Trunk, options: RunOptions): RunDraft {
   const { model, initial } = trunk.run;
   const draft = draftRun(options);

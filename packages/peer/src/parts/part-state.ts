@@ -37,7 +37,7 @@ function noPartsInWords(directory: string, run: RunConfig | undefined): string {
   );
 }
 
-/** `run`: that of the directory, if it has one. */
+/** Creates the `no-parts` error for a data directory; `run` is the directory's run, if any. */
 export const noParts = (directory: string, run: RunConfig | undefined): PartsError =>
   new PartsError(noPartsInWords(directory, run), { code: 'no-parts', directory });
 

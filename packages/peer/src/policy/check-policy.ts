@@ -22,7 +22,10 @@ function forbidden({ path, values, lineOf }: Policy, key: PolicyKey, problem: st
   });
 }
 
-/** Throws `PeerError` `forbidden` where a folder's policy does not allow that way out, `bad-policy` for a broken one. */
+/**
+ * Throws `PeerError` `forbidden` if the data directory's policy does not allow this egress channel, and `bad-policy`
+ * for an invalid policy.
+ */
 export function checkWay(directory: string, way: Way): void {
   const policy = readPolicy(directory);
   const { ways } = policy?.values ?? {};
@@ -134,19 +137,19 @@ export function checkLimits(policy: Policy, { hours, upBytesPerSecond }: LimitsC
     throw forbidden(policy, 'megabytes_a_day', `the upload rate would exceed ${Math.floor(up / 1_000)} kB/s`);
 }
 
-/** What `checkPeer` says by the policy of a folder. Throws `PeerError` `bad-policy`, too. */
+/** Checks a peer's settings against the data directory's policy. Throws `PeerError` `forbidden`, `bad-policy`. */
 export function checkPeerIn(directory: string, peer: Parameters<typeof checkPeer>[1]): void {
   const policy = readPolicy(directory);
   if (policy) checkPeer(policy, peer);
 }
 
-/** What `checkLimits` says by it. */
+/** Throws `PeerError` `forbidden` if a change of limits violates the policy, and `bad-policy` for an invalid policy. */
 export function checkLimitsIn(directory: string, change: LimitsChange): void {
   const policy = readPolicy(directory);
   if (policy) checkLimits(policy, change);
 }
 
-/** What a folder's policy says of a run that is founded there. Throws `PeerError` `forbidden` | `bad-policy`. */
+/** Checks a new run against the data directory's policy. Throws `PeerError` `forbidden`, `bad-policy`. */
 export function checkRunIn(directory: string, run: RunConfig, graph: Uint8Array): void {
   const policy = readPolicy(directory);
   if (policy) checkRun(policy, run, graph);

@@ -5,10 +5,14 @@ import { PrivacyError, parseGuarantee } from '@murmuration/privacy';
 import * as z from 'zod';
 import type { PeerLimits } from '../limits/peer-limits.ts';
 
-/** Ways on which something can leave: `train` is to take part in a run, `serve` to answer other machines, `sums` secure aggregation. */
+/**
+ * Egress channels that a policy can allow: `train` is participation in a run, and `serve` is inference for other
+ * machines. `Way` adds `sums`, for secure aggregation.
+ */
 export const ways = ['train', 'serve', 'export', 'backup'] as const;
 /** With the masked gradients and statistics of a run with `sites`. */
 export const allWays = [...ways, 'sums'] as const;
+/** An egress channel that a policy can allow. */
 export type Way = (typeof allWays)[number];
 
 /** Text that a function reads without complaint, as what it gives. */
@@ -54,20 +58,22 @@ export const policySchema = z.strictObject({
   ways: listOf(z.enum(allWays), `expected a list of ${allWays.join(', ')}`),
 });
 
+/** A key of `policy.toml`. */
 export type PolicyKey = keyof z.infer<typeof policySchema>;
+/** The parsed values of `policy.toml`; an absent key restricts nothing. */
 export type PolicyValues = { readonly [Key in PolicyKey]?: z.infer<typeof policySchema>[Key] | undefined };
 
 export const policyKeys: readonly PolicyKey[] = Object.keys(policySchema.shape) as PolicyKey[];
 
 const daySeconds = 86_400;
 
-/** What a policy restricts that peers have limits for. Bytes of a day become the rate that makes them. */
+/** Converts a policy to resource limits; the daily upload limit becomes a constant rate in bytes per second. */
 export const limitsOfPolicy = ({ hours, megabytes_a_day: megabytes }: PolicyValues): PeerLimits => ({
   ...(hours && { hours: { from: hours[0], to: hours[1] } }),
   ...(megabytes !== undefined && { upBytesPerSecond: (1e6 * megabytes) / daySeconds }),
 });
 
-/** A policy with everything that one can have, for people to begin with. */
+/** A commented `policy.toml` template with every key. */
 export const examplePolicy = `# Policy for this peer. Save it as policy.toml in the data directory.
 # Anyone who can write this file can approve runs. An omitted key restricts nothing.
 

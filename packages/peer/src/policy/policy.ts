@@ -11,7 +11,7 @@ import { PeerError } from '../errors.ts';
 import { misnamedPolicy } from './misnamed-policy.ts';
 import { type PolicyKey, type PolicyValues, policyKeys, policySchema } from './policy-keys.ts';
 
-/** A policy, and where it says what. */
+/** A parsed `policy.toml`, with the source line of each key. */
 export interface Policy {
   readonly path: string;
   /** Of the file's text. */
@@ -134,5 +134,5 @@ export class PolicyFile {
   }
 }
 
-/** What a folder's policy says now; `undefined` where there is none. Throws `PeerError` `bad-policy`. */
+/** Reads a data directory's policy; `undefined` if it has none. Throws `PeerError` `bad-policy`. */
 export const readPolicy = (directory: string): Policy | undefined => new PolicyFile(directory).read();

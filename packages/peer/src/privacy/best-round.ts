@@ -2,7 +2,10 @@ import { readStore } from '@murmuration/store/internal';
 import { PeerError } from '../errors.ts';
 import { savedConfig } from '../peer-config.ts';
 
-/** Throws `PeerError` `no-best` for a peer with differential privacy: which round is its best must not leave. */
+/**
+ * Throws `PeerError` `no-best` for a peer with differential privacy, because the choice of the best round would leak
+ * its validation data.
+ */
 export function checkBestMayLeave(directory: string): void {
   const { privacy } = readStore(directory, savedConfig);
   if (privacy)

@@ -19,7 +19,10 @@ async function privateRunIn(directory: string) {
   });
 }
 
-/** For the ways on which a model leaves at any moment. Throws `PeerError` `data-protected`. */
+/**
+ * Checks that the model may be exported or served. Throws `PeerError` `data-protected` if it has a local part trained
+ * with differential privacy.
+ */
 export async function checkLocalPartMayLeave(directory: string): Promise<void> {
   if (await privateRunIn(directory))
     throw new PeerError(
@@ -29,7 +32,10 @@ export async function checkLocalPartMayLeave(directory: string): Promise<void> {
     );
 }
 
-/** For a part that begins with the local one. Throws `PeerError` `data-protected`. */
+/**
+ * Checks that the local part can initialize a new part. Throws `PeerError` `data-protected` if it may contain steps
+ * not yet charged to the privacy budget.
+ */
 export async function checkLocalPartIsCharged(directory: string): Promise<void> {
   const runId = await privateRunIn(directory);
   if (runId && (processUsing(directory) !== undefined || checkpointSteps(join(directory, 'engine'), runId)))

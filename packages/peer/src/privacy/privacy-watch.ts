@@ -6,16 +6,16 @@ import type { Guarantee } from '@murmuration/privacy';
 import type { PrivacyClaim } from '@murmuration/protocol';
 import type { TrainProgress } from '@murmuration/training';
 
-/** What a peer promises to the people in its data, and how much of that is used up. */
+/** A peer's differential privacy guarantee and the budget spent so far. */
 export interface PrivacyStatus {
   readonly guarantee: Guarantee;
-  /** ε of all that was given away so far. */
+  /** The ε spent so far. */
   readonly spent: number;
   /** How many more rounds it can train, about. */
   readonly roundsLeft: number;
-  /** Whether its contributions say what it promises: those of most runs do not. */
+  /** Whether its contributions declare the guarantee; in most runs they do not. */
   readonly isClaimed: boolean;
-  /** Steps that this peer has trained without noise: whoever gets their deltas is promised nothing. Absent if none. */
+  /** Steps trained without differential privacy, which the guarantee does not cover; absent if none. */
   readonly stepsWithoutNoise?: number;
 }
 

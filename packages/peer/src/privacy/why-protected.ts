@@ -16,7 +16,10 @@ export function whyPolicyProtects(directory: string): string | undefined {
 const inWords = (found: ProtectedPath | undefined): string | undefined =>
   found && `${found.copy ?? found.path} is protected by differential privacy`;
 
-/** The same for files that some peer on this machine has trained on with differential privacy. */
+/**
+ * Explains why files are protected, if a peer on this machine has trained on them with differential privacy; otherwise
+ * `undefined`.
+ */
 export function whyBudgetProtects(paths: readonly string[]): string | undefined {
   return inWords(protectedPathIn(privacyLedger(), paths));
 }

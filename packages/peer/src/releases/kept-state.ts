@@ -4,9 +4,9 @@ import { PeerError } from '../errors.ts';
 import { type OfferedState, partState } from '../parts/part-state.ts';
 import { releasesIn } from './stored-releases.ts';
 
-/** Which state of the common model is meant; the newest unless one of these is. */
+/** Selects a version of the shared model; the latest certified round by default. */
 export interface StateChoice {
-  /** The best round so far on the held-out data of the folder's peer. */
+  /** The round with this peer's lowest validation loss so far. */
   readonly best?: boolean | undefined;
   /** This certified round instead of the newest; 0 is the initial model. */
   readonly round?: number | undefined;
@@ -16,7 +16,7 @@ export interface StateChoice {
   readonly modelPart?: string | undefined;
 }
 
-/** θ after a round, as a file. */
+/** A file with the shared model's parameters after a round. */
 export interface KeptState {
   readonly round: number;
   readonly block: Cid;
@@ -37,7 +37,10 @@ function releasedState(store: Store, run: RunConfig): KeptState {
   throw new PeerError(`${store.directory}: ${why}`, { code: 'no-release', directory: store.directory });
 }
 
-/** The state that is chosen, unless that is the newest. Throws `PeerError` `no-best`, `no-release`, and `PartsError`. */
+/**
+ * Returns the stored parameters that a `StateChoice` selects by `best`, `release` or `modelPart`; `undefined` for the
+ * latest round. Throws `PeerError` `no-best`, `no-release`, and `PartsError`.
+ */
 export function keptState(
   store: Store,
   run: RunConfig,

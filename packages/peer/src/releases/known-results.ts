@@ -8,13 +8,14 @@ import { getJson, putJson } from '../json-settings.ts';
 const setting = 'agreed-results';
 const ownSetting = 'own-results';
 
-/** What the folder's peer has measured last. */
+/** Returns this peer's own latest results on the run's evaluation sets. */
 export const ownResults = (store: Pick<Store, 'getSetting'>): AgreedResults | undefined =>
   getJson(store, ownSetting);
 
 export const putOwnResults = (store: Pick<Store, 'putSetting'>, results: AgreedResults): void =>
   putJson(store, ownSetting, results);
 
+/** The agreed and pending evaluation results that a peer has saved. */
 export interface KnownResults {
   /** Oldest first. */
   readonly agreed: readonly AgreedResults[];

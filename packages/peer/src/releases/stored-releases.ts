@@ -9,7 +9,7 @@ const setting = 'releases';
 
 type ReadStore = Pick<Store, 'getSetting' | 'directory' | 'entries'>;
 
-/** All that a folder knows, whose peer may be running. */
+/** Loads the release statements that a peer has received or signed. The peer may be running. */
 export function loadReleases(store: Omit<ReadStore, 'entries'>, run: RunConfig): ReleasedStates {
   const releases = new ReleasedStates({ run, runId: runIdOf(run), verify: verifySignature });
   const heard = store.getSetting(setting);
@@ -32,7 +32,7 @@ export function isInLedger(store: ReadStore, run: RunConfig, release: ReleasedSt
   return round.id === block && round.tensors === tensors && (!found || areNear(values, found.values));
 }
 
-/** The states that founders release and that the ledger of the folder has, the newest first. */
+/** Returns the releases whose rounds are in the stored ledger, newest first. */
 export const releasesIn = (store: ReadStore, run: RunConfig): readonly ReleasedState[] =>
   run.evaluation
     ? loadReleases(store, run)

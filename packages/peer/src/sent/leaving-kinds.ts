@@ -6,7 +6,7 @@
  * Fields of lists have the list's name before them, and statements inside of others are kinds of their own.
  */
 
-/** What a field is, seen from the data. */
+/** Describes each way in which an outgoing field can depend on the training data. */
 export const safeties = {
   unrelated: 'independent of the training data: keys, names, addresses, heights, clocks, settings',
   public: 'derived from what every peer of the run already has',
@@ -15,17 +15,18 @@ export const safeties = {
   unprotected: 'depends on the training data, and is not protected by noise',
 } as const;
 
+/** How an outgoing field depends on the training data: a key of `safeties`. */
 export type Safety = keyof typeof safeties;
 
 /** One kind of data that leaves a peer. */
 export interface Leaving {
   /** In plain words. */
   readonly what: string;
-  /** Whether each has a line in the book, under its hash; all others are summed by the hour. */
+  /** Whether the egress log has one entry per message, by hash, instead of hourly totals. */
   readonly hasLines: boolean;
   /** Names of fields, separated by spaces. */
   readonly fields: { readonly [safety in Safety]?: string };
-  /** What else there is to say of a field, such as when it depends on the data. */
+  /** Notes by field, such as when it depends on the data. */
   readonly notes?: Readonly<Record<string, string>>;
 }
 
@@ -411,7 +412,7 @@ export const leavingKinds = {
 
 export type LeavingKind = keyof typeof leavingKinds;
 
-/** What can leave beside the peer's connections, or be seen of them. The book does not have it. */
+/** Disclosures that the egress log does not record: traffic metadata, and channels other than peer connections. */
 export const leavingElsewhere = {
   conduct: {
     what: 'traffic metadata, visible without reading a message',

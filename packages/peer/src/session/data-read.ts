@@ -5,7 +5,7 @@ import { getJson, putJson } from '../json-settings.ts';
 
 const setting = 'data-read';
 
-/** Of text, with its validation split. */
+/** The size of a peer's text data, including the validation split. */
 export interface DataRead {
   readonly files: number;
   readonly bytes: number;
@@ -19,7 +19,7 @@ export interface DataRead {
   readonly fromStep: number;
 }
 
-/** Absent before the peer has read text. */
+/** Returns the size of the text data that the peer last read; `undefined` before it has read any. */
 export const dataRead = (store: Pick<Store, 'getSetting'>): DataRead | undefined => getJson(store, setting);
 
 export function noteDataRead(

@@ -109,7 +109,10 @@ function deltasUntilBelow(recent: readonly number[], kept: number, sumMax: numbe
   return staying < 0 ? 0 : kept - staying;
 }
 
-/** Inner steps that the folder's peer makes at least before it stops improving; 0 once it has, absent where unknown. */
+/**
+ * Returns the minimum number of inner steps before the peer counts as converged; 0 once it has, `undefined` if
+ * unknown.
+ */
 export const stepsLeftMin = (store: Pick<Store, 'getSetting'>): number | undefined =>
   getJson<Progress>(store, setting)?.stepsLeftMin;
 

@@ -7,8 +7,9 @@ import { type MeasuredRound, measuredCurve } from '../measured-rounds.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { keptReports, type MetricsReport } from './measured-metrics.ts';
 
+/** The display name and path of a local evaluation set. */
 export interface EvaluationSet {
-  /** The last part of its path, or more of it where another set ends alike. */
+  /** The shortest unique suffix of its path. */
   readonly name: string;
   readonly path: string;
 }

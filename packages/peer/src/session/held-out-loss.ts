@@ -48,7 +48,7 @@ import { validationBytes } from './validation-size.ts';
 
 const sizeSetting = 'held-out-bytes';
 
-/** How much is measured each time; 0 before that was chosen. */
+/** Returns the bytes of data used for each periodic evaluation; 0 until that size is chosen. */
 export const measuredBytes = (store: Pick<Store, 'getSetting'>): number =>
   Math.max(0, getJson<number>(store, sizeSetting) ?? 0);
 

@@ -5,7 +5,7 @@ import { fromString as bytesOf } from 'uint8arrays/from-string';
 import type { PeerConfig } from '../peer-config.ts';
 import { type MetricsReport, reportOf } from './measured-metrics.ts';
 
-/** What a model is measured on, and how much of it. */
+/** The data to evaluate on, and their size limit. */
 export interface MeasuredSamples {
   /** What the peer trains on, and which text of it is read. */
   readonly config: Pick<PeerConfig, 'data' | keyof TextSettings>;
@@ -14,7 +14,7 @@ export interface MeasuredSamples {
   readonly bytesMax: number;
 }
 
-/** A loss, of text in nats per byte, and the name of the samples: it is the same only for the same ones. */
+/** A loss, in nats per byte for text, with a fingerprint of the evaluated samples. */
 export interface MeasuredLoss {
   readonly loss: number;
   readonly sample: number;
@@ -30,7 +30,7 @@ export interface MeasuredLoss {
 const nameOfSample = (facts: readonly (string | number | undefined)[]): number =>
   Buffer.from(hashBytes(bytesOf(JSON.stringify(facts)))).readUIntBE(0, 6);
 
-/** Measures the certified parameters, the local ones or the run's first. Throws as `Engine.evaluate`. */
+/** Computes the loss of the certified, local or initial parameters. Throws as `Engine.evaluate`. */
 export async function measureLoss(
   engine: Pick<Engine, 'evaluate'>,
   { config, set, bytesMax }: MeasuredSamples,

@@ -13,7 +13,7 @@ export interface MetricsReport extends Pick<Evaluation, MetricKind | 'recall'> {
   readonly samples?: number;
 }
 
-/** `undefined` for other models. It is small enough to be part of each status. */
+/** Extracts an evaluation's task metrics, compact enough for every status; `undefined` if it has none. */
 export function reportOf(evaluation: Evaluation): MetricsReport | undefined {
   const { classification, recall, measured } = evaluation;
   const kind = metricKindOf(evaluation);
@@ -25,7 +25,7 @@ export function reportOf(evaluation: Evaluation): MetricsReport | undefined {
   return { samples, classification: { ...classification, ...empty } };
 }
 
-/** The report of one round. */
+/** The evaluation metrics of one round. */
 export interface RoundReport extends MetricsReport {
   readonly round: number;
 }

@@ -4,16 +4,16 @@ import { meanLoss, type Report, saidLoss } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import type { TimeUse } from '@murmuration/training';
 
-/** A round as this peer saw it. */
+/** The token count and training losses that this peer recorded for a round. */
 export interface RoundMetrics {
   readonly round: number;
-  /** When the peer heard that it is certified. */
+  /** When this peer recorded the round as certified. */
   readonly timeMs: number;
   /** Of all contributions. */
   readonly tokens: number;
-  /** The mean training loss of those of its peers that say it: of text in nats per byte. */
+  /** The mean training loss over the peers that report one; in nats per byte for text. */
   readonly meanLoss: number | undefined;
-  /** Of this peer's contribution, if it has one and says it: nats per byte of text. */
+  /** This peer's training loss, if it contributed and reported one; in nats per byte for text. */
   readonly loss: number | undefined;
 }
 
@@ -38,8 +38,8 @@ export function putRoundMetrics(
 }
 
 /**
- * All rounds from `from` on, as far as they were noted, the oldest first. A peer that slept hears of those of its absence
- * when it returns.
+ * Returns the recorded metrics from round `from` on, oldest first. A peer records the rounds that it missed when it
+ * catches up.
  */
 export function roundMetrics(store: Pick<Store, 'metrics'>, from = 0): readonly RoundMetrics[] {
   const valuesOf = (name: string): ReadonlyMap<number, number> =>
@@ -66,6 +66,6 @@ export class RoundTiming {
   }
 }
 
-/** From `from` on: the first round after each start, and those with which the peer caught up. */
+/** Returns the rounds from `from` on without a meaningful duration: the first after each start, and catch-up rounds. */
 export const untimedRounds = (store: Pick<Store, 'metrics'>, from: number): ReadonlySet<number> =>
   new Set(store.metrics('untimed', from).map(({ height }) => height));

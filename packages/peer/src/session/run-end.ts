@@ -8,7 +8,7 @@ import { getJson, putJson } from '../json-settings.ts';
 
 const setting = 'run-end';
 
-/** What a folder's peer knew last of its run's end. */
+/** A run's last round and the pending requests to change it, as a peer saved them. */
 export interface KnownEnd {
   /** The run's last round. */
   readonly rounds: number;
@@ -19,7 +19,7 @@ export interface KnownEnd {
   readonly wanted: readonly { readonly founder: PeerId; readonly rounds: number }[];
 }
 
-/** The run's end as a peer has saved it, or else as the run began. */
+/** Returns the run's last round as the peer saved it, or else as first configured. */
 export const knownEnd = (store: Pick<Store, 'getSetting'>, run: RunConfig): KnownEnd =>
   getJson(store, setting) ?? {
     rounds: run.rounds,
@@ -55,7 +55,7 @@ export function endWithoutProgress(
   return rounds < end.rounds ? rounds : undefined;
 }
 
-/** What the owner wants: the last round, in place of the end with this number. */
+/** A founder's request for a new last round; `number` is the `KnownEnd.number` that it replaces. */
 export interface WantedEnd {
   readonly rounds: number;
   readonly number: number;

@@ -2,7 +2,7 @@ import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import type { EngineInit } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 
-/** Where the engine finds what the run has from files: weights and tokenizer. */
+/** Returns the paths of a run's weight and tokenizer files, for the engine. */
 export function runFiles(
   { initial, model, data, follows }: RunConfig,
   store: Pick<Store, 'blobPath'>,

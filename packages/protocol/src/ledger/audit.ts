@@ -42,7 +42,7 @@ export interface AuditComponents {
   verify(signer: PeerId, bytes: Uint8Array, signature: Uint8Array): boolean;
 }
 
-/** A block that does not follow from what came before. */
+/** The height of an invalid block, and why it is invalid. */
 export interface LedgerFault {
   readonly height: number;
   readonly reason: string;
@@ -108,9 +108,9 @@ export interface Audit {
   readonly uncovered: number;
 }
 
-/** An opening that the chain went on by: its epoch had stalled, and these signed for whom they list. */
+/** A recovery statement that reopened a stalled run, with its signers and the members that it lists. */
 export interface AuditedOpening {
-  /** Of the block that it goes on from. */
+  /** The height of the block from which the run continues. */
   readonly height: number;
   readonly authority: OpeningAuthority;
   readonly listed: readonly PeerId[];

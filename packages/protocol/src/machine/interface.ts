@@ -14,6 +14,7 @@ import type { Evaluations } from '../ledger/evaluations.ts';
 import type { RunEnd } from '../state.ts';
 import type { Report } from './report.ts';
 
+/** A peer's role: a member can vote, a guest trains without a vote, and an observer only follows the run. */
 export type Role = 'member' | 'guest' | 'observer';
 
 export type Verdict = 'accept' | 'ignore' | 'reject';

@@ -41,6 +41,7 @@ export interface InvitationTerms {
   readonly uses: number;
 }
 
+/** The role that an invitation grants: a member can vote, a guest cannot. */
 export type InvitedRole = 'member' | 'guest';
 
 export interface Invitation extends Omit<InvitationTerms, 'runId'> {

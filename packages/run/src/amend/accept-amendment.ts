@@ -4,13 +4,14 @@ import type { AmendmentPlan } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
+/** The options of `acceptAmendment`. */
 export interface AcceptOptions {
-  /** Its peer may be running, and then moves at once. */
+  /** The data directory; a running peer moves to the successor run immediately. */
   readonly directory: string;
   confirm(plan: AmendmentPlan): Promise<boolean>;
 }
 
-/** Gives the owner's consent to the amendment that a peer waits at. Throws `RunError` `bad-option`, `not-confirmed`. */
+/** Records the owner's consent to a peer's pending amendment. Throws `RunError` `bad-option`, `not-confirmed`. */
 export async function acceptAmendment({ directory, confirm }: AcceptOptions): Promise<AmendmentPlan> {
   const { lastStatus } = await import('@murmuration/peer');
   const { noteAmendment } = await import('@murmuration/peer/internal');

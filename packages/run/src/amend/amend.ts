@@ -42,17 +42,19 @@ import { type AmendmentWish, newAmendment, readAmendment } from './draft-amendme
 import { type Head, isRunning, newestFork, withHeldHead } from './held-head.ts';
 import { reviewOf } from './review.ts';
 
+/** The options of `amend`. */
 export interface AmendOptions extends AmendmentWish {
-  /** Folder of a founder; its peer may be running. */
+  /** A founder's data directory. The peer may be running. */
   readonly directory: string;
-  /** What another founder has approved, in place of changes. */
+  /** Another founder's signed amendment to countersign, instead of new changes. */
   readonly statement?: string;
   /** Files of spare keys that complete the quorum. */
   readonly spares?: readonly string[];
-  /** Asks before anything is signed. */
+  /** Called before signing; `false` cancels. */
   confirm(plan: AmendmentPlan): Promise<boolean>;
 }
 
+/** An amendment with the signatures collected so far. */
 export interface SignedAmendment extends AmendmentPlan {
   /** For the next founder. It contains the new secret. */
   readonly statement: string;

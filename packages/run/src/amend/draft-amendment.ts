@@ -22,7 +22,7 @@ import { type AmendedSettings, amendedSettings } from './amended-settings.ts';
 export interface AmendmentWish extends AmendedSettings {
   /** Rolls the model back to this round. */
   readonly fromRound?: number;
-  /** Peers to exclude, by their ids or the ends of them. Founders and spare keys among them lose their role. */
+  /** Peers to exclude, by id or id suffix. Founders and spare keys among them lose their role. */
   readonly without?: readonly string[];
   /** All earlier links stop working. */
   readonly newSecret?: boolean;

@@ -3,6 +3,7 @@ import type { PeerId, RunConfig } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base/internal';
 import { differencesOf, type SettingChange } from '@murmuration/protocol/internal';
 
+/** The effects of an amendment: changed settings, roll-back, exclusions and a new secret. */
 export interface AmendmentPlan {
   /** The amendment's own round number. Rounds from there on are the successor's. */
   readonly round: number;
@@ -19,7 +20,7 @@ export interface AmendmentPlan {
   readonly outdated?: readonly { readonly peer: PeerId; readonly version: string }[];
   /** About the round in which privacy budgets are spent, if the amendment adds steps that they do not cover. */
   readonly budgetEnd?: number;
-  /** What was asked for, and is not in `changes`. */
+  /** Describes a requested change that is not in `changes`. */
   readonly warning?: string;
 }
 

@@ -8,16 +8,16 @@ import {
   type Testimony,
 } from '@murmuration/protocol';
 
-/** A contribution, with what its block made of it. */
+/** A contribution with its aggregation weight and clipping factor. */
 export interface ContributionLine extends Omit<Contribution, 'loss' | 'testimony'> {
   /** As its author reports it; `null` if it does not, as with differential privacy. */
   readonly loss: number | null;
   readonly isMember: boolean;
   readonly weight: number;
-  /** Its weight as a part of the weight of all in its round. */
+  /** Its fraction of the round's total weight. */
   readonly share: number;
   readonly clip: number;
-  /** What members' scores say of its author; absent before the first ones. */
+  /** The members' scores for its author; absent before the first scores. */
   readonly judged?: Omit<JudgedAuthor, 'peer'>;
   readonly testimony?: SaidTestimony;
 }
@@ -41,15 +41,15 @@ const saidIn = ({ scores, ...said }: Testimony): SaidTestimony => ({
   },
 });
 
-/** What one peer did in the rounds that were added up. */
+/** One peer's contribution totals over the selected rounds. */
 export interface PeerSummary {
   readonly peer: PeerId;
-  /** Rounds with a contribution of it, the first and the last of them. */
+  /** The number of rounds that it contributed to, from round `first` to round `last`. */
   readonly rounds: number;
   readonly first: number;
   readonly last: number;
   readonly tokens: number;
-  /** Of the tokens of all. */
+  /** Its fraction of all peers' tokens. */
   readonly tokensShare: number;
   /** Mean share of the weight, over the rounds that it was in. */
   readonly weight: number;

@@ -3,8 +3,8 @@ import { runOf } from '../run-of.ts';
 import type { RunEvaluations } from './evaluations-of.ts';
 
 /**
- * What members found on the evaluation sets of a folder's run, and what founders released; `undefined` for a run that
- * evaluates nothing. Its peer may be running. Throws `RunError` `no-store` for a folder without a run.
+ * Returns a run's evaluation results and releases; `undefined` if it has no evaluation sets. The peer may be running.
+ * Throws `RunError` `no-store` if the directory has no run.
  */
 export async function evaluationsIn(directory: string): Promise<RunEvaluations | undefined> {
   const { evaluationsOf } = await import('./evaluations-of.ts');

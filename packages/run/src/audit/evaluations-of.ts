@@ -4,16 +4,17 @@ import { knownResults, lastStatus, releasesIn } from '@murmuration/peer';
 import { holdOf, type NamedResult, nameResults, quorumOf } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 
-/** What members agreed on about the state after a round. */
+/** The evaluation results that members agreed on for a round. */
 export interface EvaluatedRound {
   readonly round: number;
   readonly results: readonly NamedResult[];
 }
 
+/** A round that founders have signed as a release, with its evaluation results. */
 export interface ReleasedRound extends EvaluatedRound {
   readonly signers: readonly {
     readonly founder: PeerId;
-    /** What founders found when they looked at results beyond a limit; may be empty, as `note`. */
+    /** The founder's review of results beyond a limit; may be empty, like `note`. */
     readonly reviewed: string;
     readonly note: string;
     /** By the founder's clock. */
@@ -21,22 +22,22 @@ export interface ReleasedRound extends EvaluatedRound {
   }[];
   /** Whether members agreed on the results. Those of a run's last state are the founders' own. */
   readonly isAgreed: boolean;
-  /** Founders that it takes, and whether so many have signed. */
+  /** The number of founder signatures required for `isValid`. */
   readonly needed: number;
   readonly isValid: boolean;
 }
 
+/** A run's evaluation results and releases. */
 export interface RunEvaluations {
   /** Rounds from one measurement to the next. */
   readonly every: number;
   /** The newest that a quorum agreed on; `null` before the first. */
   readonly newest: EvaluatedRound | null;
   /**
-   * Results beyond a limit: no state is released until later ones are within it, or founders have looked and released this
-   * one all the same.
+   * Results beyond a limit; they block releases until later results pass, or founders review and release this round.
    */
   readonly held: { readonly round: number; readonly beyond: readonly NamedResult[] } | null;
-  /** A later state on which members do not agree yet: how many have measured it, and how many it takes. */
+  /** A later round without agreed results: how many members have evaluated it, and how many are required. */
   readonly waiting: { readonly round: number; readonly measured: number; readonly needed: number } | null;
   /** The newest first. */
   readonly releases: readonly ReleasedRound[];
@@ -73,7 +74,7 @@ export function evaluationsOf(
   };
 }
 
-/** What can be said of the state after a round. */
+/** The evaluation results and release status of a round's model. */
 export interface StateEvaluation {
   /** Its results, those of its release if there is one; or those of the last evaluated state before it. */
   readonly evaluated: EvaluatedRound | null;

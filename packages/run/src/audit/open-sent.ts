@@ -19,42 +19,44 @@ import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
-/** The values that a delta has for one tensor. */
+/** A summary of a delta's values for one tensor. */
 export interface DeltaTensor {
   readonly name: string;
   readonly shape: readonly number[];
-  /** Of so many values of the tensor, so many are said. */
+  /** The tensor's element count; `values` is how many of them the delta contains. */
   readonly length: number;
   readonly values: number;
-  /** The largest change, without its sign. */
+  /** The largest absolute change. */
   readonly largest: number;
 }
 
+/** A summary of a decoded delta. */
 export interface OpenedDelta {
   /** What work is counted in. */
   readonly unit: 'tokens' | 'samples';
   readonly author: PeerId;
   readonly bytes: number;
   readonly bits: number;
-  /** Values said, and parameters of the model. */
+  /** The number of values in the delta; `parameters` is the number in the model. */
   readonly values: number;
   readonly parameters: number;
   /** Second moments of the author's gradients. */
   readonly moments: number;
   /** Running means and variances of batch normalization; absent if the delta has none. */
   readonly statistics?: number;
-  /** Only tensors of which something is said. */
+  /** Only the tensors for which the delta contains values. */
   readonly tensors: readonly DeltaTensor[];
-  /** What its author announced, and the round that took it, if one has. */
+  /** The author's announcement; `round` is the round that included it, if any. */
   readonly announced: Contribution | undefined;
   readonly round: number | undefined;
 }
 
+/** An item's entries in the egress log and, for a delta, its decoded summary. */
 export interface OpenedThing {
   readonly name: Cid;
-  /** How it left: announced, sent; none where it never did. */
+  /** Its egress log entries; empty if it was never sent. */
   readonly lines: readonly SentLine[];
-  /** Absent for all that is no delta, and for a delta that is no longer kept here. */
+  /** Absent unless the item is a delta that is still stored. */
   readonly delta: OpenedDelta | undefined;
 }
 
@@ -140,8 +142,8 @@ async function openDelta(
 }
 
 /**
- * Opens what left the peer of a folder under this hash, of which a part is enough. Throws `RunError` `bad-hash` where that
- * is none, or several.
+ * Looks up an item in the egress log by its full or partial hash, and decodes it if it is a stored delta. Throws
+ * `RunError` `bad-hash` unless exactly one item matches.
  */
 export async function openSent(directory: string, hash: string): Promise<OpenedThing> {
   return readStore(directory, async (store) => {

@@ -48,15 +48,18 @@ function readProofFile(file: string): Uint8Array {
 const components = { hash: hashBytes, verify: verifySignature };
 
 /**
- * Reads a proof file and checks it; whoever asks compares its `runId` with that of the run. Throws `RunError`
- * `bad-file`, and `ProtocolError` for a proof that does not hold.
+ * Verifies a proof file from `proveShare`; the caller must compare the returned `runId` with the expected one. Throws
+ * `RunError` `bad-file`, and `ProtocolError` for an invalid proof.
  */
 export async function checkProofFile(file: string): Promise<ProvenShare> {
   const share = checkShareProof(readProofFile(file), components);
   return { ...share, stateRoot: textOf(share.stateRoot, 'base16') };
 }
 
-/** The same for an edition of a model with parts; nothing for a file of another kind. */
+/**
+ * Verifies the edition file of a model with parts; returns `undefined` for any other kind of file. Throws `RunError`
+ * `bad-file`, and `ProtocolError` for an invalid edition.
+ */
 export function checkEditionFile(file: string): CheckedEdition | undefined {
   const bytes = readProofFile(file);
   return isEdition(bytes) ? checkEdition(bytes, components) : undefined;

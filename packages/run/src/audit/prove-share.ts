@@ -4,18 +4,19 @@ import { LedgerProver } from '@murmuration/protocol/internal';
 import { hashBytes } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 
+/** The options of `proveShare`. */
 export interface ProveOptions {
-  /** Folder with the run's ledger; its peer may be running. */
+  /** The data directory. The peer may be running. */
   readonly directory: string;
-  /** Whose share. */
+  /** The id of the peer whose share is proven. */
   readonly peer: string;
   /** Called with each block that was read, and the newest one there is. */
   onProgress?(height: number, newest: number | undefined): void;
 }
 
 /**
- * Makes the bytes of a proof file. Throws `RunError` `bad-ledger` for a ledger that begins at a checkpoint or has a
- * block that does not follow.
+ * Creates a proof of a peer's share of the certified tokens, for `writeProofFile`. Throws `RunError` `bad-ledger` if
+ * the ledger begins at a trusted block or contains an invalid block.
  */
 export async function proveShare({ directory, peer, onProgress }: ProveOptions): Promise<Uint8Array> {
   publicKeyOf(peer);

@@ -18,14 +18,15 @@ import { type ContributionLine, contributionsOf, createSummary, type PeerSummary
 import { evaluationsIn } from './evaluations-in.ts';
 import type { EvaluatedRound, ReleasedRound } from './evaluations-of.ts';
 
+/** The options of `readLog`. */
 export interface LogOptions {
-  /** Folder of a peer, which may be running. */
+  /** The data directory. The peer may be running. */
   readonly directory: string;
-  /** The first round, the last one, and how many of the last before it; absent: all. */
+  /** Selects the rounds `from` to `to`; `last` keeps only that number of final rounds. All by default. */
   readonly from?: number | undefined;
   readonly to?: number | undefined;
   readonly last?: number | undefined;
-  /** Only what this peer did: its id, or the end of it. */
+  /** Filters by peer id or id suffix. */
   readonly peer?: string | undefined;
   /** Called with each chosen round, in their order. */
   onRound?(round: LogRound, run: RunConfig): void;
@@ -43,15 +44,15 @@ export interface LogRound extends Pick<Block, 'height' | 'epoch' | 'view' | 'pro
   readonly signers: AuditedBlock['signers'];
   readonly contributions: readonly ContributionLine[];
   readonly changes: readonly AuditedChange[];
-  /** By which the run was reopened with this round. */
+  /** The recovery statement that reopened the run in this round. */
   readonly opening: AuditedOpening | undefined;
-  /** What members agreed on with this round about earlier states; absent where that is nothing. */
+  /** Evaluation results for earlier rounds that were agreed in this one; absent if none. */
   readonly evaluated?: readonly EvaluatedRound[];
   /** Whether founders release the state after this round; absent where none does. */
   readonly release?: ReleasedRound;
   /** A later amendment has removed its work from the model. Its credit stays. */
   readonly rolledBack?: true;
-  /** Whom the round after it counts on. */
+  /** The membership for the next round. */
   readonly next: {
     readonly epoch: number;
     readonly members: readonly PeerId[];
@@ -59,13 +60,14 @@ export interface LogRound extends Pick<Block, 'height' | 'epoch' | 'view' | 'pro
   };
 }
 
+/** The result of `readLog`: each peer's totals over the selected rounds. */
 export interface Log {
   readonly run: RunConfig;
   /** Certified rounds in the folder. */
   readonly rounds: number;
   /** Present if the folder lacks chosen rounds: it has none up to this one, except of earlier runs. */
   readonly missingUpTo?: number;
-  /** What each peer did in the chosen rounds; who brought most comes first. */
+  /** Each peer's totals over the selected rounds, largest contributor first. */
   readonly peers: readonly PeerSummary[];
 }
 
@@ -127,8 +129,8 @@ async function readBlocks(ledger: LedgerSource, to: number, onBlock: (audited: A
 }
 
 /**
- * Reads the ledger of a folder: who contributed what to each round, who came and went. It trusts the folder; `verify`
- * does not. Throws `RunError` `bad-ledger` where a block does not follow.
+ * Reads each round's contributions and membership changes from the ledger. Unlike `verify`, it trusts the data
+ * directory. Throws `RunError` `bad-ledger` for an invalid block.
  */
 export async function readLog(options: LogOptions): Promise<Log> {
   const { directory, peer, last, onRound, onProgress } = options;

@@ -2,25 +2,29 @@ import type { Cid, PeerId } from '@murmuration/base';
 import type { SentLine } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
 
+/** The options of `readSent`. */
 export interface SentOptions {
-  /** Folder of a peer, which may be running. */
+  /** The data directory. The peer may be running. */
   readonly directory: string;
-  /** Only what left at this time or later, ms since 1970. */
+  /** Only entries from this time on, in Unix milliseconds. */
   readonly sinceMs?: number | undefined;
-  /** Only what this peer got: its id, or the end of it. */
+  /** Filters by the recipient's peer id or id suffix. */
   readonly to?: string | undefined;
 }
 
-/** What ever left a peer. */
+/** The selected entries of a peer's egress log. */
 export interface SentReport {
   readonly peer: PeerId;
   readonly runId: Cid | undefined;
-  /** `always`: from the folder's first day on; `never`: the peer has only run with releases that note nothing. */
+  /**
+   * When egress logging began: `always` if since the directory's creation, `never` if only releases without it have
+   * run.
+   */
   readonly notedSince: number | 'always' | 'never';
   readonly lines: readonly SentLine[];
 }
 
-/** Reads what ever left the peer of a folder, the oldest first. */
+/** Reads a peer's egress log, oldest entry first. */
 export function readSent({ directory, sinceMs, to }: SentOptions): SentReport {
   return readStore(directory, (store) => {
     const has = ({ to: readers }: SentLine): boolean =>

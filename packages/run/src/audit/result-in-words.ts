@@ -10,11 +10,11 @@ const numbers = {
 
 const units = { text: 'bits/byte', choices: 'correct', prompts: 'good replies' } as const;
 
-/** What a state reaches on a set: `2.345 bits/byte`, `62.5 % correct`, `98.0 % good replies`. */
+/** Formats an evaluation result's value: `2.345 bits/byte`, `62.5 % correct`, `98.0 % good replies`. */
 export const valueInWords = ({ kind, value }: Pick<NamedResult, 'kind' | 'value'>): string =>
   `${numbers[kind](value)} ${units[kind]}`;
 
-/** `at most 3.000`, `at least 95.0 %`; empty where a set has no limit. */
+/** Formats an evaluation set's limit, such as `at most 3.000` or `at least 95.0 %`; empty if it has none. */
 export function limitInWords({ kind, limit }: Pick<NamedResult, 'kind' | 'limit'>): string {
   if (!limit) return '';
   return 'atMost' in limit
@@ -22,6 +22,6 @@ export function limitInWords({ kind, limit }: Pick<NamedResult, 'kind' | 'limit'
     : `at least ${numbers[kind](limit.atLeast)}`;
 }
 
-/** With the set's name, a text of the founder's, and the limit where the result is beyond it. */
+/** Formats an evaluation result with the set's name (text supplied by the founder) and any limit that it violates. */
 export const resultInWords = (result: NamedResult): string =>
   `${result.name}: ${valueInWords(result)}${result.isBeyond ? ` (limit: ${limitInWords(result)})` : ''}`;

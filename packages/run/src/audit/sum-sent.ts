@@ -2,13 +2,13 @@ import type { SentSum } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
 import type { SentReport } from './read-sent.ts';
 
-/** How much of each kind has left, the kinds in the order of the list of all that can. */
+/** The totals of the egress log by message kind, in the order of `leavingKinds`. */
 export interface SentSums extends Pick<SentReport, 'notedSince'> {
   /** `what`: in plain English. */
   readonly kinds: readonly (SentSum & { readonly what: string })[];
 }
 
-/** Adds up all that ever left the peer of a folder, quickly also where that is much. */
+/** Returns the totals of a peer's egress log by message kind; fast even for a large log. */
 export async function sumSent(directory: string): Promise<SentSums> {
   const { leavingKinds } = await import('@murmuration/peer');
   return readStore(directory, (store) => {

@@ -5,11 +5,12 @@ import type { RunLink } from '../join/run-link.ts';
 import type { VerifiedAmendment } from './verify-amendments.ts';
 import type { SumsVerdict } from './verify-sums.ts';
 
-/** Whose ledger: that of a folder, whose peer may be running, or what the peers of a link serve. */
+/** The source of a ledger: a data directory, whose peer may be running, or the peers of a link. */
 export type LedgerPlace = { readonly directory: string } | { readonly link: RunLink };
 
+/** The options of `verify`. */
 export type VerifyOptions = LedgerPlace & {
-  /** `false`: believe the certificates instead of computing the parameters from the deltas. */
+  /** `false` trusts the certificates instead of recomputing the parameters from the deltas. */
   readonly parameters?: boolean;
   /** With a link, `false`: do not look for peers on the local network. */
   readonly mdns?: boolean;
@@ -17,7 +18,7 @@ export type VerifyOptions = LedgerPlace & {
   onProgress?(height: number, newest: number | undefined): void;
 };
 
-/** What a ledger says where all of it follows, and the first block that does not. */
+/** The result of `verify`: the verified state, and the first invalid block, if any. */
 export interface Verification extends LedgerVerdict {
   readonly run: RunConfig;
   readonly runId: Cid;
@@ -35,8 +36,8 @@ async function openSource(options: VerifyOptions): Promise<LedgerSource> {
 }
 
 /**
- * Checks a ledger from its first block on: structure, signatures, certificates, and the parameters where their deltas
- * are kept. What does not follow is the verdict's `fault`, not an error.
+ * Verifies a ledger from its first block: structure, signatures, certificates and, where deltas are available, the
+ * parameters. An invalid block is returned as `fault`, not thrown.
  */
 export async function verify(options: VerifyOptions): Promise<Verification> {
   const { parameters, onProgress } = options;

@@ -9,6 +9,7 @@ export interface ChatOptions extends ModelChoice {
   readonly temperature?: number | undefined;
 }
 
+/** An event during the generation of a chat answer. */
 export type ChatEvent =
   /** Another round or part answers than before, or the part for a new conversation is chosen. */
   | { readonly kind: 'model'; readonly round: number | undefined; readonly part: string | undefined }

@@ -1,4 +1,4 @@
-/** What happens before a peer starts. */
+/** A progress event before a peer starts. */
 export type Progress =
   /** A model is downloaded from Hugging Face. */
   | { readonly kind: 'download'; readonly name: string; readonly bytes: number; readonly totalBytes: number }

@@ -5,32 +5,30 @@ import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
+/** The options of `exclude`. */
 export interface ExcludeOptions {
-  /** Folder of a founder; its peer may be running, and tells the others. */
+  /** A founder's data directory; its peer may be running, and broadcasts the change. */
   readonly directory: string;
   readonly peer: string;
-  /** Takes back what this founder said before. */
+  /** Withdraws this founder's exclusion. */
   readonly readmit?: boolean;
 }
 
-/** What is known of a peer after a founder has spoken. */
+/** A peer's exclusion status after `exclude`. */
 export interface ExclusionState {
   readonly peer: PeerId;
   readonly excluded: boolean;
-  /** The founders who exclude it, and how many it takes. */
+  /** The founders who exclude the peer; `needed` is the number required. */
   readonly by: readonly PeerId[];
   readonly needed: number;
-  /**
-   * Whether those excluded may be so many of the members that the others certify nothing, and so never retire them.
-   * `recover` without them helps then.
-   */
+  /** Whether the remaining members may lack the quorum to retire the excluded ones; `recover` resolves that. */
   readonly mayStall: boolean;
 }
 
 /**
- * As a founder, excludes a peer from the run, or readmits it: peers that hear of it refuse its connections and ignore
- * what it says. Throws `RunError` `bad-option` for a folder of somebody else, and for a founder, who can only be left
- * out by `recover`.
+ * As a founder, excludes or readmits a peer; other peers refuse an excluded peer's connections and ignore its
+ * messages. Throws `RunError` `bad-option` if the data directory is not a founder's, or if `peer` is a founder: use
+ * `amend` or `recover` for that.
  */
 export async function exclude({ directory, peer, readmit = false }: ExcludeOptions): Promise<ExclusionState> {
   publicKeyOf(peer);

@@ -4,21 +4,22 @@ import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
+/** The options of `extend`. */
 export interface ExtendOptions {
-  /** Folder of a founder; its peer may be running, and tells the others. */
+  /** A founder's data directory; its peer may be running, and broadcasts the change. */
   readonly directory: string;
-  /** The round that is to be the run's last: later than its present end, or earlier. */
+  /** The new last round, later or earlier than the current one. */
   readonly rounds: number;
 }
 
-/** What a founder has asked for. */
+/** The status of a founder's request to change the run's last round. */
 export interface Extension {
   readonly rounds: number;
-  /** The run's last round until a block has taken the new one. */
+  /** The current last round, which applies until a block records the change. */
   readonly before: number;
   /** The newest certified round. */
   readonly round: number;
-  /** Founders who want this end, this one among them, and how many it takes. */
+  /** The founders who request this end, including this one; `needed` is the number required. */
   readonly founders: readonly PeerId[];
   readonly needed: number;
   /**
@@ -50,9 +51,9 @@ function checkRounds(rounds: number, before: number, round: number, floor: Exten
 }
 
 /**
- * As a founder, lets the run go on until another round, before its end or after it, or end earlier. It counts once as
- * many founders want the same as invitations need, and a block has taken it. Throws `RunError` `bad-option` for a folder
- * of somebody else, and for an end that no block could bring any more.
+ * As a founder, requests a later or earlier last round, even after the run has ended. The change takes effect once
+ * `invitationSignatures` founders agree and a block records it. Throws `RunError` `bad-option` if the data directory
+ * is not a founder's, or if `rounds` is unusable, such as less than 3 after the latest certified round.
  */
 export async function extend({ directory, rounds }: ExtendOptions): Promise<Extension> {
   const { knownEnd, writeCommand } = await import('@murmuration/peer');

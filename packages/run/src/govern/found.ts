@@ -8,9 +8,9 @@ import { checkMultiaddr } from '../join/link-address.ts';
 import { formatRunLink } from '../join/link-url.ts';
 import { removeStore } from '../operate/remove-folder.ts';
 
-/** Where a run begins, and what it is made of; everything but folder, name and model has a default. */
+/** The options of `found`; only `directory`, `name` and `model` are required. */
 export interface FoundOptions extends Omit<RunOptions, 'nonce' | 'founders' | 'spares'> {
-  /** Folder of the first founder, made if missing: it holds all that newcomers ask for. */
+  /** The first founder's data directory, created if missing; it stores the files that joining peers download. */
   readonly directory: string;
   /** Makes the run a part of this trunk, whose weights the directory has; `model` is then that of `modelOfTrunk`. */
   readonly trunk?: Trunk;
@@ -20,16 +20,17 @@ export interface FoundOptions extends Omit<RunOptions, 'nonce' | 'founders' | 's
   readonly spares?: readonly string[];
   /** Multiaddrs where the first founder will be reached: for the link, and announced once its peer runs. */
   readonly addresses?: readonly string[];
-  /** Whether only those can connect who have a link of the run, by a secret in it; default no. */
+  /** Whether connecting requires the secret in the run's link; `false` by default. */
   readonly closed?: boolean;
   /** With `pools`: the places that the first founder's peer hosts. */
   readonly pool?: number;
-  /** Ends it: the promise rejects with the signal's reason, and a folder that was new is removed. */
+  /** Aborts: the promise rejects with the signal's reason, and a newly created directory is removed. */
   readonly signal?: AbortSignal | undefined;
   /** Gets the share of the weights that have been stored. */
   readonly onProgress?: ((share: number) => void) | undefined;
 }
 
+/** A newly created run and its link. */
 export interface FoundedRun {
   readonly run: RunConfig;
   readonly runId: Cid;
@@ -56,9 +57,9 @@ export async function checkedDraft(options: FoundOptions, peer: PeerId): Promise
 }
 
 /**
- * Makes a run and puts it into the folder of its first founder, whose peer can be started then. Throws `RunError`
- * `store-exists` for a folder that has a run, `bad-link` for an address that is no multiaddr, and `RunConfigError`
- * that names each bad setting, and `PeerError` `forbidden` by a policy that lies in the folder.
+ * Creates a run in its first founder's data directory, without starting the peer. Throws `RunError` `store-exists` if
+ * the directory already has a run, `bad-link` for an invalid multiaddr, `RunConfigError` naming each invalid setting,
+ * and `PeerError` `forbidden` if the policy forbids the run.
  */
 export async function found(options: FoundOptions): Promise<FoundedRun> {
   const { directory, addresses = [], closed = false, signal, onProgress } = options;

@@ -7,6 +7,7 @@ import { linkOf } from '../join/current-link.ts';
 import { formatRunLink } from '../join/link-url.ts';
 import { parseRunLink } from '../join/parse-link.ts';
 
+/** The options of `invite`. */
 export interface InviteOptions {
   /** Folder of a founder, or of any member of a run with pools; its peer may be running. */
   readonly directory: string;
@@ -27,6 +28,7 @@ export interface InviteOptions {
   readonly uses?: number;
 }
 
+/** A run link that contains an invitation, and the invitation's signature count. */
 export interface InvitedLink {
   readonly link: string;
   /** Founders who have signed, and how many must. */

@@ -28,20 +28,23 @@ import { saveOpening } from './signed-opening.ts';
 import { checkOnce, founderIn, signBy } from './signer.ts';
 import { openSpare } from './spare-key.ts';
 
+/** The options of `recover`. */
 export interface RecoverOptions {
-  /** Folder of a founder whose peer does not run. */
+  /** A founder's data directory; its peer must be stopped. */
   readonly directory: string;
-  /** What another founder has signed; absent: a new opening. */
+  /** Another founder's recovery statement to countersign; by default a new one is created. */
   readonly opening?: string;
-  /** Members who go on, for a new opening; absent: all, and of two members with a spare key the one that signs. */
+  /**
+   * The members that a new statement keeps; by default all, or only the signer if one of two members uses a spare key.
+   */
   readonly listed?: readonly string[];
   /** Files of spare keys that sign, too. */
   readonly spares?: readonly string[];
-  /** Asks before anything is signed. */
+  /** Called before signing; `false` cancels. */
   confirm(plan: RecoveryPlan): Promise<boolean>;
 }
 
-/** What signing would do. */
+/** The effects of a recovery statement, for confirmation before signing. */
 export interface RecoveryPlan {
   readonly round: number;
   readonly listed: readonly PeerId[];
@@ -54,17 +57,19 @@ export interface RecoveryPlan {
   /** Files of spare keys that others on this machine can read. */
   readonly exposed: readonly string[];
   readonly signed: readonly PeerId[];
-  /** After which round one of them has signed an opening before, which the run overtook. */
+  /** The round of a signer's earlier recovery statement, which the run has since passed. */
   readonly overtaken: number | undefined;
 }
 
+/** A signed recovery statement, and whether it has enough signatures. */
 export interface Recovery extends RecoveryPlan {
   readonly opening: string;
   readonly isComplete: boolean;
 }
 
 /**
- * Signs an opening with the key of a founder. Throws `RunError` `bad-option`, `bad-file`, `other-run`, `not-confirmed`.
+ * As a founder, signs a recovery statement that reopens a run after it has lost its quorum. Throws `RunError`
+ * `bad-option`, `bad-file`, `other-run`, `not-confirmed`.
  */
 export async function recover(options: RecoverOptions): Promise<Recovery> {
   const { directory } = options;

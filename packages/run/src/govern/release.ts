@@ -18,27 +18,25 @@ import { resultInWords } from '../audit/result-in-words.ts';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
+/** The options of `release`. */
 export interface ReleaseOptions {
-  /** Folder of a founder; its peer may be running, and tells the others. */
+  /** A founder's data directory; its peer may be running, and broadcasts the change. */
   readonly directory: string;
-  /**
-   * The round after which the state was evaluated; unless given the newest such, or the newest that this founder has
-   * released and withdraws.
-   */
+  /** An evaluated round; by default the latest one or, with `withdraw`, the latest that this founder released. */
   readonly round?: number | undefined;
-  /** What founders found when they looked at results that hold the run: without it nothing is released then. */
+  /** The founder's review of results beyond a limit; required to release despite them. */
   readonly reviewed?: string | undefined;
-  /** What the founder wants to say of the state. */
+  /** A release note. */
   readonly note?: string | undefined;
-  /** Takes back what this founder said before. */
+  /** Withdraws this founder's signature. */
   readonly withdraw?: boolean | undefined;
 }
 
-/** What is known of a state after a founder has spoken; `null`: no founder releases it. */
+/** A round's release status after `release`; the field `release` is `null` if no founder releases the round. */
 export interface Release {
   readonly round: number;
   readonly release: ReleasedRound | null;
-  /** Whether this folder has the state, so that it can export it. */
+  /** Whether the data directory has the round's parameters, and so can export them. */
   readonly isKept: boolean;
 }
 
@@ -151,10 +149,10 @@ function withdrawalOf(releases: ReleasedStates, founder: PeerId, round: number |
 }
 
 /**
- * As a founder, signs a certified state with what members agreed on about it, or takes that back. Once as many founders
- * have signed the same state as an invitation needs, all peers show it as a release. Throws `RunError` `bad-option` for a
- * folder of somebody else and a run without evaluation sets, `not-evaluated`, and `held` where results are beyond a limit
- * and the founder does not say that it has looked.
+ * As a founder, signs a certified round and its evaluation results as a release, or withdraws the signature. A release
+ * is valid once `invitationSignatures` founders have signed. Throws `RunError` `bad-option` if the data directory is
+ * not a founder's or the run has no evaluation sets, `not-evaluated`, and `held` if a result is beyond its limit and
+ * `reviewed` is missing.
  */
 export async function release(options: ReleaseOptions): Promise<Release> {
   const { directory, withdraw = false } = options;

@@ -8,25 +8,30 @@ import { type RecoveryPlan, readOpening } from './recover.ts';
 import { checkOnce, signBy } from './signer.ts';
 import { openSpare } from './spare-key.ts';
 
-/** What a spare key can tell of an opening by itself. */
+/** The details of a recovery statement that can be read without a data directory. */
 export type SparePlan = Pick<RecoveryPlan, 'round' | 'listed' | 'signed'>;
 
+/** The options of `signWithSpare`. */
 export interface SpareOptions {
   /** File of the spare key. */
   readonly spare: string;
-  /** What a founder has signed. */
+  /** A recovery statement signed by a founder. */
   readonly opening: string;
-  /** Asks before anything is signed. */
+  /** Called before signing; `false` cancels. */
   confirm(plan: SparePlan): Promise<boolean>;
 }
 
+/** A recovery statement countersigned with a spare key. */
 export interface SignedBySpare extends SparePlan {
   readonly opening: string;
   /** The spare key. */
   readonly peer: PeerId;
 }
 
-/** Throws `RunError` `bad-file`, `bad-option`, `not-confirmed`. */
+/**
+ * Countersigns a founder's recovery statement with a spare key. Throws `RunError` `bad-file`, `bad-option`,
+ * `not-confirmed`.
+ */
 export async function signWithSpare({ spare, opening: text, confirm }: SpareOptions): Promise<SignedBySpare> {
   const signer = openSpare(spare);
   const bytes = readOpening(text);

@@ -13,8 +13,9 @@ import { toString as toText } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';
 import type { Signer } from './signer.ts';
 
+/** The public details of a spare (recovery) key. */
 export interface Spare {
-  /** Its public half, which the run names. */
+  /** The public id, as listed in the run's settings. */
   readonly peer: PeerId;
   /** Whether others on this machine can read the file. */
   readonly isExposed: boolean;
@@ -68,7 +69,7 @@ function read(path: string): string {
   }
 }
 
-/** The spare key in a file, which is made if there is none. Throws `RunError` `bad-file`. */
+/** Reads a spare (recovery) key file, or creates it if missing. Throws `RunError` `bad-file`. */
 export function spareIn(path: string): Spare {
   if (lstatSync(path, { throwIfNoEntry: false })) return openSpare(path);
   const key = newKeyText();

@@ -4,12 +4,13 @@ import type { PeerId, RunConfig } from '@murmuration/base';
 import { openersNeeded, rivalVoters } from '@murmuration/protocol';
 import { mayRegainSeat } from '@murmuration/protocol/internal';
 
+/** The commands that continue training after a run has lost its quorum. */
 export interface WayOn {
-  /** `reopen`: the same run, without those who are missing. `anew`: another run that begins with the common model. */
+  /** `reopen`: the same run without the missing members. `anew`: a new run initialized from the shared model. */
   readonly kind: 'reopen' | 'anew';
   /**
-   * Commands of murmur, one after another, in words; where one names no `--store`, it is the folder of this peer. With
-   * `start` as the last one, the peer is stopped before the first.
+   * murmur commands to run in order, as argument lists; without `--store`, they apply to this peer's data directory.
+   * If the last is `start`, stop the peer before the first.
    */
   readonly commands: readonly (readonly string[])[];
 }

@@ -19,8 +19,8 @@ function newestCheckpoint(store: Store, runId: Cid, snapshotEvery: number): Chec
 }
 
 /**
- * A link that begins at the newest checkpoint of a folder, whose peer may be running. Throws `RunError` `no-store` for
- * a folder without a run, `no-checkpoint` before the first snapshot.
+ * Returns a link with a trusted block at the latest snapshot. The peer may be running. Throws `RunError` `no-store` if
+ * the directory has no run, and `no-checkpoint` before the first snapshot.
  */
 export async function checkpointLink(directory: string): Promise<string> {
   return readStore(directory, async (store) => {

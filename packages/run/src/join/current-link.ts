@@ -4,6 +4,7 @@ import { readStore } from '@murmuration/store/internal';
 import { RunError } from '../errors.ts';
 import type { RunLink } from './run-link.ts';
 
+/** A run link with current addresses and their reachability. */
 export interface CurrentLink extends RunLink {
   /**
    * From where its addresses can be dialled: anywhere, the local network, this machine; `undefined` where none is
@@ -35,8 +36,8 @@ export async function linkOf(store: Store, options: LinkAddressOptions = {}): Pr
 }
 
 /**
- * The best link to the run of a folder, whose peer may be running: with its own addresses, if others can use them, and
- * those of peers that it met lately. Throws `RunError` `no-store`.
+ * Returns a link to the run with the peer's own addresses, if others can use them, and those of recently connected
+ * peers. The peer may be running. Throws `RunError` `no-store`.
  */
 export async function currentLink(directory: string, options: LinkAddressOptions = {}): Promise<CurrentLink> {
   return readStore(directory, (store) => linkOf(store, options));

@@ -6,7 +6,10 @@ import { openStore, processUsing, type Store, StoreError } from '@murmuration/st
 import { RunError } from '../errors.ts';
 import type { DiagnoseOptions, Diagnosis, Folder, NetworkDiagnosis, TrainerDiagnosis } from './diagnosis.ts';
 
-/** Throws `RunError` `other-run` for a link of another run than the folder's, and the errors of store and network. */
+/**
+ * Checks whether the machine, the network and optionally a trainer allow a peer to participate. Throws `RunError`
+ * `other-run` if the link and the data directory belong to different runs, and store and network errors.
+ */
 export async function diagnose(options: DiagnoseOptions): Promise<Diagnosis> {
   const { directory, link } = options;
   const folder = await folderAt(directory);

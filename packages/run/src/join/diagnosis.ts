@@ -6,15 +6,16 @@ import type { PyTorch, SelfTest, TrainerChoice } from '@murmuration/trainer';
 import type { DeviceChoice } from '@murmuration/training';
 import type { RunLink } from './run-link.ts';
 
+/** The options of `diagnose`. */
 export interface DiagnoseOptions {
-  /** Folder of a peer, which may be running; one that is not there yet is where a peer would be. */
+  /** The data directory, which need not exist yet. The peer may be running. */
   readonly directory: string;
   /** A run that the folder's peer is in, or is to join. */
   readonly link?: RunLink | undefined;
-  /** `false`: say nothing on the local network, and do not ask the router for a port. */
+  /** `false` disables mDNS and port mapping. */
   readonly mdns?: boolean | undefined;
   readonly signal?: AbortSignal;
-  /** Called before a node of our own looks around, which takes half a minute at most. */
+  /** Called before the connectivity test, which takes at most 30 seconds. */
   onTrial?(): void;
   /** The PyTorch trainer to test, with its options and launcher. */
   readonly trainer?: TrainerChoice | undefined;
@@ -30,9 +31,10 @@ export interface Folder {
   readonly last: { readonly status: PeerStatus; readonly ageMs: number } | undefined;
 }
 
-/** `bad` keeps a peer from taking part, `poor` makes it harder, `unknown` could not be found out. */
+/** The result of a check: `bad` prevents participation, `poor` impairs it, and `unknown` could not be determined. */
 export type Verdict = 'good' | 'poor' | 'bad' | 'unknown';
 
+/** The checks of this machine's software versions, disk, memory and training device. */
 export interface MachineDiagnosis {
   readonly version: { readonly verdict: Verdict; readonly murmur: string; readonly node: string };
   readonly disk: {
@@ -71,13 +73,14 @@ export interface MachineDiagnosis {
   readonly speed?: { readonly perSecond: number; readonly unit: PeerStatus['unit'] };
 }
 
+/** The checks of peer connections, proxy, inbound reachability and clock skew. */
 export interface NetworkDiagnosis {
   readonly runId: Cid;
   /** The folder's peer; absent before it has joined the run. */
   readonly peer?: PeerId;
-  /** Who looked: the folder's running peer, or a node of our own for some seconds. */
+  /** The source of the results: the running peer, or a temporary node. */
   readonly by: 'peer' | 'trial';
-  /** How long ago that was; absent for a peer that has not told anything yet. */
+  /** The age of the results; absent if the peer has not reported any. */
   readonly ageMs?: number;
   readonly others: {
     readonly verdict: Verdict;
@@ -100,13 +103,13 @@ export interface NetworkDiagnosis {
     readonly verdict: Verdict;
     /** The port that the peer listens on; absent before its first start. */
     readonly port?: number;
-    /** This machine in its own network: where a router is to forward the port to. Absent without a router. */
+    /** This machine's LAN address, the target for port forwarding; absent without NAT. */
     readonly behindRouterAt?: string;
   };
   readonly clock: { readonly verdict: Verdict; readonly aheadMs?: number };
 }
 
-/** The stages of a trainer's self-test, as far as it came. */
+/** The results of the stages that a trainer's self-test reached. */
 export interface TrainerDiagnosis {
   /** `poor` if a node has no GPU, or an idle one. */
   readonly ranks?: { readonly verdict: Verdict; readonly name: string } & SelfTest;
@@ -137,8 +140,9 @@ export interface TrainerDiagnosis {
   };
 }
 
+/** The results of the machine, network and trainer checks of `diagnose`. */
 export interface Diagnosis {
-  /** Whether nothing keeps the peer from taking part. */
+  /** Whether the peer can participate. */
   readonly ok: boolean;
   readonly directory: string;
   readonly machine: MachineDiagnosis;

@@ -18,10 +18,7 @@ const keys: readonly string[] = ['peer', 'invitation', 'checkpoint', 'secret', '
 const inQuery = (text: string): string =>
   encodeURIComponent(text).replaceAll('%2F', '/').replaceAll('%3A', ':');
 
-/**
- * Writes a link as a URL that `parseRunLink` reads back. Throws `RunError` `bad-link` for addresses that are no
- * multiaddrs.
- */
+/** Encodes a link as a URL for `parseRunLink`. Throws `RunError` `bad-link` for an invalid multiaddr. */
 export function formatRunLink({ runId, peers, invitation, checkpoint, secret, amended }: RunLink): string {
   const parts = peers.map((peer) => `peer=${inQuery(checkMultiaddr(peer))}`);
   if (amended) parts.push(`amended=${amended}`);

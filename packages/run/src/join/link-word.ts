@@ -48,7 +48,7 @@ interface PackedLink {
 
 const checksumOf = (bytes: Uint8Array): Uint8Array => sha256(bytes).slice(0, checksumLength);
 
-/** Writes a link as one word that `parseRunLink` reads back. Throws `RunError` `bad-link`. */
+/** Encodes a link in the compact `murmur1…` form for `parseRunLink`. Throws `RunError` `bad-link`. */
 export function formatRunWord({ runId, peers, invitation, checkpoint, secret, amended }: RunLink): string {
   const packed: PackedLink = {
     r: digestOfCid(runId),

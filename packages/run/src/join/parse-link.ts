@@ -9,8 +9,8 @@ import { findWord, parseWord } from './link-word.ts';
 import type { RunLink } from './run-link.ts';
 
 /**
- * Reads a link of either form, with what chat windows and shells do to it: quotes and brackets around it, blanks, line
- * breaks and invisible characters inside. Throws `RunError` `bad-link` that says what was expected and what came.
+ * Parses a link in URL or `murmur1…` form, ignoring surrounding quotes and brackets, whitespace and invisible
+ * characters. Throws `RunError` `bad-link` with the expected and the actual value.
  */
 export function parseRunLink(text: string): RunLink {
   const visible = text.replace(/[\s\p{Cf}]/gu, '');

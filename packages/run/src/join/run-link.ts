@@ -1,7 +1,7 @@
 import type { Cid } from '@murmuration/base';
 import type { Checkpoint } from '@murmuration/protocol';
 
-/** What a newcomer needs to find a run, and to be let in. */
+/** A parsed link: the id, bootstrap addresses and credentials for joining a run. */
 export interface RunLink {
   /** Of an amended run: the id of the first one, which names the network. */
   readonly runId: Cid;
@@ -11,8 +11,8 @@ export interface RunLink {
   readonly peers: readonly string[];
   /** dag-cbor bytes of an invitation. */
   readonly invitation?: Uint8Array;
-  /** A final block that the link's giver vouches for, so that the ledger before it is not needed. */
+  /** A trusted final block, so that a joining peer can skip the earlier ledger. */
   readonly checkpoint?: Checkpoint;
-  /** 32 bytes without which nobody connects to the peers of a closed run. */
+  /** The 32-byte pre-shared key required to connect to a closed run. */
   readonly secret?: Uint8Array;
 }

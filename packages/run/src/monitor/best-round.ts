@@ -6,25 +6,25 @@ import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { Participants } from './participants.ts';
 
-/** How the common model did on the held-out data of a folder's peer. */
+/** The shared model's validation losses on one peer, and the round with the lowest. */
 export interface BestRound {
   readonly run: RunConfig;
-  /** Of text the losses are nats per byte. */
+  /** For text, losses are in nats per byte. */
   readonly unit: 'tokens' | 'samples';
   readonly best: MeasuredRound;
   /** Every round that was measured, the oldest first. */
   readonly rounds: readonly MeasuredRound[];
   /** The round that the option `best` gives: the best one that is saved or can be replayed. */
   readonly available?: MeasuredRound | undefined;
-  /** θ of the best round that was saved, if its file is there. */
+  /** The parameters of the best saved round, if the file exists. */
   readonly state: BestState | undefined;
   /** The run weights several peers by samples, so one peer's split cannot choose the round. */
   readonly isPooled?: true;
 }
 
 /**
- * Which round was best on the held-out data of a folder's peer, which may be running. Throws `RunError` `no-best` where
- * none was measured.
+ * Returns the round with a peer's lowest validation loss. The peer may be running. Throws `RunError` `no-best` if no
+ * round has been evaluated.
  */
 export async function bestRound(directory: string): Promise<BestRound> {
   const { bestOf, measuredRounds } = await import('@murmuration/peer');

@@ -7,7 +7,7 @@ import { type Stall, stallOf } from './stall.ts';
 import type { RunStatus } from './status.ts';
 import type { RunPicture, RunWatch } from './watch-run.ts';
 
-/** Opens the folder of a peer to look into. Throws `RunError` `no-store` for a folder without a run. */
+/** Opens a data directory read-only to monitor its run. Throws `RunError` `no-store` if the directory has no run. */
 export async function watchRun(directory: string): Promise<RunWatch> {
   const { openWatch } = await import('./watch-run.ts');
   const store = openStore({ directory, readOnly: true });
@@ -27,7 +27,7 @@ function runIdIn({ runId }: Store, directory: string): Cid {
   );
 }
 
-/** One look at the run of a data directory, whose peer may be running. Throws as `watchRun`. */
+/** Returns a run's current status, peers and findings. The peer may be running. Throws as `watchRun`. */
 export async function pictureOf(directory: string): Promise<RunPicture> {
   const { openWatch } = await import('./watch-run.ts');
   return readStore(directory, async (store) => {
@@ -37,8 +37,8 @@ export async function pictureOf(directory: string): Promise<RunPicture> {
 }
 
 /**
- * `RunPicture.summary` alone, which needs neither the ledger's history nor the run's settings. Throws `RunError`
- * `no-store` for a folder without a run.
+ * Returns a run's stored status (`RunPicture.summary`), which requires neither the ledger's history nor the run's
+ * settings. Throws `RunError` `no-store` if the directory has no run.
  */
 export async function statusOf(directory: string): Promise<RunStatus> {
   const { readStatus } = await import('./status.ts');

@@ -12,9 +12,13 @@ const stallKinds = [
   'amendment',
 ] as const;
 
+/** A finding that explains why a run cannot progress. */
 export type Stall = Extract<Finding, { kind: (typeof stallKinds)[number] }>;
 
-/** `undefined` while the run progresses, and after it has ended or converged and made its secure sums. */
+/**
+ * Returns the finding that blocks a run; `undefined` while the run progresses, and once it has ended or converged and
+ * finished its secure sums.
+ */
 export const stallOf = (findings: readonly Finding[]): Stall | undefined =>
   stallKinds
     .flatMap((kind) => findings.filter((finding): finding is Stall => finding.kind === kind))

@@ -7,19 +7,19 @@ import { toString as textOf } from 'uint8arrays/to-string';
 import { amendmentsOf, type PastAmendment } from '../audit/amendments-of.ts';
 import { evaluationsOf, type RunEvaluations } from '../audit/evaluations-of.ts';
 
-/** How a run weighs what its peers bring, and who votes. */
+/** A run's aggregation and voting settings. */
 export type RunRules = Pick<RunConfig, 'aggregation' | 'scores' | 'quorum' | 'pools'>;
 
-/** Where the run of a folder is. */
+/** The state of a run, as stored in a data directory. */
 export interface RunStatus {
   readonly runId: Cid;
   /** Those that led to this run, the oldest first; absent without any. */
   readonly amendments?: readonly PastAmendment[];
-  /** The folder's peer. */
+  /** This peer's id. */
   readonly peer: PeerId;
-  /** The process that it runs in, if it does. */
+  /** The peer's process id, if it is running. */
   readonly pid: number | null;
-  /** Whether only those can connect who have a link of the run. */
+  /** Whether connecting requires the secret in the run's link. */
   readonly closed: boolean;
   readonly excluded: readonly PeerId[];
   /** Of this peer and others, by their ids; absent if none is known. They are not unique. */
@@ -29,9 +29,9 @@ export interface RunStatus {
   readonly stateRoot: string | null;
   /** `null` while the run's settings are not here. */
   readonly rules: RunRules | null;
-  /** What members found on the run's evaluation sets; `null` in runs that have none. */
+  /** Evaluation results and releases; `null` in a run without evaluation sets. */
   readonly evaluations: RunEvaluations | null;
-  /** What the peer said last of itself, and when; `null` before its first start. */
+  /** The peer's last saved status; `null` before its first start. */
   readonly status: SavedStatus | null;
 }
 

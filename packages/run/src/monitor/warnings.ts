@@ -8,6 +8,7 @@ import { lowerMedian } from './round-time.ts';
 /** `slow`: it makes few deltas; `late`: most of them expire before a round takes them; `distrusted`: clipping or scores. */
 type LowWeightCause = 'guest' | 'slow' | 'late' | 'distrusted';
 
+/** A training-quality problem, such as forgetting or a rising validation loss. */
 export type Warning =
   /** Of a fine-tuned model: `share` is what it has kept, or its recall. */
   | { readonly kind: 'damaged' | 'low-recall'; readonly share: number }

@@ -33,19 +33,19 @@ import { type RunStatus, readStatus } from './status.ts';
 import { modelOf, type TrainedModel } from './trained-model.ts';
 import { absentLargePeer, lowWeights, risingLoss, type Warning } from './warnings.ts';
 
-/** A participant, and the line to it. */
+/** A participant with its connection state and throughput. */
 export interface WatchedPeer extends Participant {
-  /** What it calls itself. Anybody can choose any: show it as text, beside the id. */
+  /** Self-chosen and unverified: display it as plain text next to the id. */
   readonly nickname?: string;
   /** Whether it was met since this peer started, and how. */
   readonly met?: MetPeer;
-  /** Of its certified work in the latest rounds, while the run goes on. */
+  /** Its certified throughput in the latest rounds, while the run is active. */
   readonly tokensPerSecond?: number;
   /** As far as the folder's peer can know: while that does not run, all are `offline`. */
   readonly state: PeerState;
 }
 
-/** The run as the folder's peer sees it: the source of `murmur status`, its JSON, the dashboard and the metrics. */
+/** One peer's view of a run: the source of `murmur status`, its JSON, the dashboard and the metrics. */
 export interface RunPicture {
   /** The stored state, read once. The other fields are derived from it and from the run's history. */
   readonly summary: RunStatus;
@@ -56,7 +56,7 @@ export interface RunPicture {
     readonly rounds: number;
     /** Then `rounds` is only a bound that the run does not come near. */
     readonly stopsEarly?: true;
-    /** Of text the losses are nats per byte. */
+    /** For text, losses are in nats per byte. */
     readonly unit: 'tokens' | 'samples';
     readonly isClosed: boolean;
     /** Then `peers` are the members, without their volunteers. */
@@ -72,47 +72,51 @@ export interface RunPicture {
   readonly warnings: readonly Warning[];
   /** Those in the newest certified round. */
   readonly deltas: readonly { readonly author: PeerId; readonly bytes?: number }[];
-  /** The folder's peer. */
+  /** This peer's id. */
   readonly peer: PeerId;
   readonly isRunning: boolean;
-  /** Whether its owner lets it train nothing for now; the peer itself may hear of it a moment later. */
+  /** Whether the owner has paused training; the peer may apply this slightly later. */
   readonly isPaused: boolean;
-  /** What it said last of itself, and when; absent before its first start. */
+  /** The peer's last saved status and its time; absent before its first start. */
   readonly status?: PeerStatus;
   readonly statusMs?: number;
   readonly findings: readonly Finding[];
-  /** What members found on the run's evaluation sets; absent in runs that have none. */
+  /** Evaluation results and releases; absent in a run without evaluation sets. */
   readonly evaluations?: RunEvaluations;
   /** Of a public run, as its hosts report them; absent for a volunteer, and while the peer is stopped. */
   readonly pools?: NonNullable<PeerStatus['pools']>['hosts'];
   /** The model that the run is a part of. */
   readonly edition?: Omit<EditionReport, 'link'> | undefined;
-  /** The newest certified round, and when this peer heard of it. */
+  /** The latest certified round, and when this peer received it. */
   readonly round: number;
   readonly certifiedMs?: number;
   readonly peers: readonly WatchedPeer[];
-  /** So many peers were connected since this one started; absent before its first start. */
+  /** The number of peers that have connected since this one started; absent before its first start. */
   readonly peersMet?: number;
 }
 
-/** What was learned: in bits or loss by round, the oldest first. */
+/** Training and validation losses by round, oldest first. */
 export interface LearningCurves {
-  /** Each certified round, with the loss of this peer's own work. */
+  /** Each certified round, with this peer's training loss. */
   readonly rounds: readonly RoundMetrics[];
-  /** The common model on what nobody trains on; round 0 is the model that the run began with. */
+  /** The shared model's validation loss; round 0 is the initial model. */
   readonly heldOut: readonly MeasuredRound[];
 }
 
+/** A read-only handle for monitoring a run. */
 export interface RunWatch {
   readonly run: RunConfig;
-  /** The newest certified round; much cheaper than a look. */
+  /** The latest certified round; much cheaper than `look`. */
   newest(): number;
   look(): RunPicture;
   /** From a round on; measurements, which come later than their rounds, from `measuredFrom` up to `measuredTo`. */
   curves(from?: number, measuredFrom?: number, measuredTo?: number): LearningCurves;
   /** Whether the peer uses differential privacy or its run has sites: then others should not see what it measures on its data. */
   isPrivate(): boolean;
-  /** The common model and the peer's model alone, on each evaluation set; the same list while nothing is new. */
+  /**
+   * The loss curves of the shared model and the local-only baseline per evaluation set; the same array until they
+   * change.
+   */
   sets(): readonly SetCurves[];
   close(): void;
 }

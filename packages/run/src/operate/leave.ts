@@ -4,11 +4,12 @@ import type { Peer, PeerEvent, PeerStatus } from '@murmuration/peer';
 import { processUsing } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 
-/** How the wait ended well; a member that nobody retires in time is an error. */
+/** The outcome of `leave`; a timeout throws instead. */
 export type Farewell = 'retired' | 'no-member' | 'last-member' | 'run-ended' | 'interrupted';
 
+/** The options of `leave`. */
 export interface LeaveOptions {
-  /** Folder of a member whose peer does not run. */
+  /** A member's data directory; its peer must be stopped. */
   readonly directory: string;
   /** How long to wait for the block that retires it, ms; `leaveWaitMs` unless given. */
   readonly waitMs?: number;
@@ -20,7 +21,7 @@ export interface LeaveOptions {
   onRetired?(peer: PeerId): void;
 }
 
-/** A few rounds of a minute each: the next block carries the wish, and must become final. */
+/** The default timeout of `leave`, in ms: 3 minutes, so that a few one-minute rounds can certify the request. */
 export const leaveWaitMs: number = 3 * minute;
 /** So long the last member waits for a peer to connect that can take over its vote. */
 const heirWaitMs: number = 30 * second;
@@ -36,8 +37,8 @@ const stayMs: number = 5 * second;
 const stayMaxMs: number = 60 * second;
 
 /**
- * Runs the peer of a folder until the block that retires it is final; the folder stays. Throws `RunError` `not-retired`
- * when that takes longer than `waitMs`.
+ * Gives up membership: runs the peer until the block that retires it is final, and keeps the data directory. Throws
+ * `RunError` `not-retired` after `waitMs`.
  */
 export async function leave(options: LeaveOptions): Promise<Farewell> {
   const { directory, waitMs = leaveWaitMs, signal } = options;

@@ -1,7 +1,7 @@
 import type { RunConfig } from '@murmuration/base';
 import { lengthOf, type PeerLimits, type PeerStatus } from '@murmuration/peer';
 
-/** What a run's rounds are like, as far as a folder's ledger tells. */
+/** The duration and delta sizes of a round, estimated from the stored ledger. */
 export interface RoundPace {
   /** How long a round takes; absent before this peer has contributed to two. */
   readonly seconds: number | undefined;
@@ -10,24 +10,23 @@ export interface RoundPace {
   readonly deltaBytes: number;
 }
 
-/** What a limit brings with it, with the figures of the run where they are known. */
+/** The effect of a resource limit on training, with the run's figures if known. */
 export type LimitCost =
   /** `sharePerDay`: how much of a day is left to train in. */
   | { readonly limit: 'hours'; readonly sharePerDay: number }
   /**
-   * A member that contributes nothing for so many rounds votes no more until it has earned that anew.
-   * `seconds`: how long that takes.
+   * A member that does not contribute for `rounds` rounds (`seconds` in time) loses its vote until it earns it again.
    */
   | { readonly limit: 'rest'; readonly rounds: number; readonly seconds: number | undefined }
-  /** A run in which nobody else trains stands still while this peer rests. */
+  /** No other peer trains, so the run stalls while this one is paused. */
   | { readonly limit: 'alone' }
-  /** A delta goes up the line once in `seconds`; a round takes `roundSeconds`. */
+  /** Uploading one delta takes `seconds`; a round takes `roundSeconds`. */
   | { readonly limit: 'up'; readonly seconds: number; readonly roundSeconds: number | undefined }
-  /** So long the deltas of a round take to come. */
+  /** Downloading a round's deltas takes `seconds`. */
   | { readonly limit: 'down'; readonly seconds: number; readonly roundSeconds: number | undefined }
-  /** Steps are made in so many parts, and perhaps compute some of it again; absent before the peer has trained. */
+  /** How steps are split, possibly with recomputation, to fit in memory; absent before the peer has trained. */
   | { readonly limit: 'memory'; readonly steps: PeerStatus['stepParts'] }
-  /** The deltas of so many rounds stay for those who are behind, of `runRounds` that the run has until its end. */
+  /** The deltas of `rounds` of the run's `runRounds` rounds are kept for lagging peers. */
   | { readonly limit: 'disk'; readonly rounds: number | undefined; readonly runRounds: number };
 
 /** What these limits cost in a run whose rounds are like that. */

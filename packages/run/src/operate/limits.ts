@@ -11,13 +11,13 @@ const pacedRounds = 64;
 /** And the sizes of its deltas. */
 const sizedRounds = 8;
 
-/** What the owner of a folder allows its peer, and what that costs. */
+/** A peer's resource limits and their effect on training. */
 export interface LimitsReport {
   readonly limits: PeerLimits;
   readonly paused: boolean;
-  /** Whether a peer runs in the folder, which keeps to what is written within a second. */
+  /** Whether the peer is running; it then applies changes within a second. */
   readonly isRunning: boolean;
-  /** Why it trains nothing, as it said last; `null` also where it has not seen a change yet. */
+  /** The last reported reason for a training pause; also `null` until the peer has seen a change. */
   readonly rests: Rest | null;
   readonly costs: readonly LimitCost[];
   /** Limits that have no effect on this machine; absent if there are none. */
@@ -48,9 +48,9 @@ function paceOf(store: Store, runId: Cid): RoundPace {
 }
 
 /**
- * What a folder's owner allows its peer, which may be running, and what it costs; first the change is written, if there
- * is one. Throws `RunError` `no-store` for a folder without a run, `PeerError` `bad-settings` for limits that are none,
- * `forbidden` for those that its policy does not allow.
+ * Saves any change to a peer's resource limits or pause, then returns the limits and their effect on training. The
+ * peer may be running. Throws `RunError` `no-store` if the directory has no run, `PeerError` `bad-settings` for
+ * invalid limits, and `forbidden` for limits that violate the policy.
  */
 export async function limitsOf(
   directory: string,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { PeerId } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
 
-/** The id of the peer of a folder, which may be running; a folder without a key gets one. */
+/** Returns the peer id of a data directory, and creates its key if missing. The peer may be running. */
 export function peerOf(directory: string): PeerId {
   const store = openStore({ directory, readOnly: existsSync(join(directory, 'key')) });
   const { peer } = store.identity;

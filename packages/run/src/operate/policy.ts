@@ -3,20 +3,20 @@ import { FactError } from '@murmuration/base';
 import type { PolicyKey, PolicyValues } from '@murmuration/peer';
 import { openStore } from '@murmuration/store';
 
-/** What the policy of a folder says, and what that means for its peer. */
+/** A data directory's policy, and whether the peer's settings violate it. */
 export interface PolicyReport {
   /** Where the file is, or would be. */
   readonly path: string;
   /** Absent where there is no policy: then nothing is restricted. */
   readonly policy?: {
     readonly values: PolicyValues;
-    /** What is said, in the order of the file. */
+    /** The keys that are set, in file order. */
     readonly rules: readonly { readonly key: PolicyKey; readonly line: number }[];
     readonly hash: string;
     readonly changedMs: number;
-    /** Whether whoever runs this may change the file. */
+    /** Whether the current user can modify the file. */
     readonly isWritable: boolean;
-    /** Why the folder's peer would not start as it is set. */
+    /** Why the policy rejects the peer's current settings. */
     readonly refusal?: string;
   };
 }
@@ -47,7 +47,10 @@ async function refusalOf(directory: string): Promise<string | undefined> {
   }
 }
 
-/** What holds for the peer of a folder. Throws `PeerError` `bad-policy` for a file with a mistake. */
+/**
+ * Returns a data directory's policy, and whether the peer's settings violate it. Throws `PeerError` `bad-policy` for
+ * an invalid file.
+ */
 export async function policyOf(directory: string): Promise<PolicyReport> {
   const { policyPath, readPolicy } = await import('@murmuration/peer');
   const path = policyPath(directory);

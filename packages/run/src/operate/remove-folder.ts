@@ -42,8 +42,8 @@ export function discardUnused(directory: string, hasMadeRun: boolean): void {
 }
 
 /**
- * Deletes what a peer's store and engine put into its folder, the key included; a folder that holds something else as
- * well stays. Throws `RunError` `not-stopped` while the peer runs, and `StoreError` `missing` for another folder.
+ * Deletes a peer's files, including its key, and the data directory unless it contains other files. Throws `RunError`
+ * `not-stopped` while the peer runs, and `StoreError` `missing` if the path is not a data directory.
  */
 export function removeFolder(directory: string): void {
   openStore({ directory, readOnly: true }).close();

@@ -60,8 +60,8 @@ export async function stopHolder(
 }
 
 /**
- * Stops the peer of a folder, if it runs, as Ctrl-C does, and waits for its checkpoint. One that hangs is killed. Throws
- * `RunError` `not-stopped`.
+ * Stops a data directory's peer, if it is running, as Ctrl-C does, and waits for its checkpoint. An unresponsive peer
+ * is killed. Throws `RunError` `not-stopped`.
  */
 export function stopPeer(directory: string): Promise<void> {
   return stopHolder(directory, process.platform === 'win32' ? stopAnswerMs : 0);

@@ -9,6 +9,7 @@ export interface Size {
   readonly bytes: number;
 }
 
+/** An offered part: its run, certified state and availability. */
 export interface PartReport extends PartState {
   readonly name: string;
   readonly runId: Cid;
@@ -19,12 +20,13 @@ export interface PartReport extends PartState {
   readonly keepers: readonly Pick<KnownKeeper, 'peer' | 'nickname'>[];
 }
 
+/** A version of a model with parts: its trunk, offered parts and sizes. */
 export interface EditionReport {
-  /** Of the model. */
+  /** The model's name. */
   readonly name: string;
   readonly trunkId: Cid;
   readonly edition: Cid;
-  /** With it others list and use the parts, and found their own. */
+  /** The link with which others list, use and add parts. */
   readonly link: string;
   /** All parts have one size. A path is the trunk with one part, which is what a peer trains and an answer needs. */
   readonly sizes: { readonly trunk: Size; readonly part: Size; readonly path: Size; readonly whole: Size };

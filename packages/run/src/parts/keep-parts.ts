@@ -18,6 +18,7 @@ import { type EditionReport, reportOf } from './edition-report.ts';
 import { noteAlive } from './keeper-status.ts';
 import { catalogIn, type PartsPlace, withParts } from './parts-access.ts';
 
+/** The options of `keepParts`, which stores and serves a model's parts. */
 export interface KeepOptions extends PartsPlace {
   /** Names of parts, saved for later starts. At first all: also those that are offered later. */
   readonly parts?: readonly string[] | undefined;
@@ -35,6 +36,7 @@ export interface KeepOptions extends PartsPlace {
   readonly nickname?: string | undefined;
 }
 
+/** A running node that stores and serves a model's parts. */
 export interface RunningKeeper {
   report(): EditionReport;
   /** Resolves after `stop`; rejects if the directory fails. */

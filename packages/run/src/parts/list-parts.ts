@@ -6,11 +6,13 @@ import { type EditionReport, reportOf } from './edition-report.ts';
 import { type MeasureOptions, measureParts } from './measure-parts.ts';
 import { type PartsAccess, type PartsPlace, withParts } from './parts-access.ts';
 
+/** The options of `listParts`. */
 export interface ListOptions extends PartsPlace, Partial<Omit<MeasureOptions, 'directory'>> {
   /** Writes the edition to this file, for `checkEditionFile`. */
   readonly file?: string | undefined;
 }
 
+/** The model version that `listParts` found, optionally with each part's loss. */
 export interface ListedEdition extends EditionReport {
   /** Other keepers that responded. With none, the edition may be outdated. */
   readonly keepersOnline: number;

@@ -7,7 +7,7 @@ import type { PartsAccess } from './parts-access.ts';
 
 export interface MeasureOptions extends TextSettings, FileSettings {
   readonly directory: string;
-  /** Each gets a loss of its own. */
+  /** Data paths, each evaluated separately. */
   readonly data: readonly string[];
   readonly threads?: number | undefined;
   /** Called before each part is measured. */

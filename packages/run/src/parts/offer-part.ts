@@ -19,6 +19,7 @@ import { openCommonModel } from '../use/open-model.ts';
 import { foundedPart } from './founded-part.ts';
 import { type PartsAccess, type PartsPlace, waitFor, withParts } from './parts-access.ts';
 
+/** The options of `offerPart`, which publishes or withdraws a part. */
 export interface OfferOptions extends PartsPlace {
   /** Takes the part out of the model. The founder's key and `link` are enough. */
   readonly withdraw?: boolean | undefined;
@@ -26,6 +27,7 @@ export interface OfferOptions extends PartsPlace {
   readonly best?: boolean | undefined;
 }
 
+/** The result of `offerPart`: the offer, and the keepers that have received it. */
 export interface Offered extends ListedPart {
   /** Other keepers that have received the statement, and those of them that have the weights. */
   readonly informed: number;

@@ -30,7 +30,7 @@ export interface PartsPlace {
   readonly directory: string;
   /** The model's link, for a directory that does not know the model yet, or for newer addresses. */
   readonly link?: RunLink | undefined;
-  /** As the directory's peer has it unless given. */
+  /** Defaults to the peer's saved setting. */
   readonly mdns?: boolean | undefined;
   readonly rendezvous?: boolean | undefined;
   /** Gets `HOST:PORT` of the DHT's bootstrap nodes, before they are contacted. */

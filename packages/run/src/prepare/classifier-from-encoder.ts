@@ -6,6 +6,7 @@ import { initializeParameters, parametersOf } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
 
+/** The options of `classifierFromEncoder`. */
 export interface EncoderOptions {
   /** The model's folder. */
   readonly path: string;
@@ -14,13 +15,14 @@ export interface EncoderOptions {
   readonly label: string;
   readonly classes: readonly string[];
   readonly rules?: Pick<SettingsOf<'table'>, 'reading' | 'patient'>;
-  /** The head trains in full, whatever else does. */
+  /** The encoder's trainable parameters; the classification head is always fully trained. */
   readonly trains: Trainable;
   readonly frozenBits: FrozenBits;
-  /** Texts are truncated to so many tokens, or to the model's limit if that is less. */
+  /** The truncation length in tokens, capped at the model's limit. */
   readonly context: number;
 }
 
+/** A trainable text classifier built from a pretrained encoder. */
 export interface EncoderModel {
   readonly model: RunModel;
   readonly context: number;
@@ -37,7 +39,10 @@ function withHead(trains: Trainable, head: readonly string[]): Trainable {
   return isChoice ? { ...trains, patterns: [...trains.patterns, ...head] } : trains;
 }
 
-/** Throws `RunError` `bad-tokenizer`, `bad-option`, and what reading and preparing the checkpoint throws. */
+/**
+ * Builds a trainable text classifier from a pretrained encoder, such as BERT. Throws `RunError` `bad-tokenizer`,
+ * `bad-option`, and the errors of reading and preparing the checkpoint.
+ */
 export async function classifierFromEncoder(options: EncoderOptions): Promise<EncoderModel> {
   const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
   const { freshNonce, nameTokenizer } = await import('@murmuration/peer');

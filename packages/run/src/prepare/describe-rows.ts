@@ -16,8 +16,8 @@ async function settingsIn(
 }
 
 /**
- * The privacy units of a folder of arrays or images. Absent for text, and without a unit. Throws `EngineError`
- * `bad-privacy` where nothing names the units.
+ * Counts the privacy units in a folder of arrays or images; returns `undefined` for text, or if no unit is set. Throws
+ * `EngineError` `bad-privacy` if the data do not identify the units.
  */
 export async function describeRows(
   options: Pick<TextsOptions, 'paths' | 'directory' | 'unit' | 'exclude' | 'include'>,

@@ -21,7 +21,7 @@ export interface DescribeTableOptions extends DataSettings {
   readonly unit?: string | undefined;
 }
 
-/** The report is absent without a label. */
+/** A table's schema and, if it has a label, a report on its rows. */
 export interface DescribedTable extends Partial<TableReport> {
   readonly kind: 'table';
   /** Inferred columns also have `reading`, so that a run from `createRun` reads its table as inference did. */
@@ -58,8 +58,9 @@ async function savedIn(directory: string): Promise<Saved | undefined> {
 }
 
 /**
- * A table's schema, and what a peer would make of its rows. Absent unless a label, a schema or the run asks for a table.
- * Throws `EngineError` `bad-data-path` if there is no schema to be had, and `RunError` `bad-option` for an unusable event or duration.
+ * Returns a table's schema and a report on its rows; `undefined` unless a label, a schema or the run specifies tabular
+ * data. Throws `EngineError` `bad-data-path` if no schema can be read or inferred, and `RunError` `bad-option` for an
+ * unusable event or duration.
  */
 export async function describeTable(options: DescribeTableOptions): Promise<DescribedTable | undefined> {
   const { paths, directory, label, duration, classes, schema: file } = options;

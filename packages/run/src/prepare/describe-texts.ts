@@ -12,6 +12,7 @@ import { type ListedPassages, listPassages } from './list-passages.ts';
 import { measureTexts } from './measure-texts.ts';
 import { sourceAt, tokenizerOf } from './tokenizer-at.ts';
 
+/** The options of `describeTexts`. */
 export interface TextsOptions extends DataSettings {
   /** Files and folders, or patterns such as `texts/*.md`. */
   readonly paths: readonly string[];
@@ -23,11 +24,11 @@ export interface TextsOptions extends DataSettings {
   readonly unit?: string | undefined;
   /** Whether to list all that `memorize` could teach. */
   readonly passages?: boolean | undefined;
-  /** Told often enough for a progress bar. */
+  /** Called often enough for a progress bar. */
   onProgress?(progress: ReadingProgress): void;
 }
 
-/** `training` is there for the folder of a run, whose context decides it. */
+/** A report on text data; `training` depends on the context length, so it requires a run's data directory. */
 export interface DescribedTexts extends TextsReport, Partial<ListedPassages> {
   /** The paths of the files that are read. */
   readonly read: readonly string[];
@@ -41,7 +42,7 @@ export interface DescribedTexts extends TextsReport, Partial<ListedPassages> {
   };
   /** The choice in the options, or else that of the folder's peer. */
   readonly memorize?: boolean;
-  /** Why it would not start. */
+  /** Why a peer would refuse to start with these data. */
   readonly refusal?: string;
 }
 
@@ -183,8 +184,8 @@ async function read(
 }
 
 /**
- * What a peer would learn from files, and what it would leave out and why. Throws `TokenizerError`, `DocumentsError`
- * for a path where nothing is, and `RunError` `no-store`, `not-text` for a folder without a run of text.
+ * Reports which text a peer would train on, and which files it would skip and why. Throws `TokenizerError`,
+ * `DocumentsError` for a missing path, and `RunError` `no-store` or `not-text` if the data directory has no text run.
  */
 export async function describeTexts(given: TextsOptions): Promise<DescribedTexts> {
   const { directory } = given;

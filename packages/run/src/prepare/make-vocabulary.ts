@@ -6,18 +6,20 @@ import type { GroupCost, TokenizerSource } from '@murmuration/tokenizer';
 import { RunError } from '../errors.ts';
 import { SampledTexts } from './sampled-texts.ts';
 
+/** The options of `makeVocabulary`. */
 export interface VocabularyOptions extends FileSettings {
-  /** Tokens in all. */
+  /** The vocabulary size. */
   readonly vocabulary: number;
-  /** Files and folders of text, one for each language; of a single folder those in it. */
+  /** One file or folder of text per language, or a single folder that contains them. */
   readonly texts: readonly string[];
   /** The column or field with the text, in tables and JSON. */
   readonly field?: string | undefined;
 }
 
+/** A trained tokenizer and its token cost for each language. */
 export interface MadeVocabulary {
   readonly tokenizer: TokenizerSource;
-  /** What each language pays. */
+  /** The token cost of each language. */
   readonly costs: readonly GroupCost[];
   /** Such as patterns that match no file. */
   readonly warnings?: readonly string[];
@@ -42,7 +44,7 @@ function groupsOf(texts: readonly string[], isRead: (folder: string) => boolean)
 }
 
 /**
- * Makes a vocabulary of a run's own, in which no language pays much more than another for the same content. Throws
+ * Trains a tokenizer that needs a similar number of tokens for the same content in each language. Throws
  * `VocabularyError`, `DocumentsError`, and `RunError` `bad-option` for a language without text.
  */
 export async function makeVocabulary({

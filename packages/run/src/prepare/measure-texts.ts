@@ -12,6 +12,7 @@ const readBytesMax: number = 32 * MiB;
 /** Of each kind of text, so much is tokenized: a thousand short conversations, in about a second. */
 const sampledBytesMax: number = 256 * KiB;
 
+/** The options of `measureTexts`. */
 export interface MeasureTextsOptions extends DataSettings {
   /** Files and folders, or patterns such as `texts/*.md`. */
   readonly paths: readonly string[];
@@ -21,10 +22,13 @@ export interface MeasureTextsOptions extends DataSettings {
   readonly thinking?: boolean | undefined;
 }
 
-/** Before the validation split. Without a chat template, conversations count as plain text. */
+/**
+ * Token and conversation counts before the validation split. Without a chat template, conversations count as plain
+ * text.
+ */
 export interface TextMeasure {
   readonly conversations: number;
-  /** The context that each conversation needs, rising; of an even sample of them where there are many. */
+  /** Conversation lengths in tokens, ascending; a uniform sample if there are many. */
   readonly lengths: readonly number[];
   /** Of all conversations, and of their answers alone. */
   readonly conversationTokens: number;
@@ -77,7 +81,10 @@ async function sampleInto(
   return { share };
 }
 
-/** Throws `TokenizerError`, and `DocumentsError` for a path where nothing is, or no text. */
+/**
+ * Counts the tokens and conversations in text data, from a sample if the data are large. Throws `TokenizerError`, and
+ * `DocumentsError` for a path that is missing or has no text.
+ */
 export async function measureTexts(options: MeasureTextsOptions): Promise<TextMeasure> {
   const { encodeConversation, unlearned } = await import('@murmuration/datasets');
   const given = options.tokenizer;

@@ -9,10 +9,10 @@ import { classNamesFor } from './file-classes.ts';
 import { checkModelSize } from './model-size.ts';
 import { switchThinking } from './tokenizer-at.ts';
 
-/** How the model trains. */
+/** The options of `modelFromFile`. */
 export interface FileModelOptions extends Partial<TrainingRequest> {
   readonly file: string;
-  /** What it trains on: text if `text` is there, else arrays, unless given. */
+  /** The kind of training data; by default text if `text` is set, otherwise arrays. */
   readonly samples?: SampleKind | undefined;
   /** Of text: `bytes`, or the path of the model's `tokenizer.json` or of its folder. A foreign vocabulary needs it. */
   readonly tokenizer?: string | undefined;
@@ -27,7 +27,7 @@ export interface FileModelOptions extends Partial<TrainingRequest> {
   readonly classes?: readonly string[] | undefined;
   /** Replaces the last linear layer by a new one for `classes`, where the model ends in one that will train. */
   readonly replacesHead?: boolean | undefined;
-  /** Adds an untrained part of so many neurons to each layer of a checkpoint. */
+  /** Adds an untrained part with this many neurons to each layer of a checkpoint. */
   readonly partNeurons?: number | undefined;
   /** Leaves the weights in the file, for `found` to stream: the model has `onDisk` instead of `parameters` and `frozen`. */
   readonly streams?: boolean | undefined;
@@ -35,18 +35,18 @@ export interface FileModelOptions extends Partial<TrainingRequest> {
   readonly onProgress?: ((share: number) => void) | undefined;
 }
 
-/** What `found` takes as `model` and `batch`, and the weights of the file that became one. */
+/** The `model` and `batch` to pass to `found`, and the weights that were tied. */
 export interface FileModel {
   readonly model: RunModel;
   readonly batch: number;
   readonly tied: readonly Tie[];
-  /** Of a classifier of images or arrays. */
+  /** The number of classes, for an image or array classifier. */
   readonly classCount?: number;
   /** Present if turns end with the EOS token, because the chat template's own token is untrained. */
   readonly replacesStop?: true;
 }
 
-/** Tokens per sample of text. */
+/** The default context length, in tokens. */
 export const contextDefault = 128;
 
 /** The target of tokens that are read and not learned, unless the loss names one; PyTorch's default, too. */
@@ -56,8 +56,9 @@ const withUnlearned = (loss: LossSettings): LossSettings =>
   loss.kind === 'cross-entropy' ? { ignoreIndex: unlearned, ...loss } : loss;
 
 /**
- * Throws `RunError` `bad-option` for sizes that the file does not take, `bad-tokenizer` for another model's tokenizer,
- * `model-too-large` before any weight is read, and what reading and preparing the file throws.
+ * Loads an ONNX file or a checkpoint and prepares it for training. Throws `RunError` `bad-option` for sizes that the
+ * model does not support, `bad-tokenizer` for another model's tokenizer, `model-too-large` before any weight is read,
+ * and the errors of reading and preparing the file.
  */
 export async function modelFromFile({
   file,

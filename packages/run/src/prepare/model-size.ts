@@ -71,7 +71,7 @@ function alternativesOf(shapes: Shapes, trains: Trainable, bits: Bits): Promise<
   );
 }
 
-/** The error for a model of `count` weights that this machine cannot take. */
+/** Creates the `model-too-large` error for a model with `count` parameters. */
 export const tooLargeError = (name: string, count: number, cause: string): RunError =>
   new RunError(
     `${name} is too large for this machine (${(count / 1e9).toFixed(2)} billion parameters): ${cause}`,
@@ -82,8 +82,8 @@ export const tooLargeError = (name: string, count: number, cause: string): RunEr
   );
 
 /**
- * Throws `RunError` `model-too-large` where this machine lacks the memory or the disk space for the use, and as
- * `weightShapes`.
+ * Checks that this machine has enough memory and disk space for a use of the model. Throws `RunError`
+ * `model-too-large`, and the errors of `weightShapes`.
  */
 export async function checkModelSize(
   name: string,

@@ -1,11 +1,11 @@
 import { join, sep } from 'node:path';
 import { readStore } from '@murmuration/store/internal';
 
-/** What the peer of a folder learns from. */
+/** A peer's data paths and the amount of text read from them. */
 export interface OwnTexts {
   /** Files, folders and patterns, as its owner named them; none for an observer. */
   readonly paths: readonly string[];
-  /** What was read there: so many files, with so many bytes of text. Absent before, and for a run without text. */
+  /** The files and bytes of text read; absent before reading, and for a non-text run. */
   readonly read?: { readonly files: number; readonly bytes: number };
 }
 
@@ -17,7 +17,7 @@ const isIn = (file: string, path: string): boolean => {
   return file === path || file.startsWith(fixed === path && !path.endsWith(sep) ? path + sep : fixed);
 };
 
-/** Which texts a folder's peer reads, and how much of them; it may be running. */
+/** Returns a peer's data paths and the amount of text read from them. The peer may be running. */
 export async function ownTexts(directory: string): Promise<OwnTexts> {
   const { dataRead, savedConfig } = await import('@murmuration/peer');
   const { filesRead } = await import('@murmuration/datasets');

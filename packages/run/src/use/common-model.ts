@@ -19,23 +19,24 @@ import { CertifiedStates } from './certified-states.ts';
 
 /** The model as it was after a certified round. */
 export interface CertifiedModel extends CommonState {
-  /** What all peers signed of it, hex; `null` before the first round. */
+  /** The certified state hash, in hex; `null` before the first round. */
   readonly stateRoot: string | null;
-  /** Where it is another part than the directory's own, or the trunk alone. */
+  /** Present for a part other than the directory's own, or for the trunk alone. */
   readonly offered?: KeptState['offered'];
   /**
-   * The model as programs know it, adapters or a part beside its weights or merged into them. Nothing where the run began with an
-   * ONNX file: that has no settings that others read.
+   * Returns a Hugging Face checkpoint, with adapters or a part separate or merged; `undefined` for a run created from
+   * an ONNX file, which has no architecture config.
    */
   checkpoint(how: { readonly adapters: 'beside' | 'merged' }): Checkpoint | undefined;
   /** As a graph from tokens to logits, adapters merged. */
   onnx(): Model;
 }
 
+/** A handle for reading a run's shared model and tokenizer from a data directory. */
 export interface CommonModel {
   readonly run: RunConfig;
   readonly runId: Cid;
-  /** As the engine holds it. */
+  /** The model in the engine's representation. */
   readonly stored: StoredModel;
   readonly tokenizer: Tokenizer;
   /**

@@ -15,9 +15,10 @@ import { type NamedSet, openNamedSets, type SetLimit } from './named-sets.ts';
 import type { ModelPlace } from './newest-model.ts';
 import { type EvaluateOptions, withOffline } from './use-model.ts';
 
+/** The options of `evaluateSets`. */
 export type EvaluateSetsOptions = ModelPlace &
   Pick<EvaluateOptions, 'best' | 'round' | 'modelPart' | 'threads'> & {
-    /** Files, or names of shipped sets; unless given, the sets of the folder's run. */
+    /** Files, or names of built-in sets; by default the run's sets. */
     readonly sets?: readonly string[];
     readonly onProgress?: (progress: SetProgress) => void;
   };
@@ -30,10 +31,11 @@ export interface SetProgress {
   readonly share: number;
 }
 
+/** A model's result on one evaluation set. */
 export interface EvaluatedSet extends SetResult {
   readonly name: string;
   readonly kind: SetKind;
-  /** That of the run, in millionths as the value. */
+  /** The run's threshold for this set, in millionths like `value`. */
   readonly limit?: SetLimit;
 }
 

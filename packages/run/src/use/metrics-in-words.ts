@@ -31,7 +31,7 @@ export const metricRows = (report: MetricsReport, digits = 3): readonly MetricRo
     };
   });
 
-/** Each defined metric with its label and its value, rounded to so many decimals. */
+/** Formats each defined metric as a label and a value with `digits` decimals. */
 export const metricsInWords = (
   report: MetricsReport,
   digits = 3,

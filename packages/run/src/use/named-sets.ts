@@ -16,7 +16,7 @@ import {
 import type { RunOptions } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
 
-/** Bits per byte at most, or the least share of what must be right. */
+/** An evaluation set's threshold: maximum bits per byte, or minimum accuracy. */
 export type SetLimit = { readonly atMost: number } | { readonly atLeast: number };
 
 export interface NamedSet {
@@ -70,10 +70,14 @@ function limitOf(kind: SetKind, name: string, given: ChosenSet['limit']): { read
   return { limit: { atLeast: whole } };
 }
 
+/** An evaluation set for a new run, with an optional release threshold. */
 export interface ChosenSet {
-  /** A file, or the name of a shipped set. */
+  /** A file, or the name of a built-in set. */
   readonly path: string;
-  /** What holds the run's releases: bits per byte above it; of questions and prompts a share below it, as `0.4` or `40%`. */
+  /**
+   * The threshold for releases: maximum bits per byte or, for questions and prompts, minimum accuracy, as `0.4` or
+   * `40%`.
+   */
   readonly limit?: number | `${number}%`;
 }
 

@@ -26,19 +26,20 @@ import { storageFor } from '@murmuration/writer/internal';
 import type { CertifiedModel, CommonModel } from './common-model.ts';
 import { createCachedModel } from './quantized-cache.ts';
 
-/** Where the model is: with the peer of a folder, or in a file that `exportModel` wrote. */
+/** The location of a model: a data directory, or a file such as one from `exportModel`. */
 export type ModelPlace = { readonly directory: string } | { readonly file: string };
 
+/** The options of `openNewestModel`. */
 export interface NewestModelOptions {
-  /** Threads that compute; 1 unless given. */
+  /** CPU threads; 1 by default. */
   readonly threads?: number;
-  /** Of a folder: the best round so far instead of the newest. */
+  /** With a data directory: uses the best round so far instead of the latest. */
   readonly best?: boolean | undefined;
   /** This certified round instead of the newest; 0 is the initial model. */
   readonly round?: number | undefined;
   /**
-   * Computes with the weights as they are. Unless given, matrices of large models that never change are held on 8 bits:
-   * that writes nearly twice as fast, and at times another word.
+   * Disables quantization. By default, large models' frozen matrices use 8 bits, which generates nearly twice as fast
+   * but can change the output.
    */
   readonly exact?: boolean | undefined;
 }
@@ -59,23 +60,24 @@ export interface Polling {
   readonly lookEveryMs: number;
 }
 
-/** The model as it is now. */
+/** A loaded text generator and its tokenizer. */
 export interface ReadyModel {
   readonly writer: Writer;
   readonly tokenizer: Tokenizer;
-  /** The certified round that it is of, and what all peers signed of it, hex; absent for a file. */
+  /** The model's certified round, and its state root in hex; absent for a file. */
   readonly round?: number;
   readonly stateRoot?: string | null;
   /** Of a model with parts: the one that answers, or `trunk`. */
   readonly part?: string;
 }
 
+/** A handle for text generation with a model file, or with a run's latest certified round. */
 export interface NewestModel {
-  /** That of the run, or of the file. */
+  /** The name of the run or the file. */
   readonly name: string;
-  /** The model after the newest certified round. What is being written by an older one goes on. */
+  /** Returns the model of the latest certified round; generation in progress on an older one continues. */
   newest(wish?: PartWish): Promise<ReadyModel>;
-  /** Names of the parts that can answer, if the model has parts. They share one writer: call it before the next wish. */
+  /** The names of the available parts, if any. They share one writer: call it before selecting another part. */
   parts?(): readonly string[];
   /**
    * The model before the first round; absent for a file. It and the newest model replace each other in memory: finish

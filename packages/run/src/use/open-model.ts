@@ -4,8 +4,9 @@ import type { CommonModel } from './common-model.ts';
 import type { ModelPlace, NewestModel, NewestModelOptions } from './newest-model.ts';
 
 /**
- * Opens the model of text of a folder, whose peer may be running. Throws `RunError` `no-store` for a folder without a
- * run, `not-text` for a model of other samples, `PeerError` `no-best`, `no-release`, and what opening its engine throws.
+ * Opens the shared text model in a data directory. The peer may be running. Throws `RunError` `no-store` if the
+ * directory has no run, `not-text` for other models, `PeerError` `no-best`, `no-release`, and the errors of opening
+ * the engine.
  */
 export async function openCommonModel(directory: string, choice: StateChoice = {}): Promise<CommonModel> {
   const { readCommonModel } = await import('./common-model.ts');
@@ -13,8 +14,8 @@ export async function openCommonModel(directory: string, choice: StateChoice = {
 }
 
 /**
- * Opens the model of a peer's folder, whose peer may be running, or of a file, to write with. Throws as
- * `openCommonModel`, and as opening the file does.
+ * Loads a model for text generation from a data directory or a file. The peer may be running. Throws the errors of
+ * `openCommonModel`, or of opening the file.
  */
 export async function openNewestModel(
   place: ModelPlace,

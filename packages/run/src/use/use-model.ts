@@ -8,13 +8,14 @@ import type { OfflineRun, StateChoice } from '@murmuration/peer';
 import type { ModelPlace, NewestModel } from './newest-model.ts';
 import { openNewestModel } from './open-model.ts';
 
+/** The options of `evaluate` for the model in a data directory. */
 export interface EvaluateOptions extends TextSettings, FileSettings {
   readonly directory: string;
   /** Files or folders of samples: one result each. */
   readonly data: readonly string[];
   /**
-   * Unless given, `held-out` for what the folder's peer trains on, so that the model has not seen it, and `all` for
-   * anything else, so that models of different runs are measured on the same.
+   * The split to evaluate. Defaults to `held-out` for the peer's training data, and to `all` for other data, so that
+   * results are comparable across runs.
    */
   readonly part?: MeasuredPart;
   /** The best round so far instead of the newest. */
@@ -33,8 +34,8 @@ export interface EvaluateOptions extends TextSettings, FileSettings {
 }
 
 /**
- * A model of text in a file that `exportModel` wrote, or an open one on disk. All of the text is measured: the file tells
- * no run.
+ * The options of `evaluate` for a language model on disk, pretrained or from `exportModel`. All text is evaluated,
+ * because no run defines a validation split.
  */
 export interface EvaluateFileOptions
   extends TextSettings,
@@ -43,33 +44,35 @@ export interface EvaluateFileOptions
   readonly file: string;
 }
 
+/** The loss and metrics of `evaluate` for one data path. */
 export interface EvaluatedData extends Evaluation {
   readonly data: string;
   /** With `recall`: that of the base model. */
   readonly recallBefore?: number;
   /** Of a pretrained language model: `bitsPerByte` of the base model. */
   readonly bitsPerByteBefore?: number | undefined;
-  /** Of conversations. */
+  /** The evaluation of generated answers, for conversations. */
   readonly answers?: GeneratedAnswers;
-  /** Of the text that the peer trains on. */
+  /** Verbatim memorization, for the peer's training text. */
   readonly recitation?: Recitation;
 }
 
 export const temperatureDefault = 0.8;
 
+/** The options of `generate`. */
 export type GenerateOptions = ModelPlace & {
   readonly prompt?: string;
-  /** How many to write; 200 by default. */
+  /** The maximum output length in bytes; 200 by default. */
   readonly bytes?: number;
-  /** 0 takes the likeliest byte; 0.8 by default. */
+  /** 0 is greedy decoding; 0.8 by default. */
   readonly temperature?: number;
   /** The same seed gives the same text. */
   readonly seed?: string;
-  /** Of a folder: the best round so far instead of the newest. */
+  /** With a data directory: uses the best round so far instead of the latest. */
   readonly best?: boolean | undefined;
   /** This certified round instead of the newest; 0 is the initial model. */
   readonly round?: number | undefined;
-  /** Computes with the weights as they are, not with large ones rounded to 8 bits. */
+  /** Disables the 8-bit quantization of large matrices. */
   readonly exact?: boolean | undefined;
 };
 
@@ -87,7 +90,7 @@ export async function withOffline<T>(
   }
 }
 
-/** Lets an open model continue a prompt. Of a model with parts it also returns the one that wrote. */
+/** Generates text with a loaded model; for a model with parts, also returns the name of the part used. */
 export async function generateWith(
   model: NewestModel,
   options: Pick<GenerateOptions, 'prompt' | 'bytes' | 'temperature' | 'seed'>,
@@ -101,7 +104,7 @@ export async function generateWith(
   return { text: written?.text ?? '', part };
 }
 
-/** Lets a model of text continue a prompt; returns what it wrote. The folder's peer may be running. */
+/** Generates and returns a language model's continuation of a prompt. The peer may be running. */
 export async function generate(options: GenerateOptions): Promise<string> {
   const model = await openNewestModel(options, {
     best: options.best,

@@ -4,8 +4,9 @@ import type { EvaluatedSet, EvaluateSetsOptions } from './evaluate-sets.ts';
 import type { ChosenSet } from './named-sets.ts';
 
 /**
- * Measures a model of text on evaluation sets; `onResult` hears of each at once. Throws `RunError` `no-data` for a run
- * without sets where none is named, `EvaluationError` for a file that is wrong, and as opening the model.
+ * Evaluates a language model on evaluation sets; `onResult` receives each result as soon as it is ready. Throws
+ * `RunError` `no-data` if neither the options nor the run name a set, `EvaluationError` for an invalid file, and the
+ * errors of opening the model.
  */
 export async function evaluateSets(
   options: EvaluateSetsOptions,
@@ -16,8 +17,8 @@ export async function evaluateSets(
 }
 
 /**
- * The sets that a run is founded with: all members measure the common model on them. Throws `RunError` `bad-option` for
- * one that is too long for that, and for a limit that is none, `EvaluationError` for a file that is wrong.
+ * Loads evaluation sets for the `evaluation` option of `found`. Throws `RunError` `bad-option` for an oversized set or
+ * an invalid limit, and `EvaluationError` for an invalid file.
  */
 export async function setsToFoundWith(
   chosen: readonly ChosenSet[],

@@ -1,10 +1,10 @@
 import type { AloneResult, TrainAloneOptions } from './train-alone.ts';
 
 /**
- * Finds out what a folder's peer, which may be running, would be alone: trains until all that it has contributed
- * is done, and while it runs what it contributes further. The next time it goes on from there. Throws `RunError`
- * `no-store` for a folder without a run and `no-data` for a peer that trains on nothing, `StoreError` `locked` where
- * another process does the same, and what the engine throws.
+ * Trains a local-only baseline with the same amount of work that the peer has contributed, for comparison with the
+ * shared model. It follows a running peer, and a later call resumes. Throws `RunError` `no-store` if the directory has
+ * no run, `no-data` if the peer has no training data, `StoreError` `locked` if another process is training the
+ * baseline, and engine errors.
  */
 export async function trainAlone(options: TrainAloneOptions): Promise<AloneResult> {
   const { trainBeside } = await import('./train-alone.ts');

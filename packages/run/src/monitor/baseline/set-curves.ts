@@ -10,19 +10,20 @@ import { isRolledBack, storedChain } from '@murmuration/peer/internal';
 import type { Store } from '@murmuration/store';
 import { type AloneLine, aloneRounds, aloneStamp, readAlone } from './alone-file.ts';
 
-/** Both losses after the same work of this peer. */
+/** The losses of the shared model and the local-only baseline after the same amount of training by this peer. */
 export interface Comparison {
   readonly round: number;
   readonly common: number;
   readonly alone: number;
 }
 
+/** The loss curves of the shared model and the local-only baseline on one dataset. */
 export interface SetCurves {
-  /** Name of an evaluation set; absent: the part of this peer's own data that nobody trains on. */
+  /** The evaluation set's name; absent for this peer's validation split. */
   readonly set?: string;
   /** Round 0 is the model that the run began with. */
   readonly common: readonly MeasuredRound[];
-  /** What `murmur alone` has found out: at the rounds of this peer's contributions. */
+  /** The losses of the `murmur alone` baseline, at the rounds of this peer's contributions. */
   readonly alone: readonly MeasuredRound[];
   /** The newest one; absent without `alone`. */
   readonly comparison?: Comparison;

@@ -39,28 +39,30 @@ import {
 import { type OwnWork, OwnWorkReader } from './own-work.ts';
 import { type SetCurves, SetCurvesReader, untilRollBack } from './set-curves.ts';
 
-/** How the common model and the one alone do on each set. */
+/** The loss curves of the shared model and the local-only baseline on each evaluation set. */
 export interface AloneResult {
-  /** Of text the losses are nats per byte. */
+  /** For text, losses are in nats per byte. */
   readonly unit: 'tokens' | 'samples';
   readonly curves: readonly SetCurves[];
 }
 
+/** A progress event of `trainAlone`. */
 export type AloneNews =
-  /** `lost`: what was done before is gone, and it starts again. */
+  /** `lost`: the saved baseline is gone, so training restarts. */
   | { readonly kind: 'opened'; readonly round: number; readonly lost: boolean }
   | { readonly kind: 'reading'; readonly progress: ReadingProgress }
-  /** The work of the contribution in `round` is done; the run's newest round is `newest`. */
+  /** The baseline has matched the contribution in `round`; `newest` is the run's latest round. */
   | { readonly kind: 'trained'; readonly round: number; readonly newest: number }
   | { readonly kind: 'measured'; readonly result: AloneResult }
-  /** All that the peer has contributed is done; it runs, so there will be more. */
+  /** The baseline has caught up, and waits for the running peer's next contribution. */
   | { readonly kind: 'waiting' };
 
+/** The options of `trainAlone`. */
 export interface TrainAloneOptions {
-  /** Of a peer, which may be running. */
+  /** The data directory. The peer may be running. */
   readonly directory: string;
   readonly threads?: number;
-  /** Ends it; the next time it goes on from there. */
+  /** Stops training; a later call resumes it. */
   readonly signal?: AbortSignal;
   onNews?(news: AloneNews): void;
 }

@@ -27,22 +27,23 @@ import { isOnlyMember } from './only-member.ts';
 import { Seal } from './seal.ts';
 import { paddingAfter, tarBlockBytes, tarHeader } from './tar-header.ts';
 
+/** The options of `backUp`. */
 export interface BackupOptions {
-  /** Folder of the peer, which may be running. */
+  /** The data directory. The peer may be running. */
   readonly directory: string;
-  /** Where the backup goes. */
+  /** The backup file to write. */
   readonly file: string;
-  /** Only the key and how to find the run, a few kilobytes. */
+  /** Backs up only the key and the run link, a few kilobytes. */
   readonly keyOnly?: boolean;
-  /** Whether it may take the place of an earlier backup of the same peer and run, and of a whole one if it is whole. */
+  /** Allows overwriting a backup of the same peer and run; only a full backup may overwrite a full one. */
   readonly replaces?: boolean;
-  /** Ends it; nothing stays behind. */
+  /** Aborts the operation and removes partial output. */
   readonly signal?: AbortSignal;
 }
 
-/** What was written; without the link, which may hold the secret of a closed run. */
+/** The metadata of a new backup, without the link, which may contain a closed run's secret. */
 export interface Backup extends Omit<BackupFacts, 'link'> {
-  /** Whether no other member has the model: then only a whole backup brings it back. */
+  /** Whether no other member has the model, so that only a full backup can restore it. */
   readonly isOnlyMember: boolean;
   readonly bytes: number;
 }
@@ -171,9 +172,9 @@ async function addFolder(archive: BackupFile, store: Store, workplace: string): 
 }
 
 /**
- * Writes the peer of a folder into one file that only its owner can read, also while the peer runs. Throws `RunError`
- * `store-exists` where a file is that it may not replace, `no-folder` where the file's folder is missing, `EngineError`
- * `busy`, `StoreError`, `PeerError` `forbidden` by the folder's policy.
+ * Backs up a data directory to one file that only its owner can read. The peer may be running. Throws `RunError`
+ * `store-exists` if an existing file may not be replaced, `no-folder` if the destination directory is missing,
+ * `EngineError` `busy`, `StoreError`, and `PeerError` `forbidden` if the policy forbids backups.
  */
 export async function backUp(options: BackupOptions): Promise<Backup> {
   const { directory, keyOnly = false, replaces = false, signal } = options;

@@ -4,22 +4,22 @@
  */
 import type { Cid, PeerId } from '@murmuration/base';
 
-/** What a backup says of itself. */
+/** The metadata stored in a backup. */
 export interface BackupFacts {
-  /** `whole`: what a peer needs to go on where it was; `key`: what it needs to be the same peer again. */
+  /** `whole`: the state needed to resume; `key`: only the peer's identity. */
   readonly kind: 'whole' | 'key';
   readonly peer: PeerId;
-  /** `null` for a folder that belongs to no run yet, as all that is said of one. */
+  /** `null`, like the other run fields, if the data directory has no run yet. */
   readonly runId: Cid | null;
   readonly run: string | null;
   readonly round: number | null;
-  /** In a `key`: how the peer finds its run again. With the secret of a closed run. */
+  /** In a `key` backup: the run link, including a closed run's secret. */
   readonly link: string | null;
-  /** Present if the owner has declined memorizing. Consent does not travel with a key, which gets other data. */
+  /** Present if the owner has declined memorizing. A key backup omits consent, since it may be used with other data. */
   readonly memorize?: false;
-  /** The saved patterns, which also travel with a key. */
+  /** The saved exclude patterns, which a key backup also contains. */
   readonly exclude?: readonly string[];
-  /** By the clock of the machine. */
+  /** The creation time, in Unix milliseconds. */
   readonly madeMs: number;
 }
 

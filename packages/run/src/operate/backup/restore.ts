@@ -10,12 +10,13 @@ import { BackupReader } from './backup-reader.ts';
 import { missingFolders } from './missing-folders.ts';
 import { isOnlyMember } from './only-member.ts';
 
+/** The options of `restore`. */
 export interface RestoreOptions {
   /** A backup, as `backUp` writes it. */
   readonly file: string;
   /** A folder that does not exist yet, or is empty. */
   readonly directory: string;
-  /** Ends it; nothing stays behind. */
+  /** Aborts the operation and removes partial output. */
   readonly signal?: AbortSignal;
 }
 
@@ -60,16 +61,16 @@ async function moveUp(workplace: string, directory: string): Promise<void> {
   await flushFolder(directory);
 }
 
-/** What was restored. */
+/** The metadata of a restored backup. */
 export interface Restored extends BackupFacts {
-  /** Of a whole backup: whether the rounds after it are with peers that only follow the run, if with anybody. */
+  /** For a full backup: whether the peer was the only member, so that only non-members can have later rounds. */
   readonly isOnlyMember: boolean;
 }
 
 /**
- * Makes a folder of a backup. Its peer is a copy: it votes by a new key, and must not run beside the original. Throws
- * `RunError` `store-exists` for a folder in which something is, `bad-file` for what is no whole backup. Then nothing
- * stays behind.
+ * Restores a backup into a data directory. The restored peer gets a new vote key, and must not run at the same time as
+ * the original. Throws `RunError` `store-exists` if the directory is not empty, and `bad-file` for an invalid or
+ * incomplete backup; no files are left behind.
  */
 export async function restore({ file, directory, signal }: RestoreOptions): Promise<Restored> {
   const place = resolve(directory);

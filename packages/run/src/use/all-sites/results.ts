@@ -8,6 +8,7 @@ import type {
   TableOne,
 } from '@murmuration/secure';
 
+/** The options of `evaluateAllSites`. */
 export interface AllSitesOptions {
   readonly directory: string;
   /** Also writes the results as an offline HTML page to this path. */
@@ -17,13 +18,15 @@ export interface AllSitesOptions {
 /** The results of secure aggregation. Small counts are not suppressed. */
 export interface AllSitesResults {
   readonly sites: readonly string[];
-  /** What is not summed yet, and so absent. */
+  /** The results that are absent because their sums are not finished. */
   readonly pending: readonly ('cohort' | 'regression' | 'metrics')[];
-  /** Of the murmur that read the sums. */
+  /** The version of murmur that read the sums. */
   readonly version?: string;
   /** When they were read, as 2030-12-31 in UTC. */
   readonly date?: string;
-  /** The fewest patients of a term. Absent in a run of format 7, whose terms were checked only one by one. */
+  /**
+   * The minimum number of patients per term. Absent in a run of format 7, whose terms were only checked individually.
+   */
   readonly minCellCount?: number | undefined;
   /** The schema's column by which patients are counted. */
   readonly patientColumn?: string | undefined;
@@ -33,7 +36,7 @@ export interface AllSitesResults {
   readonly cohort?: Cohort | undefined;
   readonly tableOne?: TableOne | undefined;
   readonly survivalCurves?: readonly SurvivalCurves[] | undefined;
-  /** Those of the analysis plan, or else one on all columns. */
+  /** The models of the analysis plan, or else one model on all columns. */
   readonly models?:
     | readonly (StudyModel & { readonly crossValidation?: Omit<SummedMetrics, 'loss'> })[]
     | undefined;

@@ -43,8 +43,8 @@ async function againstBase(
 }
 
 /**
- * Measures the model: bits per byte of text, the loss of other samples. Each result says what was measured; `onResult`
- * hears it at once.
+ * Evaluates the model on each path in `data`: bits per byte for text, otherwise the loss. `onResult` receives each
+ * result as soon as it is ready.
  */
 export async function evaluate(
   options: EvaluateOptions | EvaluateFileOptions,

@@ -16,27 +16,26 @@ import { cardMetrics } from './card-metrics.ts';
 import { onnxCard } from './model-card.ts';
 import { runFactsOf } from './run-facts.ts';
 
+/** The options of `exportModel`. */
 export interface ExportModelOptions extends ExportOptions, StateChoice {
   readonly directory: string;
   /** The ONNX file to write. */
   readonly file: string;
 }
 
+/** The round that `exportModel` exported, and the files next to the ONNX file. */
 export interface ExportedFiles {
-  /** The certified round that the model is of. */
+  /** The exported certified round. */
   readonly round: number;
-  /** The weights of a model above protobuf's 2 GiB: beside `model.onnx` `model.onnx_data`. */
+  /** External weights of a model above protobuf's 2 GiB limit: `model.onnx_data` for `model.onnx`. */
   readonly weights?: string;
-  /**
-   * A folder with the tokenizer of a run that has one, as `transformers` reads it: beside `model.onnx`
-   * `model.tokenizer`.
-   */
+  /** The tokenizer folder in `transformers` format, if the run has a tokenizer: `model.tokenizer` for `model.onnx`. */
   readonly tokenizer?: string;
-  /** The model card of a run that is not on text: beside `model.onnx` `model.card.md`. */
+  /** The model card of a non-text run: `model.card.md` for `model.onnx`. */
   readonly card?: string;
-  /** The same path, if a file that is no unedited card was there, and has stayed. */
+  /** The model card's path, if an edited or unrelated file there was left unchanged. */
   readonly keptCard?: string;
-  /** What members found on the run's evaluation sets, and whether founders released the state. */
+  /** The round's evaluation results and release status. */
   readonly evaluation?: StateEvaluation;
 }
 
@@ -79,8 +78,8 @@ async function exportCard(
 }
 
 /**
- * Writes the model as an ONNX file that stock onnxruntime runs, with the tokenizer in its metadata and beside it. Throws
- * `PeerError` `forbidden` by the folder's policy.
+ * Exports the model as an ONNX file for stock onnxruntime, with the tokenizer in its metadata and next to it. Throws
+ * `PeerError` `forbidden` if the policy forbids exports.
  */
 export async function exportModel({
   directory,

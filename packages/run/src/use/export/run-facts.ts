@@ -27,9 +27,12 @@ export interface RunFacts {
   readonly rounds: number;
   /** Hex; `null` before the first round. */
   readonly stateRoot: string | null;
-  /** The first round in the ledger that was read: later than 1 for a peer that began at a checkpoint. Above `round` where none is stored. */
+  /**
+   * The first ledger round read: later than 1 if the peer began at a trusted block, and above `round` if none is
+   * stored.
+   */
   readonly from: number;
-  /** Who brought work to these rounds. */
+  /** The number of peers that contributed to these rounds. */
   readonly peers: number;
   readonly tokens: number;
   readonly unit: ReturnType<typeof unitOf>;
@@ -38,24 +41,21 @@ export interface RunFacts {
   /** The columns that a model of a table reads, and the one that it predicts. */
   readonly columns?: readonly { readonly name: string; readonly type: string }[];
   readonly label?: string;
-  /** Mean training loss of the last round, of those of its peers that say theirs: of text in nats per byte. */
+  /** The last round's mean training loss, over the peers that report one; in nats per byte for text. */
   readonly loss: number | undefined;
-  /** What all work of the run promises to the people in its authors' data, where the run asks for that. */
+  /** The differential privacy guarantee that the run requires of all contributions, if any. */
   readonly privacy?: AskedPrivacy | undefined;
   /** Up to this round, the oldest first. */
   readonly amendments?: readonly PastAmendment[];
   /** How many sites trained with secure aggregation. */
   readonly sites?: number;
-  /**
-   * What the folder's peer measured on data that nobody trains on, at this round or the last one before it; a peer that
-   * uses differential privacy, or is a site of secure aggregation, keeps that to itself.
-   */
+  /** This peer's latest validation loss up to this round; absent with differential privacy or secure aggregation. */
   readonly heldOut: MeasuredRound | undefined;
   /** Of a classifier or a regression after this very round; absent too in a run that requires differential privacy. */
   readonly metrics?: readonly MeasuredMetrics[];
   /** Of a fine-tuned language model, up to this round; absent with differential privacy or secure aggregation, as `metrics`. */
   readonly outcome?: Outcome | undefined;
-  /** What members found on the run's evaluation sets, and whether founders released the state. */
+  /** The round's evaluation results and release status. */
   readonly evaluation?: StateEvaluation | undefined;
 }
 

@@ -19,27 +19,27 @@ import { checkPlace, writeWhole, writeWholeFolder } from './whole-folder.ts';
 
 type FileKind = 'gguf' | 'gguf-adapter';
 
+/** The options of `saveModel`. */
 export interface SaveModelOptions extends StateChoice {
-  /** Of the peer. */
+  /** The data directory. */
   readonly directory: string;
   /** The folder to write: a new one, or an earlier export; or the GGUF file. */
   readonly path: string;
   /**
-   * For whom: a whole model for `transformers`, its adapters alone for `peft`, or `onnx` for transformers.js and
-   * onnxruntime-genai, or `ollama` with a GGUF file and a Modelfile; or a `gguf` file for llama.cpp and all that is built
-   * on it, or a `gguf-adapter` file with the adapters alone.
+   * The format: `transformers` (full model), `peft` (adapters only), `onnx` (for transformers.js and
+   * onnxruntime-genai), `ollama` (a GGUF file and a Modelfile), `gguf` (for llama.cpp), or `gguf-adapter` (adapters
+   * only).
    */
   readonly kind: FolderKind | FileKind;
   /**
-   * How the weights are stored, but in ONNX files: `float32`, as the run has them, unless given; in GGUF files `float16`.
-   * `q8_0` is for these alone.
+   * The weights' data type, ignored for ONNX: by default `float32`, or `float16` in GGUF files. `q8_0` requires GGUF.
    */
   readonly storage?: 'float32' | 'bfloat16' | 'float16' | 'q8_0' | undefined;
-  /** Ends it: the promise rejects with the signal's reason, and nothing is written. */
+  /** Aborts: the promise rejects with the signal's reason, and nothing is written. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What was written: the model as it was after a round. */
+/** The path and provenance of a model that `saveModel` exported. */
 export interface SavedModel extends RunFacts {
   readonly path: string;
 }
@@ -159,9 +159,10 @@ async function newestOf(
 }
 
 /**
- * Writes the common model as it was after the newest certified round, into a folder with a page about it. Throws
- * `RunError` `store-exists` where the folder is not ours to replace, `not-text`, `no-checkpoint` for a run whose model
- * others do not know, or that has no adapters, `CheckpointError`, and `PeerError` `forbidden` by the folder's policy.
+ * Exports the shared model, by default at the latest certified round, as a folder with a model card or as a GGUF file.
+ * Throws `RunError` `store-exists` if the destination may not be replaced, `not-text`, `no-checkpoint` if the format
+ * does not support the model or requires adapters that it lacks, `CheckpointError`, and `PeerError` `forbidden` if the
+ * policy forbids exports.
  */
 export async function saveModel(options: SaveModelOptions): Promise<SavedModel> {
   const { directory, path, kind, storage } = options;

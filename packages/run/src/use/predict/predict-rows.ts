@@ -12,6 +12,7 @@ import { settingsOf } from '../../run-of.ts';
 import { withOffline } from '../use-model.ts';
 import { predictionColumnsFor } from './prediction-columns.ts';
 
+/** The options of `predict`. */
 export interface PredictOptions {
   readonly directory: string;
   /** Tables, images, or folders of them. They need no labels. */
@@ -33,6 +34,7 @@ export interface PredictOptions {
  */
 export type PredictedRow = Readonly<Record<string, string | number | null>>;
 
+/** The row counts and warnings of `predict`. */
 export interface PredictionSummary {
   /** The certified round whose model predicted. */
   readonly round: number;

@@ -1,8 +1,8 @@
 import type { PredictionSummary, PredictOptions, RowsListener } from './predict-rows.ts';
 
 /**
- * Applies a classifier or a regression to new samples; the directory's peer may be running. `onRows` receives one row for
- * each sample, in order, some at a time. Reading waits for its promise, and ends with its error. Throws `RunError`
+ * Runs a classifier or a regression model on new samples. The peer may be running. `onRows` receives batches of rows,
+ * one row per sample, in order; its promise is awaited, and a rejection aborts the call. Throws `RunError`
  * `bad-option` for other models, `no-data`, and `EngineError` `bad-data-path`.
  *
  * @example
