@@ -12,7 +12,7 @@ export class RunError extends FactError<
   | 'bad-link'
   /** An option is invalid or does not apply to this run. */
   | 'bad-option'
-  /** Unused. */
+  /** An encoder has no tokenizer, or one with more tokens than its vocabulary. */
   | 'bad-tokenizer'
   /** The chat is closed. */
   | 'closed'

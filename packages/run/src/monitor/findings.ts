@@ -71,6 +71,7 @@ interface Kinds {
 /** `bad`: nothing gets on until somebody acts; `notice`: worth knowing. */
 export type Weight = 'bad' | 'notice' | 'good';
 
+/** One diagnosis of a peer's health, as `murmur status` reports it. */
 export type Finding = {
   [Kind in keyof Kinds]: { readonly kind: Kind; readonly weight: Weight } & Kinds[Kind];
 }[keyof Kinds];
