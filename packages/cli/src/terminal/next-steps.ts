@@ -20,7 +20,7 @@ export function guestInWords(
   const earned = earnedAfter > 0 ? ` Guests can also become members after ${earnedAfter} rounds.` : '';
   return (
     `this peer is a guest: all guests together have at most ${formatShare(guestShare / (1 + guestShare))} of the weight in a round. ` +
-    `For a full share, ask a founder to run \`murmur invite ${peer}\`, and join again with the link that it prints.${earned}`
+    `An invitation gives it a full share within a few rounds. If it has none, ask a founder to run \`murmur invite ${peer}\`, and join again with the link that it prints.${earned}`
   );
 }
 
