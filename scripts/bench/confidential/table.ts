@@ -6,6 +6,7 @@ type Job = Figures & { readonly sides: Readonly<Record<string, Result | null>> }
 type Report = Readonly<Record<'skill' | 'language' | 'private', Job>>;
 
 const accuracy = (value: Figure): string => fixed(times(value, 100), 1, '%');
+const minutes = (side?: Result | null): string => fixed(times(side?.processorSeconds, 1 / 60));
 const bits = (value: Figure): string => fixed(value, 2);
 
 export function table({ skill, language, private: noisy }: Report): string {
@@ -23,8 +24,8 @@ export function table({ skill, language, private: noisy }: Report): string {
     row('pooled PEFT', (job, score) => score(job.pooled)),
     row("share of PEFT's gain", (job) => fixed(job.percentOfPooled, 0, '%')),
     row(
-      'processor minutes; ratio to PEFT',
-      (job) => `${fixed(times(job.sides.together?.processorSeconds, 1 / 60))}; ${fixed(job.timeRatio, 2)}`,
+      'processor minutes; of PEFT',
+      (job) => `${minutes(job.sides.together)}; ${minutes(job.sides.pooled)}`,
     ),
     row(
       'general score kept; by PEFT',

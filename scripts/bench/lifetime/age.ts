@@ -96,6 +96,7 @@ export async function measureAge(trial: Trial): Promise<object> {
     rounds,
     epochs: Math.ceil(rounds / shape.epochRounds),
     restartRatio: rounded(median(old.seconds) / median(young.seconds)),
+    restartRatios: old.seconds.map((seconds, turn) => rounded(seconds / Number(young.seconds[turn]))),
     restartSeconds: rounded(median(old.seconds)),
     restartMB: old.megabytes,
     youngRestartMB: young.megabytes,

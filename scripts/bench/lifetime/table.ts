@@ -1,13 +1,13 @@
-import { type Figures, fixed, markdown } from '../cells.ts';
+import { type Figures, fixed, markdown, spread } from '../cells.ts';
 
-export const table = (report: Figures): string =>
+export const table = (report: Figures & { readonly restartRatios?: readonly number[] }): string =>
   markdown(
     ['Key', 'Meaning', 'Result'],
     [
       [
-        '`restartRatio`',
-        'Time from `murmur start` to the first announced delta, against a ledger of 1,024 rounds; medians of three, in turn',
-        fixed(report.restartRatio, 2),
+        '`restartRatios`',
+        'Time from `murmur start` to the first announced delta, against a ledger of 1,024 rounds; median and range of three turns',
+        spread(report.restartRatios, 2),
       ],
       ['`restartMB`', 'Peak memory of peer and engine together until then', fixed(report.restartMB)],
       ['`youngRestartMB`', 'The same with the short ledger', fixed(report.youngRestartMB)],
