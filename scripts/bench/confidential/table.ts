@@ -47,7 +47,10 @@ export function table({ skill, language, private: noisy }: Report): string {
     ],
   ];
   const head = ['', '`skill`, accuracy', '`language`, bits per byte', '`private`, accuracy'];
-  return `${markdown(head, rows)}\n\n![Scores alone, together and pooled](results.svg)`;
+  const isShown = [true, ...[skill, language, noisy].map(({ sides }) => Object.values(sides).some(Boolean))];
+  const shown = (cells: readonly string[]): string[] => cells.filter((_, at) => isShown[at]);
+  const filled = rows.map(shown).filter((cells) => cells.slice(1).some(Boolean));
+  return `${markdown(shown(head), filled)}\n\n![Scores alone, together and pooled](results.svg)`;
 }
 
 export const chart = ({ skill, language }: Report): string =>
