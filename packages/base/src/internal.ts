@@ -35,3 +35,4 @@ export {
   withColumnsReading,
 } from './table-codes.ts';
 export { fineTunesText, type TaskKind, type TaskTraits, taskKindOf, taskTraitsOf } from './task-kind.ts';
+export { undoMax } from './undo-limit.ts';

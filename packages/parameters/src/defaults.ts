@@ -3,12 +3,6 @@ import { MiB } from '@murmuration/base';
 /** Own deltas on their way into a block: as many as the heights up to which a run may take one. */
 export const sentMax = 16;
 
-/**
- * Blocks that change θ and can be undone: proposals carry nothing at depth 8, so more never wait for finality; twice
- * that. Empty blocks cost nothing and are not counted: a long stall of finality makes many.
- */
-export const undoMax = 16;
-
 /** Validated deltas kept between `validate`, `execute` and `apply`: five of a model of a billion parameters. */
 export const cachedBytesMax: number = 96 * MiB;
 

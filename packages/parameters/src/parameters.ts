@@ -13,8 +13,8 @@
  * vector or holds a decoded delta.
  */
 import { type Cid, EngineError, type NamedBlob } from '@murmuration/base';
+import { undoMax } from '@murmuration/base/internal';
 import type { EncodedShard } from '@murmuration/delta';
-import { undoMax } from './defaults.ts';
 import type { LocalBorrower } from './lent-local.ts';
 import type { StepPiece } from './shards/outer-step.ts';
 import { runPass, type Shard, type ShardRunner, type Vector } from './shards/sharded.ts';

@@ -4,6 +4,7 @@
  * demands. So the name of θ is a hash of real values, and two histories that differ in one bit are told apart.
  */
 import { type Cid, digestOfCid, nameBlob, publicKeyOf } from '@murmuration/base';
+import { undoMax } from '@murmuration/base/internal';
 import {
   DeltaError,
   type DeltaHeader,
@@ -229,6 +230,8 @@ function apply(trained: Trained, block: Block, own: readonly Cid[], carried: boo
   trained.stand = { block: id, height, tensors: executed.tensors };
   const record = { ...trained.stand, undo: executed.undo, before, carried, own: included, taken };
   trained.applied = [...trained.applied, record];
+  if (trained.applied.filter(({ undo }) => undo.indices.length > 0).length > undoMax)
+    init.complain(`apply ${height}: more blocks than the engine can undo`);
   if (trained.stand.tensors !== tensors) init.complain(`apply ${height}: θ does not match the header`);
 }
 

@@ -1,5 +1,6 @@
 /** Brings the engine to the newest notarized block: deltas, execution, comparison of roots, undo, apply. */
 
+import { undoMax } from '@murmuration/base/internal';
 import type { BlockId, Execution } from '../../block.ts';
 import { keepAtMost } from '../../collections.ts';
 import { executeRetryMs, executionsMax, replayAhead } from '../../defaults.ts';
@@ -114,12 +115,19 @@ function undoTo(machine: Machine, keep: BlockRecord): void {
 /** Takes every block back that is not final. */
 export const undoAll = (machine: Machine): void => undoTo(machine, machine.chain.settled);
 
+const hasDeltas = ({ block }: BlockRecord): boolean => block.execution.inputs.length > 0;
+
+/** A peer that catches up, as after a suspend, can learn of many notarized blocks before it learns that one is final. */
+const exceedsUndo = ({ chain: { applied } }: Machine, next: BlockRecord): boolean =>
+  hasDeltas(next) &&
+  applied.filter((record) => record.block.height < next.block.height && hasDeltas(record)).length >= undoMax;
+
 /** R301: One step of the engine towards the target. Returns whether something changed. */
 export function follow(machine: Machine): boolean {
   if (machine.chain.theta !== 'sound' || machine.peers.conflicted || machine.chain.installing) return false;
   const path = pathTo(machine, targetOf(machine));
   const next = path?.[0];
-  if (!next) return false;
+  if (!next || exceedsUndo(machine, next)) return false;
   for (const ahead of path.slice(1, replayAhead)) holdsDeltas(machine, ahead);
   const root = examine(machine, next);
   const invalid = next.block.contributions.some((contribution) => isInvalid(machine, contribution));

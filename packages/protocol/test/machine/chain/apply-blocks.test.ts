@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { cidOf, encodeCbor } from '@murmuration/base';
+import { undoMax } from '@murmuration/base/internal';
 import { resultOf } from '../../../src/machine/chain/apply-blocks.ts';
 import { createRegular } from '../../../src/replica.ts';
 import { executionOf } from '../../../src/weights.ts';
@@ -25,4 +26,28 @@ test('resultOf computes anew what another roster makes of the same contributions
     asked.map(({ outerStep }) => outerStep / (asked.at(-1)?.outerStep ?? 0)),
     [0.5, 1],
   );
+});
+
+test('a backlog of notarized blocks waits for finality at the undo limit (R301)', () => {
+  const bus = createBus({ members: 1, guests: 1, run: { rounds: 100 } });
+  const [founder, sleeper] = bus.peers;
+  bus.drops = () => true;
+  while (founder.ledger.length < 40) {
+    bus.round();
+    bus.wait(1_000);
+  }
+  // All votes come at once, but neither the ledger nor the newest block's contributions.
+  const entries = founder.ledger.splice(0);
+  const newest = [...bus.lists.keys()].at(-1);
+  bus.outcomeOf = (_, { blob }) => (blob === newest ? 'unavailable' : 'held');
+  for (const { kind, bytes } of founder.effects)
+    if (kind === 'publish') sleeper.handle({ kind: 'message', from: founder.key.peer, bytes });
+  bus.flow();
+  const { head, final } = sleeper.replica.view;
+  assert.equal(head.height - final.height, undoMax);
+
+  founder.ledger.push(...entries);
+  bus.drops = () => false;
+  bus.wait(60_000);
+  assert.deepEqual(sleeper.replica.view.final, founder.replica.view.final);
 });
