@@ -29,7 +29,7 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
   const founder = startPeer(
     `${command} --store peer --data train --rounds 2000 --daily-writes 1MB ${privacy}`,
   );
-  await founder.train(40);
+  await founder.train((isPrivate && kind.privateRounds) || 40);
   await founder.stop();
 
   const stopped = await statusOf('peer');

@@ -16,6 +16,8 @@ export interface Kind {
   readonly job: Partial<TrainRequest>;
   /** Settings with which it learns within seconds. */
   readonly quick?: Partial<TrainRequest>;
+  /** If its gradients need longer than others to outweigh the noise, which has no seed. */
+  readonly privateRounds?: number;
   /** Declares what must not be derived from private data. */
   readonly declared?: Partial<TrainRequest>;
   readonly unit: string;
@@ -102,7 +104,8 @@ export const kinds: Readonly<Record<string, Kind>> = {
     data: images,
     writeModel: (folder) => writeFiles(folder, { 'own.onnx': writeModel(cnn(2, createRandom('model'))) }),
     job: { model: 'own.onnx' },
-    quick: { learningRate: 0.005, ...smallSteps },
+    quick: { ...smallSteps, learningRate: 0.002, batch: 32 },
+    privateRounds: 160,
     declared: { classes: ['red', 'green'] },
     unit: 'row',
     exported: ['model.onnx', 'images', 'mislabeled'],
