@@ -1,6 +1,7 @@
 /** A Wine prefix of its own, with workarounds for the faults of Wine 8. */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Wine reports a file's last write as its birth, so a data directory would count as a copy at each start. */
@@ -18,19 +19,22 @@ export function startWine(home: string, temporary: string, browser: string) {
   const prefix = join(home, 'wine');
   // Windows programs get their PATH from the registry.
   const env = { PATH: '/usr/bin:/bin', HOME: home, LC_ALL: 'C.UTF-8', WINEPREFIX: prefix, WINEDEBUG: '-all' };
-  const options = { env: { ...env, WINEDLLOVERRIDES: 'mscoree,mshtml=' }, stdio: 'ignore' } as const;
-  execFileSync('wine', ['winecfg', '-v', 'win10'], options);
+  const options = {
+    env: { ...env, WINEDEBUG: 'fixme-all', WINEDLLOVERRIDES: 'mscoree,mshtml=' },
+    stdio: 'ignore',
+  } as const;
+  function wine(...words: string[]) {
+    // Wine's services would keep a pipe open.
+    const log = join(home, 'wine.log');
+    const stderr = openSync(log, 'w');
+    const { status, error } = spawnSync('wine', words, { ...options, stdio: ['ignore', 'ignore', stderr] });
+    closeSync(stderr);
+    assert.equal(status, 0, `wine ${words.join(' ')}: ${error ?? readFileSync(log, 'utf8')}`);
+  }
+  wine('winecfg', '-v', 'win10');
   for (const name of ['TEMP', 'TMP'])
-    execFileSync(
-      'wine',
-      ['reg', 'add', 'HKCU\\Environment', '/v', name, '/d', dosPathOf(temporary), '/f'],
-      options,
-    );
-  execFileSync(
-    'wine',
-    ['reg', 'add', 'HKCU\\Software\\Wine\\WineBrowser', '/v', 'Browsers', '/d', `"${browser}"`, '/f'],
-    options,
-  );
+    wine('reg', 'add', 'HKCU\\Environment', '/v', name, '/d', dosPathOf(temporary), '/f');
+  wine('reg', 'add', 'HKCU\\Software\\Wine\\WineBrowser', '/v', 'Browsers', '/d', `"${browser}"`, '/f');
   // Wine would reset the user's profile at each boot.
   const profile = `process.env.USERPROFILE = ${JSON.stringify(dosPathOf(home))};`;
   writeFileSync(join(prefix, 'drive_c/preload.cjs'), profile + withoutBirth);
