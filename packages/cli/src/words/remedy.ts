@@ -191,7 +191,9 @@ export function withRemedy(error: FactError<string>, command: Command | undefine
   const { train, loss, classWeights } = command?.opts() ?? {};
   if (blamesJoinedNames(message, [train, loss, classWeights])) return withSentence(message, quoteLists);
   const flags = command?.options.map(({ long }) => long ?? '') ?? [];
-  if (!command || flags.some((flag) => isNamedIn(message, flag))) return message;
+  // The readers advise --prompt-field for a table without text, which may need --label instead.
+  const mayLackLabel = code === 'no-documents' && message.includes('--prompt-field');
+  if (!command || (!mayLackLabel && flags.some((flag) => isNamedIn(message, flag)))) return message;
   if (isFullElsewhere(error, command)) return message;
   const [, installation] =
     installations.find(([said]) => code === 'trainer-failed' && said.test(message)) ?? [];
