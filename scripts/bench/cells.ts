@@ -25,3 +25,19 @@ export const markdown = (head: readonly string[], rows: readonly (readonly unkno
   [head, head.map(() => '---'), ...rows]
     .map((row) => `| ${row.map((cell) => cell ?? '–').join(' | ')} |`)
     .join('\n');
+
+/** A row for each key of the JSON output that was measured. A number gets its digits, and a boolean stays. */
+export const byKey = (
+  figures: Figures,
+  rows: readonly (readonly [key: string, meaning: string, digits?: number])[],
+): string =>
+  markdown(
+    ['Key', 'Meaning', 'Result'],
+    rows
+      .filter(([key]) => key in figures)
+      .map(([key, meaning, digits]) => [
+        `\`${key}\``,
+        meaning,
+        typeof figures[key] === 'number' ? fixed(figures[key], digits) : figures[key],
+      ]),
+  );

@@ -5,11 +5,12 @@ import { pathToFileURL } from 'node:url';
 import { readResults } from './record.ts';
 
 interface Definition {
-  table(figures: object): string;
+  /** Several fill the page's places in order. */
+  table(figures: object): string | readonly string[];
   chart?(figures: object): string;
 }
 
-export const marked = /(?<=<!-- results -->\n).*(?=<!-- end of results -->)/s;
+const marked = /(?<=<!-- results -->\n).*?(?=<!-- end of results -->)/gs;
 
 /** Contents by path; none unless the benchmark has both files. */
 export async function generatedIn(folder: string): Promise<Record<string, string>> {
@@ -17,16 +18,21 @@ export async function generatedIn(folder: string): Promise<Record<string, string
   const results = readResults(at('results.json'));
   if (!results || !existsSync(at('table.ts'))) return {};
   const { table, chart }: Definition = await import(pathToFileURL(at('table.ts')).href);
-  const { commit, processor, options, figures = {} } = results;
+  const { commit, version, processor, options, figures = {} } = results;
   const page = readFileSync(at('README.md'), 'utf8');
-  if (!marked.test(page))
+  const tables = [table(figures)].flat();
+  if (page.match(marked)?.length !== tables.length)
     throw new Error(
-      `${at('README.md')} has no place for its table. Add <!-- results --> and <!-- end of results -->.`,
+      `${at('README.md')} needs a place for each of its ${tables.length} tables. Mark them with <!-- results --> and <!-- end of results -->.`,
     );
   const how = options.length > 0 ? `, with \`${options.join(' ')}\`` : '';
-  const caption = `[Measured](results.json) at commit \`${commit.slice(0, 8)}\` on ${processor}${how}.`;
+  const short = `\`${commit.slice(0, 8)}\``;
+  const caption = results.isTranscribed
+    ? `Version ${version} on ${processor}${how}; [transcribed](results.json) from commit ${short}.`
+    : `[Measured](results.json) at commit ${short} on ${processor}${how}.`;
+  tables[0] = `${caption}\n\n${tables[0]}`;
   return {
-    [at('README.md')]: page.replace(marked, () => `\n${caption}\n\n${table(figures)}\n\n`),
+    [at('README.md')]: page.replace(marked, () => `\n${tables.shift()}\n\n`),
     ...(chart && { [at('results.svg')]: chart(figures) }),
   };
 }

@@ -22,6 +22,8 @@ export interface Sides {
 export const unrecorded: Sides = { once: (_, measure) => measure(), shareProcessor: () => true };
 
 export interface Results {
+  /** Rounded figures from the page as `commit` published it. They have no hashes or sides, and are never reused. */
+  readonly isTranscribed?: true;
   readonly commit: string;
   readonly version: string;
   /** Several, if the recording was resumed on another machine. */

@@ -77,7 +77,7 @@ export async function runAll(known: Words, args: string[]): Promise<void> {
   if (!values.quick) throw new Error('all runs only the quick forms. Pass --quick, or use release.');
   await runEach(known, positionals, values.python, (name, data, python, scratch) => {
     const at = (folder: string): string => join(scratch, folder);
-    const words = [...data, '--quick', ...python()];
+    const words = [...data, '--quick', '--json', ...python()];
     if (!takeMurmur.includes(name)) return succeeds(name, words);
     values.murmur ??= installInto(at('installed'), packInto(at('packed')), at('npm'));
     return succeeds(name, [...words, '--murmur', values.murmur]);

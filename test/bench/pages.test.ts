@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { barChart } from '../../scripts/bench/bar-chart.ts';
 import { fixed, spread, times } from '../../scripts/bench/cells.ts';
-import { generatedIn, marked } from '../../scripts/bench/pages.ts';
+import { generatedIn } from '../../scripts/bench/pages.ts';
 
 // @reads scripts/bench/*/{README.md,table.ts,results.*}
 const benchmarks = join(import.meta.dirname, '../../scripts/bench');
@@ -12,8 +12,12 @@ const benchmarks = join(import.meta.dirname, '../../scripts/bench');
 test('every page and chart shows its recorded results', async () => {
   for (const name of readdirSync(benchmarks)) {
     const folder = join(benchmarks, name);
-    if (!existsSync(join(folder, 'table.ts'))) continue;
-    assert.match(readFileSync(join(folder, 'README.md'), 'utf8'), marked);
+    if (!existsSync(join(folder, 'index.ts'))) continue;
+    assert.ok(existsSync(join(folder, 'table.ts')), `${name} has no table.ts`);
+    assert.match(
+      readFileSync(join(folder, 'README.md'), 'utf8'),
+      /<!-- results -->\n.*<!-- end of results -->/s,
+    );
     for (const [path, text] of Object.entries(await generatedIn(folder)))
       assert.equal(
         readFileSync(path, 'utf8'),
