@@ -5,7 +5,7 @@
 
 import { join, resolve } from 'node:path';
 import { type Cid, decodeRunConfig, encodeRunConfig, nameBlob, type PeerId } from '@murmuration/base';
-import { removeFile } from '@murmuration/files';
+import { removeFile, whenFree } from '@murmuration/files';
 import { type AskedPrivacy, checkOffer, type Offer, partsMax, type Trunk } from '@murmuration/protocol';
 import { hashBytes, openStore, type Store, StoreError, verifySignature } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
@@ -75,7 +75,7 @@ const lastChanges = new Map<string, Promise<unknown>>();
 async function openLocked(folder: string): Promise<Store> {
   for (const deadline = performance.now() + lockPatienceMs; ; )
     try {
-      return openStore({ directory: folder, blobBytesMax: Number.POSITIVE_INFINITY });
+      return await whenFree(() => openStore({ directory: folder, blobBytesMax: Number.POSITIVE_INFINITY }));
     } catch (error) {
       if (!(error instanceof StoreError) || error.code !== 'locked' || performance.now() > deadline)
         throw error;
@@ -128,7 +128,7 @@ export class Catalog {
   /** Opens the catalog of this trunk, and makes it if need be. Throws `PartsError` `no-parts` where another one's is. */
   static async create(directory: string, trunk: Trunk): Promise<Catalog> {
     const folder = join(directory, catalogFolder);
-    const found = Catalog.open(directory);
+    const found = await whenFree(() => Catalog.open(directory));
     if (found?.trunk.runId === trunk.runId) return found;
     found?.close();
     if (found)
@@ -142,7 +142,7 @@ export class Catalog {
         store.putSetting(trunkSetting, encodeRunConfig(trunk.run));
       }),
     );
-    return Catalog.open(directory) as Catalog;
+    return whenFree(() => Catalog.open(directory) as Catalog);
   }
 
   /** With the withdrawn ones. */

@@ -121,6 +121,8 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
   );
   let voteKey = readVoteKey(directory, database, identity);
   if (!readOnly && !isRestored) markFolder(directory, database);
+  // Only the writer changes it, so a running peer need not read a file that another program may hold.
+  let ownSecret: Uint8Array | undefined;
   let isOpen = true;
   return {
     ...ledger,
@@ -144,11 +146,15 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
       return isRestored;
     },
     get runSecret() {
-      return readRunSecret(directory);
+      if (readOnly) return readRunSecret(directory);
+      ownSecret ??= readRunSecret(directory);
+      return ownSecret?.slice();
     },
     putRunSecret(secret) {
       requireWritable(init);
+      ownSecret = undefined;
       writeRunSecret(directory, secret);
+      ownSecret = readRunSecret(directory);
     },
     renewVoteKey() {
       requireWritable(init);

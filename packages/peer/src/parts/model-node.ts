@@ -1,6 +1,7 @@
 /** A keeper with its own libp2p node in the model's network. It remembers addresses, and logs what it sends. */
 
 import type { Cid } from '@murmuration/base';
+import { whenFree } from '@murmuration/files';
 import type { Network } from '@murmuration/network';
 import { isRendezvousNode } from '@murmuration/network/internal';
 import { type Catalog, Keeper, type KeeperInit, type KnownKeeper, modelSecretOf } from '@murmuration/parts';
@@ -82,7 +83,7 @@ export class ModelNode {
 
   /** Throws `NetworkError`, as `createNetwork`. */
   static async start(init: ModelNodeInit): Promise<ModelNode> {
-    const node = new ModelNode(init);
+    const node = await whenFree(() => new ModelNode(init));
     try {
       await node.#start();
       return node;
