@@ -25,6 +25,11 @@ const reasons: Readonly<Record<Left['reason'], string>> = {
 };
 
 export function volunteerParts(volunteer: Volunteer, roundMs?: number): readonly string[] {
+  if ('isForked' in volunteer && volunteer.isForked)
+    return [
+      `not training: the rounds of ${'host' in volunteer ? shortName(volunteer.host) : 'the others'} do not continue this peer's ledger`,
+      'if the host was restored from a backup, join again with a new --store',
+    ];
   switch (volunteer.state) {
     case 'seeking': {
       const { left } = volunteer;
@@ -40,11 +45,6 @@ export function volunteerParts(volunteer: Volunteer, roundMs?: number): readonly
         `your turn in about ${roundMs ? formatDuration(volunteer.rounds * roundMs) : counted(volunteer.rounds, 'round')}`,
       ];
     case 'placed':
-      if (volunteer.isForked)
-        return [
-          `not training: the rounds of ${shortName(volunteer.host)} do not continue this peer's ledger`,
-          'if the host was restored from a backup, join again with a new --store',
-        ];
       return [
         `in the pool of ${shortName(volunteer.host)}`,
         volunteer.isInvited ? 'invited' : 'without an invitation: capped weight',

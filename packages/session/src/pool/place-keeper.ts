@@ -97,9 +97,13 @@ export class PlaceKeeper {
         continue;
       }
       yield* this.#followAnother();
-      this.#set({ state: this.#rests ? 'resting' : 'no-host' });
+      this.#set({ state: this.#rests ? 'resting' : 'no-host', ...this.#fork });
       yield* sleep(clock, Math.min(pollMaxMs, queuePollMsOf(this.#init.run.pools.roundMs)), stopped);
     }
+  }
+
+  get #fork(): { readonly isForked?: true } {
+    return this.#rejected > missedPollsMax ? { isForked: true } : {};
   }
 
   get #rests(): boolean {
@@ -192,9 +196,8 @@ export class PlaceKeeper {
   ): Task<Reason | undefined> {
     const { clock, pool, view } = this.#components;
     pool.useSources({ host, neighbors });
-    const isForked = this.#rejected > missedPollsMax;
     this.#set(
-      { state: 'placed', host, isInvited, ...(isForked && { isForked }) },
+      { state: 'placed', host, isInvited, ...this.#fork },
       { host, height, dueMs: clock.now() + dueMs, former },
     );
     // The next poll would return at once.

@@ -78,7 +78,7 @@ export type VolunteerState =
       readonly left?: { readonly host: PeerId; readonly reason: Refusal | 'unreachable' | 'ignored' };
     }
   /** No member takes this volunteer, or it rests: it follows the ledger without training. */
-  | { readonly state: 'no-host' | 'resting' }
+  | { readonly state: 'no-host' | 'resting'; readonly isForked?: true }
   | { readonly state: 'queued'; readonly host: PeerId; readonly position: number; readonly rounds: number }
   | {
       readonly state: 'placed';
