@@ -45,7 +45,10 @@ export class FrozenRows {
     if ([this.#digest, ...recorded].some((known) => known !== undefined && known !== digest))
       throw new PeerError(
         `Cannot continue secure aggregation: the data in ${config.data.join(', ')} have changed during this run, and two ` +
-          'sums would reveal the change. Restore the data and their options, or agree on a new run with all sites.',
+          'sums would reveal the change. Restore the data and their options, or agree on a new run with all sites.' +
+          (config.memorize === undefined
+            ? ''
+            : ' Switching between --memorize and --no-memorize is such a change.'),
         { code: 'data-summed' },
       );
     const sketch = await sketchData(config.data, dataSettingsOf(config));
