@@ -27,6 +27,16 @@ for (const seed of [9, 16, 54])
 
 /** What random sequences have found, shortened. */
 const regressions = {
+  'a locked catalog of parts ends no peer':
+    'privacy+parts+mixed 605: start founder; start friend; wait 4; sleep founder; wait 7; sleep friend; wait 7; stop founder; wait 1.5; hold friend; wait 0.6; start founder; wait 0.6; wake founder; wait 7; wake friend',
+  'a locked secret ends no peer that downloads its model':
+    'privacy+parts+always-on 962: start founder; stop founder; wait 7; fill friend nearly; wait 0.02; start founder; wait 0.02; start friend; wait 0.02; hold friend; wait 7; free friend',
+  'a resting volunteer reports that its restored host has forked':
+    'privacy+pools 794: start founder; start friend; wait 4; start friend spent; wait 0.6; backup founder; wait 0.003; sleep friend; wait 4; hold friend; wait 0.1; wake friend; wait 7; restore founder',
+  'a site that is refused for --no-memorize continues with --memorize':
+    'secure+study+always-on 883: start founder; start friend; start third; wait 10; crash third; wait 0.6; start friend no-memorize; wait 7; edit founder protected; wait 0.003; edit friend more; wait 0.1; start third; wait 0.1; start friend memorize; wait 0.1; edit founder original',
+  'an interrupted private start keeps the data protected':
+    'study 367: start founder; start friend private; start friend no-memorize',
   'a missing voter is named as the cause of a stall while another has a new vote key':
     'amend+three 2: start founder; start friend; start third; wait 8; stop third; wait 14; backup friend; restore friend; wait 14; exclude third; wait 10',
   'a host whose files are locked encodes its delta once':

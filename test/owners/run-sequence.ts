@@ -8,7 +8,7 @@ import { Journal, Violation } from './journal.ts';
 import { type Group, Owner } from './owner.ts';
 import { findingsOf, isSettled } from './progress.ts';
 import { allowedPairs, type Outcome, ownersOf, type Sequence } from './sequence.ts';
-import { settingOf } from './setting.ts';
+import { settingOf, taskOf } from './setting.ts';
 import { randomTrainer } from './trainer.ts';
 
 const gradientMs = 3 * second;
@@ -75,7 +75,7 @@ async function recover({ world, journal, owners }: Group): Promise<void> {
   const newestRound = Math.max(...present.map(({ witness }) => witness.round));
   while (waiting.length > 0 && world.timeline.nowMs < healedMs + recoveryMs) {
     for (const owner of present) {
-      if (!owner.witness.hasFinished) await actions.start(owner);
+      if (!owner.witness.hasFinished) await actions.start(owner, owner.witness.remedy);
       await actions.accept(owner);
     }
     await world.wait(second);
@@ -115,11 +115,12 @@ export async function runSequence(sequence: Sequence): Promise<Outcome> {
     }
     await recover(group);
   };
+  const isPaced = taskOf(sequence) === 'fine-tune' && /mixed|privacy/.test(sequence.features.join());
   const programs = { 'random-trainer': randomTrainer(gradientMs) };
   const error = await inWorld(story, {
     seed: `${sequence.seed}`,
     // A private step of a pretrained model has a pass for each unit.
-    gradientMs: sequence.features.includes('mixed') ? gradientMs / 12 : gradientMs,
+    gradientMs: isPaced ? gradientMs / 12 : gradientMs,
     programs,
     timeoutMs: 10 * minute,
   }).catch((thrown: Error) => thrown);

@@ -37,7 +37,7 @@ const plan = { path: 'plan.toml', text: 'models = [{ name = "crude", covariates 
 const header = 'age,weight,outcome\n';
 
 /** Tables are cheapest, but study material, parts and rendezvous by default need a language model. */
-function taskOf({ features, seed }: Sequence): 'table' | 'pretrain' | 'fine-tune' {
+export function taskOf({ features, seed }: Sequence): 'table' | 'pretrain' | 'fine-tune' {
   if (features.includes('plan')) return 'table';
   if (features.includes('mixed')) return 'fine-tune';
   if (features.includes('study') || (features.includes('parts') && seed % 3 === 0)) return 'fine-tune';

@@ -36,8 +36,12 @@ export const randomTrainer =
           setTimeout(answer, gradientMs, sum, { kind: 'clipped', id, loss: 1 });
         }
         if (kind !== 'train') return;
-        if (order.changed)
-          parameters = new Float32Array(new Uint8Array(readFileSync(run.parameters.file)).buffer);
+        try {
+          if (order.changed)
+            parameters = new Float32Array(new Uint8Array(readFileSync(run.parameters.file)).buffer);
+        } catch {
+          return exit(1);
+        }
         parameters = parameters.map((value) => value + order.learningRate * (Math.random() - 0.5));
         setTimeout(answer, gradientMs * steps, parameters, {
           kind: 'trained',

@@ -33,9 +33,15 @@ export class Witness {
   declines = false;
   declinesInBackup = false;
   mayBePrivate = false;
+  /** The variant of `start` that follows the advice of a rightful refusal. */
+  remedy: string | undefined;
 
   #key: string | undefined;
   #spent = 0;
+  /** Whether the last engine memorized, the saved options say so, and this start does. A start that fails saves only a refusal. */
+  #memorizes: Partial<Record<'opened' | 'saved' | 'now', boolean | undefined>> = {};
+  /** A private start has protected the data, and has ended before it saved its options. */
+  #isPrivacyPending = false;
   #life = { hasOpened: false, hadOtherData: false, hadFullDisk: false, triesPrivacy: false };
 
   constructor(owner: Owner) {
@@ -52,6 +58,10 @@ export class Witness {
 
   starting({ privacy, memorize }: Partial<PeerRequest>): void {
     this.mayBePrivate ||= Boolean(privacy);
+    this.#isPrivacyPending ||= Boolean(privacy);
+    this.remedy = undefined;
+    if (memorize === false) this.#memorizes.saved = false;
+    this.#memorizes.now = memorize ?? this.#memorizes.saved;
     if (memorize) this.declines = false;
     this.#life = {
       hasOpened: false,
@@ -71,9 +81,19 @@ export class Witness {
     this.look();
     this.checkStore();
     const { hasOpened, hadOtherData, hadFullDisk, triesPrivacy } = this.#life;
+    this.remedy = hasOpened ? undefined : this.#remedyFor((error as { code?: string })?.code);
     const hasCause =
-      hadFullDisk || (hasOpened ? hadOtherData && 'sites' in options : hadOtherData || triesPrivacy);
+      this.remedy !== undefined ||
+      hadFullDisk ||
+      (hasOpened ? hadOtherData && 'sites' in options : hadOtherData || triesPrivacy);
     this.#check('survival', !error || (hasCause && isExplained(error)), `exits: ${(error as Error)?.stack}`);
+  }
+
+  #remedyFor(code: string | undefined): string | undefined {
+    if (code === 'data-protected' && this.#isPrivacyPending && !this.#life.hadOtherData) return 'private';
+    const { opened, now } = this.#memorizes;
+    if (code !== 'data-summed' || opened === undefined || now === opened) return undefined;
+    return opened ? 'memorize' : 'no-memorize';
   }
 
   readonly onEvent = (event: PeerEvent): void => {
@@ -81,7 +101,7 @@ export class Witness {
     else this.#owner.group.journal.log(`${this.#owner.name} ${JSON.stringify(event)}`);
     if (event.kind === 'listening') this.id = event.peer;
     if (event.kind === 'listening' || event.kind === 'amended') this.runId = event.runId;
-    if (event.kind === 'opened') this.#life.hasOpened = true;
+    if (event.kind === 'opened') this.#noteOpened();
     if (['ended', 'converged', 'budgets-spent'].includes(event.kind)) this.hasFinished = true;
     if (event.kind === 'documents' && JSON.stringify(event).includes('"study"')) this.features.add('study');
     if (event.kind === 'documents' && this.declines)
@@ -104,6 +124,12 @@ export class Witness {
       this.features.add('amend');
     }
   };
+
+  #noteOpened(): void {
+    this.#life.hasOpened = true;
+    this.#isPrivacyPending = false;
+    this.#memorizes = { opened: !this.declines, saved: !this.declines };
+  }
 
   #checkReplay({ count, problem }: Extract<PeerEvent, { kind: 'generative-replay' }>): void {
     this.#check('noise', !this.status?.privacy, 'mixes drawn samples into its lots');

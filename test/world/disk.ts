@@ -86,8 +86,11 @@ function simulateOwnership(calls: SystemCalls): void {
     resources.delete(fd);
     real(fd);
   });
+  // Simulated processes share modules, so an engine can call its peer's watcher of held files.
+  const owned = new WeakSet<DatabaseSync>();
   calls.replace(DatabaseSync.prototype, 'exec', ({ resources }, real, database) => {
-    resources.set(database, () => database.close());
+    if (!owned.has(database)) resources.set(database, () => database.close());
+    owned.add(database);
     return real;
   });
   calls.replace(DatabaseSync.prototype, 'close', ({ resources }, real, database) => {
