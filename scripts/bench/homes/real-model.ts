@@ -14,6 +14,7 @@ async function megabytesPerSecond(friend: Friend): Promise<number> {
   await secondsUntil(has(measuredBytes.from), 60);
   const seconds = await secondsUntil(has(measuredBytes.to), 600);
   await friend.stop('SIGKILL');
+  if (!Number.isFinite(seconds)) throw new Error('The friend did not download the model within 10 minutes.');
   return (measuredBytes.to - measuredBytes.from) / 1e6 / seconds;
 }
 

@@ -82,7 +82,9 @@ export class Trial {
     words: readonly string[],
     variables: readonly string[] = [],
   ): Friend {
-    const peer = this.person(machine, name, variables);
+    // With the founder's cache, a friend would import the model instead of downloading it.
+    const cache = words[0] === 'join' ? [`HF_HUB_CACHE=${join(this.folder, name, 'hub')}`] : [];
+    const peer = this.person(machine, name, [...cache, ...variables]);
     peer.start(words);
     return peer;
   }
