@@ -38,5 +38,6 @@ test('a volunteer keeps the rounds that its restored host has lost, and reports 
     await createPeer({ config: { directory } });
     await until('it notices', isForked);
     assert.match(volunteerParts(peer.status().volunteer).join(), /restored.*new --store/);
+    assert.match(volunteerParts({ state: 'resting', isForked: true }).join(), /of the others.*new --store/);
     assert.equal(peer.status().round, 4);
   }));

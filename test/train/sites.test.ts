@@ -126,12 +126,13 @@ test('FrozenRows refuses other rows in a run, and the same data in a new one unt
     newCohort = false,
     answers = true,
     privacy = null,
+    memorize,
   }) {
     const store = openStore({ directory: runId });
     try {
       const rows = new FrozenRows({
         runId,
-        config: { data: [file], sites: list, privacy },
+        config: { data: [file], sites: list, privacy, memorize },
         newCohort,
         store,
         checkData: async () => undefined,
@@ -145,6 +146,7 @@ test('FrozenRows refuses other rows in a run, and the same data in a new one unt
   await answer({ digest: '00', answers: false });
   await answer({});
   await assert.rejects(answer({ digest: '02', newCohort: true }), /changed during this run/);
+  await assert.rejects(answer({ digest: '02', memorize: false }), /--no-memorize is such a change/);
   await assert.rejects(answer({ runId: 'repeated' }), /another validation split/);
   const list = [...sites, peerOf('d')];
   await assert.rejects(answer({ runId: 'wider', list }), /another list of sites/);
