@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Volunteer } from '@murmuration/session/internal';
 import { planOf, type Scenario } from '@murmuration/simulator';
+import { VolunteerWatch } from '../src/judge/volunteer-watch.ts';
 import { expectSound } from './expect-sound.ts';
 import { watchLives } from './watch-lives.ts';
 
@@ -54,4 +56,27 @@ test('a volunteer does not flood a host that serves no entries with polls', () =
 test('a host that applies each block late still sends a delta in each round', () => {
   const { lives } = watchLives({ ...pooled, traits: { 0: { slowMs: 3_000 } } });
   assert.equal(lives[0].events.filter(({ kind }) => kind === 'contributed').length, pooled.rounds);
+});
+
+test('a volunteer gets the list of former ones once a round, and keeps it between', (context) => {
+  const lists = [];
+  const held = [];
+  const { polled } = VolunteerWatch.prototype;
+  const started = context.mock.method(Volunteer.prototype, 'start').mock;
+  context.mock.method(VolunteerWatch.prototype, 'polled', function (reply) {
+    if (lists.length > 0) held.push(started.calls[0].this.formerVolunteers.length);
+    if (reply?.former) lists.push(reply.height);
+    polled.call(this, reply);
+  });
+  const stays = { ...laptops, count: 1, arrival: [100, 100] };
+  expectSound({
+    ...pooled,
+    members: 1,
+    settings: { ...pooled.settings, pools: { roundMs: 200_000, anonymousShare: 0.2 } },
+    guests: [{ atMs: 5_000, uninvited: true }],
+    faults: [{ kind: 'away', peer: 1, fromMs: 450_000 }],
+    crowd: { places: 2, volunteers: [stays] },
+  });
+  assert.deepEqual(lists, [4, 5, 6, 7]);
+  assert.deepEqual(new Set(held), new Set([1]));
 });

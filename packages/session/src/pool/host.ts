@@ -189,12 +189,13 @@ export class PoolHost {
     if (this.#capacity === 0) return 'no-pool';
     if (this.#register.isEvicted(from)) return 'evicted';
     this.#places.apply(from, this.#accounts.check(from, request, this.#finalHeight), this.#now);
-    if (this.hasPlace(from) && (request.after ?? -1) >= this.#finalHeight)
+    const { after = -1 } = request;
+    if (this.hasPlace(from) && after >= this.#finalHeight)
       yield* sleep(this.#components.clock, pollMaxMs, this.#round);
-    return this.#standingOf(from);
+    return this.#standingOf(from, after);
   }
 
-  #standingOf(volunteer: PeerId): PoolReply | Refusal {
+  #standingOf(volunteer: PeerId, after: number): PoolReply | Refusal {
     if (this.#capacity === 0) return 'no-pool';
     if (this.#register.isEvicted(volunteer)) return 'evicted';
     const { height, ms } = this.#now;
@@ -208,7 +209,7 @@ export class PoolHost {
       .neighborsOf(volunteer, (peer) => addressesOf(peer).length > 0)
       .map((peer) => ({ peer, addresses: [...addressesOf(peer)] }));
     const dueMs = Math.max(0, Math.floor(this.#head.ms + this.#mergeAfterMs - ms));
-    const former = this.formerVolunteers;
+    const former = height > after ? this.formerVolunteers : [];
     return {
       kind: 'placed',
       height,

@@ -179,7 +179,11 @@ export class PlaceKeeper {
     );
     if (!reply || reply.kind === 'summary' || reply.kind === 'accepted') return 'unreachable';
     if (this.#receipts.take(host, reply.receipt)) this.#uncredited = [];
-    if (reply.kind === 'placed') return yield* this.#takePlace(host, reply);
+    if (reply.kind === 'placed') {
+      // The list comes only with news of a block.
+      const kept = after && reply.height <= after.after ? this.#place?.former : undefined;
+      return yield* this.#takePlace(host, { former: kept ?? [], ...reply });
+    }
     if (reply.kind === 'refused') {
       // The run may have ended.
       if (reply.reason === 'no-pool' && this.#place) yield* this.#follow(host);
