@@ -107,6 +107,8 @@ export const servingBytesMin: number = 4 * MiB;
 export const servingLingerMs: number = 6 * hour;
 /** A converged peer stays at most so long for a connected one that downloads the model or reads its data. */
 export const newcomerLingerMs: number = 30 * minute;
+/** A peer waits at most so long for its engine to apply the last round: nobody may be left to serve the deltas. */
+export const lastRoundLingerMs: number = 30 * minute;
 /** After the run's end an engine that nobody has called for so long ends, and gives its memory back. */
 export const engineRestMs: number = 10 * second;
 /** A command in JSON, such as the limits: a handful of numbers. */

@@ -1,7 +1,14 @@
 import { isStatisticsOnly } from '@murmuration/base/internal';
 import { blobProtocol } from '@murmuration/network/internal';
 import { sleep } from '../clock.ts';
-import { lingerMs, newcomerLingerMs, servingBytesMin, servingLingerMs, studyLingerMs } from '../defaults.ts';
+import {
+  lastRoundLingerMs,
+  lingerMs,
+  newcomerLingerMs,
+  servingBytesMin,
+  servingLingerMs,
+  studyLingerMs,
+} from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { Sessions } from '../session/sessions.ts';
 import type { PeerScope, RunScope } from './attachment.ts';
@@ -10,8 +17,9 @@ export const isLastRound = (event: PeerEvent): event is PeerEvent & { readonly r
   ['ended', 'converged', 'budgets-spent'].includes(event.kind);
 
 /**
- * Stays after the last round: for the features, for peers that are behind or still downloading, and in a converged run
- * for a newcomer on its way to its first round, or a private peer on its way to the next. Returns false if the run resumes.
+ * Stays after the last round: for its own engine, for the features, for peers that are behind or still downloading, and
+ * in a converged run for a newcomer on its way to its first round, or a private peer on its way to the next.
+ * Returns false if the run resumes.
  */
 export async function linger(
   round: number,
@@ -33,6 +41,8 @@ export async function linger(
     waitedMs += lookMs;
     if (waitedMs < wantedMs) continue;
     const session = sessions.current;
+    const isApplying = session?.view.phase === 'ended' && session.finalRound === undefined;
+    if (isApplying && waitedMs < lastRoundLingerMs) continue;
     if (!session || session.view.phase === 'ended') return true;
     if (peer.attachments().some((each) => each.isOver?.())) return true;
     const { head, members, guests = [] } = session.view;

@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { minute } from '@murmuration/base';
+import { createEngine } from '@murmuration/engine';
+import { withPorts } from '@murmuration/peer/internal';
+import { train } from '@murmuration/run';
+import { inWorld } from '../world/world.ts';
+import { peerOptions } from './local-peer.ts';
+
+/** Returns the engine's last round when the peer finishes, if applying round 2 takes `applyMs`. */
+const roundAtFinish = (applyMs: number) =>
+  inWorld(async (world) => {
+    const machine = world.machine('site');
+    const [directory, file] = ['peer', 'rows.csv'].map((each) => join(machine.home, each));
+    const rows = Array.from({ length: 200 }, (_, at) => `${(at * 7) % 31},${at % 3 ? 'yes' : 'no'}`);
+    writeFileSync(file, ['dose,cured', ...rows].join('\n'));
+    let applied = 0;
+    async function slow(init) {
+      const engine = await createEngine(init);
+      async function apply(...inputs) {
+        if (applied === 1) await world.wait(applyMs);
+        await engine.apply(...inputs);
+        applied++;
+      }
+      return { ...engine, apply };
+    }
+    const request = { ...peerOptions, device: 'cpu', directory, data: [file], label: 'cured', rounds: 2 };
+    const { peer } = await machine.spawn().run(() => withPorts({ createEngine: slow }, () => train(request)));
+    await peer.finished;
+    return applied;
+  });
+
+test('a peer finishes only when its engine has applied the last round', async () => {
+  assert.equal(await roundAtFinish(2 * minute), 2);
+});
+
+test('a peer does not wait forever for the last round', async () => {
+  assert.equal(await roundAtFinish(50 * minute), 1);
+});
