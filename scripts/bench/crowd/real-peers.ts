@@ -13,6 +13,7 @@ export interface PeerReport {
 interface Facts {
   round: number;
   isOpen?: boolean;
+  /** A volunteer must have finished: the event `ended` can precede its engine's work on the last round. */
   hasEnded?: boolean;
   /** The last round whose state it downloaded instead of computing it. */
   installed?: number;
@@ -36,7 +37,7 @@ async function start(init: PeerInit, hosts: readonly PeerId[]): Promise<void> {
   const peer = await createPeer(init, {
     onEvent(event) {
       if (event.kind === 'certified') facts.round = event.round;
-      if (event.kind === 'ended') facts.hasEnded = true;
+      if (event.kind === 'ended' && init.serves) facts.hasEnded = true;
       if (event.kind === 'installed') facts.installed = event.round;
       if (event.kind === 'diverged') facts.hasDiverged = true;
       if (event.kind === 'connected') facts.met.push(event.peer);
@@ -58,7 +59,10 @@ async function start(init: PeerInit, hosts: readonly PeerId[]): Promise<void> {
     facts,
   });
   // A failure is an unhandled rejection, which ends the process.
-  void peer.finished.then(() => opened.resolve());
+  void peer.finished.then(() => {
+    facts.hasEnded = true;
+    opened.resolve();
+  });
   await opened.promise;
 }
 

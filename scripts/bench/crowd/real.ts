@@ -104,7 +104,7 @@ function initOf(folder: string, runId: Cid, index: number, config: Partial<PeerI
   };
   return {
     runId,
-    serves: true,
+    serves: index < hostCount,
     config: { directory, data: [`${directory}.txt`], ...local, ...config },
   };
 }
