@@ -14,6 +14,7 @@ import { textModel } from '@murmuration/peer';
 import { found } from '@murmuration/run';
 import { murmur as entryFile } from '../../packages/cli/test/murmur-process.ts';
 import { homeFields } from '../../packages/page/src/home-actions.ts';
+import { until } from '../until.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-guards-'));
 const optionsOf = (user: string) => {
@@ -142,11 +143,17 @@ test('simultaneous launches share one home screen, whose key ends with it', asyn
   const exited = once(server, 'exit');
   await send('/home/quit', {});
   assert.deepEqual(await exited, [0, null]);
-  const launches = await Promise.all(
-    [1, 2].map(() => murmur('user', 'page', '--detach', '--no-open', '--listen', '0')),
-  );
+  const pids = mkdtempSync(join(folder, 'pids-'));
+  const { cwd, env } = optionsOf('user');
+  const preload = `--import ${import.meta.resolve('./note-pid.ts')}`;
+  const options = { cwd, env: { ...env, PIDS: pids, NODE_OPTIONS: preload } };
+  const words = [entryFile, 'page', '--detach', '--no-open', '--listen', '0'];
+  const launches = await Promise.all([1, 2].map(() => promisify(execFile)(process.execPath, words, options)));
+  // The slower server would otherwise find the lock free after Quit, and stay.
+  await until('one server is left', () => readdirSync(pids).length === 1);
   const [first, second] = launches.map(({ stdout }) => new URL(stdout));
   await send('/home/quit', {}, {}, first);
+  await until('no server is left', () => readdirSync(pids).length === 0);
   assert.equal(first.href, second.href);
   assert.notEqual(first.hash, address.hash);
 });
