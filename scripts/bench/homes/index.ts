@@ -7,6 +7,7 @@ import { removeTree } from '@murmuration/files';
 import { whyNoHomes } from '../../../test/harness/homes/homes.ts';
 import { installInto, packInto } from '../../install-package.ts';
 import { Friend } from '../friends/friend.ts';
+import { median } from '../median.ts';
 import type { Sides } from '../record.ts';
 import { connect, equalRoots, packetsWhenOff, reconnect, throughObserver } from './connecting.ts';
 import { fineTune, model, transfer } from './real-model.ts';
@@ -14,6 +15,7 @@ import { Trial } from './trial.ts';
 
 const full = { attempts: 20 } as const;
 const quick = { attempts: 2, cases: ['plain'] } as const;
+const rateTurns = 3;
 
 const cases: Readonly<Record<string, (fresh: () => Trial, attempts: number) => Promise<object>>> = {
   async plain(fresh, attempts) {
@@ -34,12 +36,16 @@ const cases: Readonly<Record<string, (fresh: () => Trial, attempts: number) => P
     return { reconnectSeconds: online, restartSeconds: offline };
   },
   async rate(fresh) {
-    const clean = await fresh().run((trial) => transfer(trial, 0));
-    const lossy = await fresh().run((trial) => transfer(trial, 1));
-    return {
-      rateOfTcp: Math.min(clean.punched / clean.tcp, lossy.punched / lossy.tcp),
-      megabytesPerSecond: { clean, lossy },
-    };
+    const megabytesPerSecond = [];
+    for (let turn = 0; turn < rateTurns; turn++)
+      megabytesPerSecond.push({
+        clean: await fresh().run((trial) => transfer(trial, 0)),
+        lossy: await fresh().run((trial) => transfer(trial, 1)),
+      });
+    const ratesOfTcp = megabytesPerSecond.map(({ clean, lossy }) =>
+      Math.min(clean.punched / clean.tcp, lossy.punched / lossy.tcp),
+    );
+    return { rateOfTcp: median(ratesOfTcp), ratesOfTcp, megabytesPerSecond };
   },
   off: async (fresh) => ({ packetsWhenOff: await fresh().run(packetsWhenOff) }),
   'fine-tuning': async (fresh) => ({ fineTuning: await fresh().run(fineTune) }),
