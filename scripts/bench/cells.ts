@@ -4,7 +4,7 @@ export type Figures = Readonly<Record<string, Figure>>;
 
 export const fixed = (value: Figure, digits = 0, unit = ''): string =>
   typeof value === 'number' && Number.isFinite(value)
-    ? `${value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits })} ${unit}`.trim()
+    ? `${value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits, signDisplay: 'negative' })} ${unit}`.trim()
     : '–';
 
 export const times = (value: Figure, factor: Figure): number =>

@@ -34,6 +34,10 @@ test('cells show a median with its range, and never a missing figure as zero', (
   );
 });
 
+test('cells show no sign before a figure that rounds to zero', () => {
+  assert.deepEqual([fixed(-0.03, 1), fixed(-0.3, 1)], ['0.0', '-0.3']);
+});
+
 test('barChart draws the measured bars in proportion', () => {
   const bars = [1, null, 2].map((value) => ({ label: 'a', value, isOurs: false }));
   const svg = barChart('chart', [{ title: 'panel', bars, format: String }]);
