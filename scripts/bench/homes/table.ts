@@ -3,6 +3,7 @@ import { type Figure, type Figures, fixed, markdown, outOf, spread } from '../ce
 type Report = Figures & {
   readonly plainSeconds?: readonly Figure[];
   readonly randomSeconds?: readonly Figure[];
+  readonly ratesOfTcp?: readonly Figure[];
   readonly fineTuning?: Figures;
 };
 
@@ -34,7 +35,7 @@ export const table = (report: Report): string =>
       [
         '`rateOfTcp`',
         '139 MB of a model, against a forwarded port with BBR; the worse of 0 and 1 % loss',
-        fixed(report.rateOfTcp, 2),
+        spread(report.ratesOfTcp, 2),
       ],
       ['`packetsWhenOff`', 'UDP packets of six restricted peers', report.packetsWhenOff],
       [
