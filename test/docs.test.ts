@@ -92,6 +92,18 @@ describe('the documentation', () => {
     );
   });
 
+  // The tutorials' own test has no terminal, so there a peer exits without the option.
+  test('waits in a tutorial only for peers that also exit in a terminal', () => {
+    const awaited = pages
+      .filter((page) => page.startsWith('docs/tutorials/'))
+      .flatMap((page) => read(page).match(/^```sh$.*?^```$/gms) ?? [])
+      .flatMap(
+        (block) => block.replaceAll('\\\n', ' ').match(/murmur (train|join|start|part found) .*/g) ?? [],
+      );
+    assert.ok(awaited.length > 0);
+    for (const command of awaited) assert.match(command, / --until-end\b/);
+  });
+
   test('has the tested install command, the demo and the tests in the README', () => {
     const text = read('README.md');
     assert.ok(text.includes(`\n${commandsIn('docs/install.md', 'Install')[0]}\n`));
