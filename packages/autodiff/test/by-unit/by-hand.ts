@@ -1,6 +1,7 @@
 /** What clipping by unit should give: one unit at a time, by the ordinary gradient of a batch of one. */
 
 import assert from 'node:assert/strict';
+import { createRandom } from '@murmuration/base';
 import type { Model, Tensor } from '@murmuration/onnx';
 import { differentiate, differentiateByUnit, gradientName } from '../../src/index.ts';
 import { runModel, tensor } from '../run-model.ts';
@@ -24,6 +25,8 @@ export interface ByUnitResult {
   readonly loss: number;
   readonly norms: readonly number[];
   readonly gradients: Readonly<Record<string, Float64Array>>;
+  /** The same sums, of absolute values. */
+  readonly magnitudes: Readonly<Record<string, Float64Array>>;
 }
 
 /** The model with its data inputs as long as they are. */
@@ -71,11 +74,12 @@ export async function byHand(given: ByUnitCase): Promise<ByUnitResult> {
   const factors = lengths.map((norm, unit) =>
     counts[unit] === 0 || !Number.isFinite(norm) ? 0 : clipNorm / Math.max(clipNorm, norm),
   );
-  const sumOf = (name: string): Float64Array => {
+  const sumOf = (name: string, term = (value: number) => value): Float64Array => {
     const sum = new Float64Array(gradientOf(0, name).length);
     for (const [unit, factor] of factors.entries())
       if (factor > 0)
-        for (const [at, value] of gradientOf(unit, name).entries()) sum[at] = (sum[at] ?? 0) + factor * value;
+        for (const [at, value] of gradientOf(unit, name).entries())
+          sum[at] = (sum[at] ?? 0) + factor * term(value);
     return sum;
   };
   const counted = [...units.keys()].filter((unit) => counts[unit] !== 0);
@@ -84,6 +88,7 @@ export async function byHand(given: ByUnitCase): Promise<ByUnitResult> {
     loss: losses.reduce((sum, each) => sum + each, 0) / Math.max(1, counted.length),
     norms: lengths.map((norm, unit) => (counts[unit] === 0 ? 0 : norm)),
     gradients: Object.fromEntries(parameters.map((name) => [name, sumOf(name)])),
+    magnitudes: Object.fromEntries(parameters.map((name) => [name, sumOf(name, Math.abs)])),
   };
 }
 
@@ -97,6 +102,8 @@ function distance(expected: ArrayLike<number>, actual: ArrayLike<number>, least:
 const tolerance = 1e-5;
 /** Where a parameter has less of the whole gradient, rounding of large values that cancel each other shows. */
 const smallShare = 1e-2;
+/** Where the units cancel each other, a sum in float32 is still off by a few last digits of its terms. */
+const roundingOfTerms = 4 * 2 ** -23;
 
 /** What is expected of a graph; absent norms are not compared. */
 type Expected = Omit<ByUnitResult, 'norms'> & { readonly norms: readonly number[] | undefined };
@@ -107,22 +114,26 @@ export function assertSame(
   outputs: Readonly<Record<string, ArrayLike<number>>>,
   parameters: readonly string[],
   loss = 'loss',
+  sensitivity = 0,
 ): void {
-  const compare = (name: string, wanted: ArrayLike<number>, got: ArrayLike<number> = [], all = 0): void => {
+  const compare = (name: string, wanted: ArrayLike<number>, got: ArrayLike<number> = [], least = 0): void => {
     assert.equal(got.length, wanted.length, name);
-    const far = distance(wanted, got, all * smallShare);
-    assert.ok(far <= tolerance, `${name}: a distance of ${far}`);
+    const far = distance(wanted, got, least);
+    assert.ok(far <= Math.max(tolerance, 4 * sensitivity), `${name}: a distance of ${far}`);
   };
   if (Number.isNaN(expected.loss)) assert.ok(Number.isNaN(outputs[loss]?.[0]), 'loss');
   else compare('loss', [expected.loss], outputs[loss]);
   if (expected.norms) compare('norms', expected.norms, outputs['unit:norms']);
   const total = Math.hypot(...parameters.flatMap((name) => Array.from(expected.gradients[name] ?? [])));
-  for (const name of parameters)
-    compare(name, expected.gradients[name] ?? [], outputs[gradientName(name)], total);
+  for (const name of parameters) {
+    const rounding = roundingOfTerms * Math.hypot(...(expected.magnitudes[name] ?? []));
+    const least = Math.max(total * smallShare, rounding / tolerance);
+    compare(name, expected.gradients[name] ?? [], outputs[gradientName(name)], least);
+  }
 }
 
 /** Fails unless loss, norms and the sum of clipped gradients are what one unit at a time gives. */
-export async function assertByUnit(given: ByUnitCase): Promise<void> {
+export async function assertByUnit(given: ByUnitCase, sensitivity = 0): Promise<void> {
   const { model, loss = 'loss', parameters, clipNorm, weights, samples, counts } = given;
   const graph = differentiateByUnit(withSizes(model, samples), { loss, parameters, clipNorm });
   const outputs = await runModel(graph, {
@@ -130,5 +141,22 @@ export async function assertByUnit(given: ByUnitCase): Promise<void> {
     ...samples,
     'unit:weights': tensor([counts.length], counts),
   });
-  assertSame(await byHand(given), outputs, parameters, loss);
+  assertSame(await byHand(given), outputs, parameters, loss, sensitivity);
+}
+
+/** How far the expected gradients themselves move when the weights change in their last digit. */
+export async function sensitivityOf(given: ByUnitCase): Promise<number> {
+  const random = createRandom('last digits');
+  const nudge = (value: number): number => value * (1 + (2 * random.unit() - 1) * 2 ** -23);
+  const { gradients } = await byHand(given);
+  const total = Math.hypot(...Object.values(gradients).flatMap((values) => [...values]));
+  const distances: number[] = [];
+  for (let trial = 0; trial < 8; trial++) {
+    const weights = structuredClone(given.weights);
+    for (const { data } of Object.values(weights)) data.set(data.map(nudge));
+    const moved = await byHand({ ...given, weights });
+    for (const name of given.parameters)
+      distances.push(distance(gradients[name], moved.gradients[name], total * smallShare));
+  }
+  return Math.max(...distances);
 }

@@ -2,7 +2,7 @@ import { test } from 'node:test';
 import { float, int, ints } from '@murmuration/onnx';
 import { fc } from '../../../../test/properties.ts';
 import { isThorough } from '../../../../test/thorough.ts';
-import { assertByUnit } from './by-hand.ts';
+import { assertByUnit, sensitivityOf } from './by-hand.ts';
 import { type Building, modelOf, randomTokens } from './models.ts';
 
 interface Sizes {
@@ -108,6 +108,36 @@ const graphs = fc.record({
   filler: fc.nat(3),
 });
 
+/** The two units' gradients of the mixer are 0.00965 and −0.00968. */
+const cancelling = {
+  batch: 2,
+  length: 1,
+  width: 5,
+  steps: ['rows', 'mixing'].map((layer) => ({ layer, variant: 0, adds: false })),
+  loss: 'tokens',
+  seed: 999,
+  clipNorm: 0.01,
+  filler: 2,
+};
+
+/** The last digit of the weights moves these gradients by up to 1e-4. */
+const illConditioned = {
+  batch: 4,
+  length: 4,
+  width: 5,
+  steps: [
+    { layer: 'normalization', variant: 0, adds: false },
+    { layer: 'token', variant: 0, adds: true },
+    { layer: 'rows', variant: 1, adds: false },
+    { layer: 'attention', variant: 0, adds: false },
+    { layer: 'attention', variant: 1, adds: false },
+  ],
+  loss: 'tokens',
+  seed: 992,
+  clipNorm: 1000,
+  filler: 2,
+};
+
 test('differentiateByUnit gives what one sample at a time gives, for any graph of known operators', async () => {
   const property = fc.asyncProperty(
     graphs,
@@ -133,8 +163,11 @@ test('differentiateByUnit gives what one sample at a time gives, for any graph o
         targets: { ...targets, data },
       };
       const counts = Array.from({ length: batch }, (_, unit) => (unit === filler ? 0 : 1));
-      await assertByUnit({ model, parameters: Object.keys(weights), clipNorm, weights, samples, counts });
+      const given = { model, parameters: Object.keys(weights), clipNorm, weights, samples, counts };
+      // Few graphs are ill-conditioned, and measuring that is slow.
+      await assertByUnit(given).catch(async () => assertByUnit(given, await sensitivityOf(given)));
     },
   );
-  await fc.assert(property, { numRuns: isThorough ? 500 : 40 });
+  const examples = [[cancelling], [illConditioned]];
+  await fc.assert(property, { numRuns: examples.length + (isThorough ? 500 : 40), examples });
 });
