@@ -108,7 +108,7 @@ const roundingOfTerms = 4 * 2 ** -23;
 /** What is expected of a graph; absent norms are not compared. */
 type Expected = Omit<ByUnitResult, 'norms'> & { readonly norms: readonly number[] | undefined };
 
-/** Fails unless a graph's outputs are as expected. */
+/** Fails unless a graph's outputs are as expected. Only a measured `sensitivity` allows for more rounding. */
 export function assertSame(
   expected: Expected,
   outputs: Readonly<Record<string, ArrayLike<number>>>,
@@ -127,7 +127,7 @@ export function assertSame(
   const total = Math.hypot(...parameters.flatMap((name) => Array.from(expected.gradients[name] ?? [])));
   for (const name of parameters) {
     const rounding = roundingOfTerms * Math.hypot(...(expected.magnitudes[name] ?? []));
-    const least = Math.max(total * smallShare, rounding / tolerance);
+    const least = Math.max(total * smallShare, sensitivity > 0 ? rounding / tolerance : 0);
     compare(name, expected.gradients[name] ?? [], outputs[gradientName(name)], least);
   }
 }
