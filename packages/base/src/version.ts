@@ -12,7 +12,7 @@ export interface Release {
 }
 
 /** This program; `version` is that of the root's `package.json`. */
-export const thisRelease: Release = { version: '0.7.0', runFormat: 8 };
+export const thisRelease: Release = { version: '0.8.0', runFormat: 8 };
 
 /** The format of a peer's folder: ledger, records, settings, blobs, snapshots, the engine's checkpoints. */
 export const storeFormat = 1;
