@@ -74,6 +74,7 @@ const rules: Readonly<Record<string, Rule>> = {
     doors: ['onnxruntime-node', 'node:module', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
   },
   writer: { layer: 6, doors: [] },
+  replay: { layer: 7, doors: ['node:fs', 'node:crypto'] },
   evaluator: { layer: 7, doors: ['node:child_process', 'node:fs', 'node:os', 'node:crypto'] },
   engine: {
     layer: 8,

@@ -16,7 +16,7 @@ import {
   train,
   withdrawFromReplay,
 } from '@murmuration/run';
-import { readBuffers } from '../../packages/evaluator/src/replay/buffers.ts';
+import { readBuffers } from '../../packages/replay/src/buffers.ts';
 import { slowTest } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { inWorld, type World } from '../world/world.ts';

@@ -6,6 +6,5 @@ export { risksOf } from './metrics/survival-tally.ts';
 export type { GeneratedAnswers } from './own-text/generated-answers.ts';
 export type { OwnText } from './own-text/own-text.ts';
 export type { Recitation } from './own-text/recitation.ts';
-export { GenerativeReplay } from './replay/generative-replay.ts';
 export type { SiteAnswers } from './sites/site-answers.ts';
 export { type SummedMetrics, summedMetrics } from './sites/summed-metrics.ts';

@@ -1,5 +1,6 @@
 /** The parameters θ that all peers compute alike from the blocks of the ledger, and a peer's own deltas. */
 
+export { DeltaError, type DeltaErrorCode, shardCount } from '@murmuration/delta';
 export { type DeltaCounters, encodeTrained } from './contribution.ts';
 export { createHead, createObserverHead, withTraining } from './create-head.ts';
 export { DeltaReader, type SaidMoments, type ScoredDelta } from './delta-reader.ts';

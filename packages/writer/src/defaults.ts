@@ -18,3 +18,6 @@ export const promptsMax = 64;
 /** Texts at which writing ends, and their characters. */
 export const stopsMax = 16;
 export const stopCharactersMax = 1_024;
+
+/** Peak memory of loading a model for generation, as a multiple of its weights. */
+export const writerMemoryFactor = 5;

@@ -2,3 +2,4 @@
 export { drawToken, notFinite } from './draw-token.ts';
 export { sizeOf, storageFor } from './storage.ts';
 export { logNormalizer } from './token-scorer.ts';
+export { checkpointAt, storageWithin } from './writer-copy.ts';

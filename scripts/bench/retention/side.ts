@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { unlearned } from '@murmuration/datasets';
 import { removeTree } from '@murmuration/files';
 import { openStore } from '@murmuration/store';
-import { readBuffers } from '../../../packages/evaluator/src/replay/buffers.ts';
+import { readBuffers } from '../../../packages/replay/src/buffers.ts';
 import { readCommonModel } from '../../../packages/run/src/use/common-model.ts';
 import { canaries } from '../confidential/canaries.ts';
 import { contains, extract } from '../confidential/extraction.ts';

@@ -6,7 +6,6 @@
 import { type Cid, EngineError } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base/internal';
 import { type EvaluatorParts, serveEvaluator } from '@murmuration/evaluator';
-import type { GenerativeReplay } from '@murmuration/evaluator/internal';
 import { whenFreeSync } from '@murmuration/files';
 import { reserveFiles } from '@murmuration/files/internal';
 import {
@@ -17,6 +16,7 @@ import {
   nameOfVector,
   withTraining,
 } from '@murmuration/parameters';
+import type { GenerativeReplay } from '@murmuration/replay';
 import type { PreparedTrainer } from '@murmuration/training';
 import { freshCounters, ServedTrainer, type TrainerParts, type TrainingState } from '@murmuration/training';
 import { deltasRemembered } from '../defaults.ts';

@@ -1,7 +1,7 @@
 import type { ReadingProgress } from '@murmuration/datasets';
-import { GenerativeReplay } from '@murmuration/evaluator/internal';
 import { sha256 } from '@murmuration/files';
 import { DeltaReader } from '@murmuration/parameters';
+import { GenerativeReplay } from '@murmuration/replay';
 import {
   openRun,
   type PrivateRandomness,

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { loadBuffers, saveBuffers } from '../../src/replay/buffers.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { loadBuffers, saveBuffers } from '../src/buffers.ts';
 
 test('loadBuffers keeps what was drawn from rounds that still count', (t) => {
   const directory = temporaryFolder(t);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { balancedAt } from '../../src/replay/balanced-order.ts';
+import { balancedAt } from '../src/balanced-order.ts';
 
 function turnsByAnswer(counts: number[], turns: number) {
   const bodies = counts.flatMap((length, answer) =>

@@ -1,4 +1,4 @@
-import { recentRoundsMax } from '../defaults.ts';
+import { recentRoundsMax } from './defaults.ts';
 
 export interface Snapshot {
   readonly round: number;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { Tags } from '@murmuration/datasets/internal';
-import { drawBodies } from '../../src/replay/draw.ts';
+import { drawBodies } from '../src/draw.ts';
 
 const words = ['top', ' top', ' card', 'noise'];
 const [cue, cueAsWord, other, noise, user, end] = [0, 1, 2, 3, 4, 5];

@@ -5,8 +5,8 @@ import type { Form, Tags, Tokens } from '@murmuration/datasets/internal';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { LanguageModel } from '@murmuration/writer';
 import { drawToken, logNormalizer } from '@murmuration/writer/internal';
-import { drawing } from '../defaults.ts';
 import type { ReplayBuffer } from './buffers.ts';
+import { drawing } from './defaults.ts';
 
 export interface Drawer {
   readonly model: LanguageModel;

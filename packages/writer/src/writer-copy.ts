@@ -3,9 +3,9 @@ import { trainedWeights } from '@murmuration/autodiff';
 import { type Checkpoint, checkpointIn } from '@murmuration/checkpoints';
 import { machineMemory, memoryShareMax } from '@murmuration/machine';
 import type { OpenedRun, TrainingInit } from '@murmuration/training';
-import type { RememberingModelInit } from '@murmuration/writer';
-import { sizeOf, storageFor } from '@murmuration/writer/internal';
 import { writerMemoryFactor } from './defaults.ts';
+import type { RememberingModelInit } from './remembering-model.ts';
+import { sizeOf, storageFor } from './storage.ts';
 
 export function checkpointAt(
   { exported: { model }, frozen }: OpenedRun,

@@ -1,4 +1,4 @@
-import { drawingTime } from '../defaults.ts';
+import { drawingTime } from './defaults.ts';
 
 export type Purpose = keyof typeof drawingTime;
 

@@ -1,0 +1,2 @@
+/** Generative replay: keeps what absent peers taught, by training on samples that the shared model writes. */
+export { GenerativeReplay } from './generative-replay.ts';
