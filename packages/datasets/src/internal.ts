@@ -1,7 +1,7 @@
 /** For our other packages only: any release may change these. */
 
 export { pictureInputOf } from './batches/rows/picture-samples.ts';
-export type { TargetScores } from './batches/samples.ts';
+export type { Grade, TargetScores } from './batches/samples.ts';
 export { examplesOf, type TextExamples } from './batches/text/text-examples.ts';
 export { noValidation, reportAsStudied } from './batches/text/text-report.ts';
 export { notableClippedShare, shownNamesMax } from './defaults.ts';

@@ -53,7 +53,7 @@ function checkedSource(
     get position() {
       return source.position;
     },
-    grade: (scores) => source.grade?.(scores),
+    grader: () => source.grader?.(),
     async fill(inputs) {
       for (let tries = 0; ; tries++) {
         const before = source.position;

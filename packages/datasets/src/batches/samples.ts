@@ -13,6 +13,8 @@ import type { UnitData } from './unit-samples.ts';
 /** For each row, the log-probabilities of its targets that count. */
 export type TargetScores = readonly (Float32Array | undefined)[];
 
+export type Grade = (scores: TargetScores) => void;
+
 /** Gives training samples without end. */
 export interface SampleSource {
   /** Samples given so far: all that must be kept to go on after a restart. */
@@ -26,8 +28,8 @@ export interface SampleSource {
    * the last, targets all but the first. `unlearned` is added to tokens that are not predicted; the last one is.
    */
   sequences?(): readonly Uint32Array[];
-  /** Receives how the model did on the latest samples, in their order, at once or in parts. */
-  grade?(scores: TargetScores): void;
+  /** For the latest samples: receives their scores in order, at once or in parts, also after later samples were drawn. */
+  grader?(): Grade | undefined;
 }
 
 /** Samples to measure the loss on. */

@@ -4,7 +4,7 @@
  */
 import { createRandom } from '@murmuration/base';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import type { RunData, SampleSource } from '../batches/samples.ts';
+import type { Grade, RunData, SampleSource } from '../batches/samples.ts';
 import { learnedLength } from '../sampling/sample-plan.ts';
 import { type TokenArray, writeRows } from '../sampling/sampler.ts';
 import { instruction, novelty, replayedShareMax, taggedEvery } from './defaults.ts';
@@ -83,8 +83,7 @@ function sourceOf(
 ): SampleSource {
   const { self, memorize, tags, context, ignored } = init;
   const hasTag = memorize === true || (memorize === false && ignored !== undefined);
-  /** For each row, whether it is as `own` gave it. */
-  let isOriginal: boolean[] = [];
+  let grade: Grade | undefined;
   /** Tokens that may be replayed, and those that have not yet displaced any. */
   let [credit, debt] = [0, 0];
   const kind = new Novelty();
@@ -122,7 +121,7 @@ function sourceOf(
     get position() {
       return own.position;
     },
-    grade: (scores) => own.grade?.(scores.map((row) => (isOriginal.shift() ? row : undefined))),
+    grader: () => grade,
     async fill({ tokens, targets }) {
       const first = own.position;
       const samples = samplesOf(own);
@@ -130,7 +129,9 @@ function sourceOf(
       for (const [at, sample] of samples.entries())
         if (hasTag && drawn.allowsTag && rows[at] === sample && (first + at) % taggedEvery.own === 0)
           rows[at] = rowOf(tags.tagged([...sample], self, mask), init);
-      isOriginal = rows.map((row, at) => row === samples[at]);
+      const isOriginal = rows.map((row, at) => row === samples[at]);
+      const gradeOwn = own.grader?.();
+      grade = (scores) => gradeOwn?.(scores.map((row) => (isOriginal.shift() ? row : undefined)));
       const inputs = tokens?.data as TokenArray;
       writeRows(rows, {
         tokens: inputs,

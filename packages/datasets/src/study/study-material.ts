@@ -56,7 +56,7 @@ function quoteOf(item: Item): string {
 }
 
 /** A sample, and who needs to know how the model did on it. */
-export type Exercise = Pick<Lesson, 'grade'> & { readonly sample: Uint32Array };
+type Exercise = Pick<Lesson, 'grade'> & { readonly sample: Uint32Array };
 
 export interface Course extends StudyMaterial {
   /** Training samples from a position on. Graded ones decide which follow. */

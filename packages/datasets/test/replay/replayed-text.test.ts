@@ -22,7 +22,7 @@ const body = [...bytes('drawn'), end, ...unpredicted([assistant]), ...bytes('kep
 async function learned({ ask = (at) => `q${at}`, memorize, allowsTag = true, share = 0, rows = 8, onGrade }) {
   const source = () => ({
     position: 0,
-    grade: onGrade,
+    grader: () => onGrade,
     sequences() {
       const sample = () => [...unpredicted(promptOf(ask(this.position++), 'Hush')), ...bytes('yes')];
       return Array.from({ length: 8 }, () => Uint32Array.from(sample()));
@@ -41,7 +41,7 @@ async function learned({ ask = (at) => `q${at}`, memorize, allowsTag = true, sha
   const texts: string[] = [];
   for (let step = 0; step < 40; step++) {
     await mixed.fill({ tokens, targets });
-    mixed.grade(Array.from({ length: rows }, (_, row) => row));
+    mixed.grader()(Array.from({ length: rows }, (_, row) => row));
     for (let at = 0; at < rows * context; at += context) {
       const counted = targets.data.subarray(at, at + context).filter((token) => token >= 0);
       texts.push(tokenizer.decode(counted.slice(tokens.data[at + 1] === BigInt(user) ? 3 : 0)));

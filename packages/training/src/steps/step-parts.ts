@@ -57,7 +57,7 @@ export function partedSource(source: SampleSource, part: Inputs, { parts }: Step
     get position() {
       return source.position;
     },
-    grade: (scores) => source.grade?.(scores),
+    grader: () => source.grader?.(),
     async fill(inputs) {
       if (given === parts) {
         await source.fill(whole);

@@ -92,7 +92,7 @@ async function advance(init: TrainingInit, settings: StepSettings): Promise<Outc
   await source.fill(learner.inputs);
   const blend = weigh(init);
   const loss = tokensPerByte * (await learner.collect(counters.microBatches, blend, onPart));
-  if (learner.scores) source.grade?.(learner.scores);
+  if (learner.scores) source.grader?.()?.(learner.scores);
   counters.microBatches++;
   const { kept, added } = blend ?? plainSum;
   counters.stepLossSum = kept * counters.stepLossSum + added * loss;

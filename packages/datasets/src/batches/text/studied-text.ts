@@ -4,16 +4,10 @@ import { textSettingsOf } from '@murmuration/base';
 import { examplesMax } from '../../defaults.ts';
 import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
 import { unlearned } from '../../sampling/token-stream.ts';
-import {
-  type Course,
-  type Exercise,
-  readStudy,
-  readStudyMaterial,
-  type StudyMaterial,
-} from '../../study/study-material.ts';
+import { type Course, readStudy, readStudyMaterial, type StudyMaterial } from '../../study/study-material.ts';
 import { createInput, type Inputs } from '../inputs.ts';
 import type { SampleFiles } from '../reader.ts';
-import type { EvaluationBatch, EvaluationRequest, RunData, SampleSource } from '../samples.ts';
+import type { EvaluationBatch, EvaluationRequest, Grade, RunData, SampleSource } from '../samples.ts';
 import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
 import { reportAsStudied } from './text-report.ts';
@@ -40,10 +34,16 @@ export function inputsOfSamples(
 function sourceOf(material: Course, { batch, ignored }: Init, seed: string, from: number): SampleSource {
   let position = from;
   const exercises = material.exercises(seed, from);
-  let ungraded: Exercise[] = [];
+  let grade: Grade | undefined;
   function sequences(): Uint32Array[] {
     position += batch;
-    ungraded = Array.from({ length: batch }, () => exercises.next().value);
+    const ungraded = Array.from({ length: batch }, () => exercises.next().value);
+    grade = (scores) => {
+      for (const row of scores) {
+        const exercise = ungraded.shift();
+        if (row) exercise?.grade(row);
+      }
+    };
     return ungraded.map(({ sample }) => sample);
   }
   return {
@@ -51,12 +51,7 @@ function sourceOf(material: Course, { batch, ignored }: Init, seed: string, from
       return position;
     },
     sequences,
-    grade(scores) {
-      for (const row of scores) {
-        const exercise = ungraded.shift();
-        if (row) exercise?.grade(row);
-      }
-    },
+    grader: () => grade,
     fill: (inputs) => fill(inputs, sequences(), ignored),
   };
 }
