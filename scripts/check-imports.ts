@@ -41,6 +41,7 @@ const rules: Readonly<Record<string, Rule>> = {
   privacy: { layer: 1, doors: pure },
   autodiff: { layer: 2, doors: pure },
   protocol: { layer: 2, doors: pure },
+  recipe: { layer: 2, doors: pure },
   datasets: {
     layer: 4,
     pureFolders: ['arrays', 'split', 'sampling'],

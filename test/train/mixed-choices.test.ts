@@ -6,9 +6,9 @@ import { test } from 'node:test';
 import { createRandom, minute, second } from '@murmuration/base';
 import { createEngine } from '@murmuration/engine';
 import { withPorts } from '@murmuration/peer/internal';
+import { presets } from '@murmuration/recipe';
 import { join as joinRun, train } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
-import { privatePlan } from '@murmuration/training/internal';
 import { slowTest } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { inWorld, type World } from '../world/world.ts';
@@ -72,8 +72,8 @@ const studies = (owner: Owner) => owner.opened[0].documents.training.study !== u
 
 function assertOwnPlan(owner: Owner): void {
   const { rate, stepsLeft } = owner.opened[0].privacy;
-  assert.equal(rate, privatePlan.lotSize / wholeBudget.privacyUnits);
-  assert.ok(stepsLeft > 2 && stepsLeft <= privatePlan.steps, `${stepsLeft} steps`);
+  assert.equal(rate, presets['private-guest'].privacy.lotSize / wholeBudget.privacyUnits);
+  assert.ok(stepsLeft > 2 && stepsLeft <= presets['private-guest'].privacy.steps, `${stepsLeft} steps`);
   assert.deepEqual(stepsOf(owner), Array(stepsLeft).fill(1));
 }
 

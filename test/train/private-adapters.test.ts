@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { readModel, writeModel } from '@murmuration/onnx';
+import { factsOf } from '@murmuration/training/internal';
 import { fineTune } from '../../packages/run/src/train/tasks/fine-tune.ts';
-import { hasPrivateTuning } from '../../packages/training/src/private/private-tuning.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { enterFolder } from './local-peer.ts';
 
@@ -18,7 +18,11 @@ test('a private founder gets adapters on the late MLPs, unless it has settings o
       { directory, model: 'model', data: ['notes.txt'], ...options },
       directory,
     );
-    return [hasPrivateTuning(readModel(writeModel(model.graph))), recipe.train.targets, recipe.rounds];
+    return [
+      factsOf(readModel(writeModel(model.graph))).isMadeForPrivacy,
+      recipe.train.targets,
+      recipe.rounds,
+    ];
   }
   const late = [8, 9, 10].flatMap((layer) =>
     ['gate', 'up', 'down'].map((name) => `.${layer}.mlp.${name}_proj.weight`),

@@ -324,6 +324,14 @@ export const runConfigSchema = z.strictObject({
    * No rule reads it. Absent: they train on their data as they are.
    */
   fineTuning: z.strictObject({ replay: positive }).exactOptional(),
+  /**
+   * Local rules of training, by key, in place of their presets. No rule of the ledger reads it, and a peer ignores keys
+   * that it does not know, so a later one needs no new format.
+   */
+  recipe: z
+    .record(z.string().regex(/^[a-z][\w.]{0,63}$/), z.union([z.number(), z.boolean(), z.string().max(256)]))
+    .refine((rules) => Object.keys(rules).length <= 256, 'expected at most 256 keys')
+    .exactOptional(),
   /** The peers, sorted, whose gradients and statistics are added by secure aggregation. No rule of the ledger reads it. */
   sites: z.array(peerId).min(3).max(20).exactOptional(),
   /** The exact sums of a table's `sites`. No rule of the ledger reads it. Absent: their terms are checked only one by one. */

@@ -158,26 +158,16 @@ export const awakeWithoutProgressMs: number = 30 * minute;
 export const patienceRounds = 8;
 /** With early stopping, a private peer validates after so many steps, for its owner's curve alone. */
 export const privateValidationSteps = 16;
-/** Early stopping: a validation loss improves when it falls by this share of the first one. */
-export const improvementShareMin = 0.02;
-/** It must do so within an epoch, and has at least two measurements for it. */
-export const patienceStepsMin = 8;
 /** The training loss of an epoch is the mean of at most so many deltas, the newest. */
 export const recentLossesMax = 64;
-/** The validation loss is measured so often, but within these bounds of steps, on so much predicted text: a fifth of the time or so. */
+/** The validation loss is measured so often, but at least so many steps apart, on so much predicted text: a fifth of the time or so. */
 export const validationsPerEpoch = 2;
-export const validationSteps = { min: 4, max: 32 } as const;
+export const validationStepsMin = 4;
 export const validationBytesMax: number = 4 * KiB;
-/**
- * A classifier or a regression gains its last points of accuracy slowly, and its steps are cheap. So a smaller fall of the
- * loss counts, within so many epochs and these bounds of steps. It is validated on so many batches.
- */
-export const rowPatience = { share: 0.002, epochs: 3, stepsMin: 24, stepsMax: 600, batches: 8 } as const;
-/**
- * A language model that is trained from scratch gains slowly too, and crosses plateaus. It has an epoch, and at least so many
- * steps. It trains for long, so it is validated less often: 1 % of the time with `init`'s batch.
- */
-export const scratchPatience = { share: 0.002, stepsMin: 256, validationStepsMax: 128 } as const;
+/** The same for a classifier or a regression. */
+export const validationBatches = 8;
+/** The data have nothing left to teach once their training loss is this share of the first validation loss. */
+export const fittedShare = 0.02;
 /** The common model is measured on held-out data and on evaluation sets for at most this share of the time. */
 export const heldOutTimeShare = 0.01;
 /** At first, when most is learned and somebody watches, for this share until it has taken so long in all. */
@@ -318,30 +308,12 @@ export const visitorLookMs = 200;
 export const modelAddressesMax = 32;
 export const addressLengthMax = 512;
 
-/**
- * Study material is quizzed every so many epochs. It is learned at this recall, or when the quiz's loss has not fallen by
- * this share in so many quizzes. Some cloze questions fit several sentences, so documents usually end at `epochsMax`.
- */
-export const studyPatience = {
-  epochs: 2,
-  stepsMin: 8,
-  /** A quiz costs more than a step, and passages seldom pass it early. */
-  passageStepsMin: 16,
-  recall: 0.9,
-  share: 0.05,
-  quizzes: 4,
-  epochsMax: 55,
-  allowedStepsMin: 80,
-  /** A returning peer studies again if its recall has fallen by so much. */
-  forgotten: 0.15,
-} as const;
-
-/**
- * A peer that must not memorize is done after so many epochs and steps. A latecomer gets the low rate of the schedule's end,
- * and continues until it has the worth of `exposureMin` epochs at the peak. Tiny data exceed the epochs only while their
- * validation loss falls, which is measured every `watchedSteps`.
- */
-export const generalizingLength = { epochs: 3, stepsMin: 24, exposureMin: 1.25, watchedSteps: 2 } as const;
+/** Study material is quizzed so often within the patience of early stopping. */
+export const quizzesPerPatience = 4;
+/** A returning peer studies again if its recall has fallen by so much. */
+export const forgottenRecall = 0.15;
+/** Tiny data exceed `stopping.epochsMax` only while their validation loss falls, which is measured every so many steps. */
+export const watchedSteps = 2;
 
 /** Measuring what a fine-tuned model has kept takes as long as two steps. */
 export const keptEveryMs: number = 10 * minute;

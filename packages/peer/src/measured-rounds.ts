@@ -1,6 +1,7 @@
 /** How the common model did, round by round, as a peer's folder remembers it. */
+
+import { presets } from '@murmuration/recipe';
 import type { Store } from '@murmuration/store';
-import { improvementShareMin } from './defaults.ts';
 import type { MetricsReport } from './session/measured-metrics.ts';
 
 /** A round's loss on held-out samples; in nats per byte for text, like the training loss. */
@@ -83,7 +84,10 @@ export const bestOf = (rounds: readonly MeasuredRound[]): MeasuredRound | undefi
 /** The best round, if it is better than the last by what early stopping counts as an improvement. */
 export function betterThanLast(rounds: readonly MeasuredRound[]): MeasuredRound | undefined {
   const [first, last, best] = [rounds[0], rounds.at(-1), bestOf(rounds)];
-  return first && last && best && last.loss - best.loss >= improvementShareMin * first.loss
+  return first &&
+    last &&
+    best &&
+    last.loss - best.loss >= presets['early-stopping'].stopping.improvement * first.loss
     ? best
     : undefined;
 }

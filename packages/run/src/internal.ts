@@ -7,12 +7,12 @@ export const chatOperations = (): Promise<typeof import('./chat/model-chat.ts')>
   import('./chat/model-chat.ts');
 export const reviewOperations = (): Promise<typeof import('./review/operations.ts')> =>
   import('./review/operations.ts');
+export { adapterDeltas, adapterOptimizer, adapterOptions } from '@murmuration/recipe/presets';
 export { summedDataOf } from '@murmuration/secure';
 export { checkReceiptFile } from './audit/proof-file.ts';
 export { proveReceipts } from './audit/prove-receipts.ts';
 export { readVolunteers } from './audit/read-volunteers.ts';
 export { settledDataPaths } from './create/data-paths.ts';
-export { adapterDeltas, adapterOptimizer, adapterOptions } from './create/defaults.ts';
 export { type InitializedRun, initRun } from './create/init-run.ts';
 export { isSetting } from './create/request.ts';
 export { resolveModelOptions } from './create/resolve-model.ts';

@@ -15,9 +15,6 @@ export const longStepMs: number = 5 * second;
  */
 export const youngObjectsMiB = 4;
 
-/** Inner steps over which a fresh optimizer reaches the round's learning rate: its moments are noise until then. */
-export const freshOptimizerSteps = 10;
-
 /** The formats are tested up to this size. */
 export const trainedParametersMax = 100e9;
 
@@ -96,18 +93,6 @@ export const heldShareMax: number = 1 / 32;
  * for years, and noise that lasts for years leaves nothing to learn in any round.
  */
 export const plannedPassesMax = 50;
-
-/**
- * Of a private peer in a fine-tuning run that was not made for DP-SGD. A step's noise is the same for any number of units,
- * so steps are large and few. One takes longer than a round of the other peers.
- */
-export const privatePlan = { lotSize: 64, steps: 80, roundSteps: 1 } as const;
-
-/**
- * Of a private peer in a run that was made for DP-SGD. Noise fills Adam's second moments, so the peer needs a multiple of the
- * rate that suits a peer without noise. A mean of clipped gradients is short, so replay is clipped to a share of `clipNorm`.
- */
-export const privateTuning = { steps: 32, rateFactor: 8, replay: { samples: 12, normShare: 0.08 } } as const;
 
 /**
  * Units are clipped to this share of the run's `clipNorm`, and their sum is scaled up again. So nearly every gradient is as
@@ -196,15 +181,6 @@ export const cost = {
   checkpointedBytes: 1,
   logitBytes: 12,
 } as const;
-
-/** General samples in a step that replays: about 90 tokens. */
-export const replayedPerStep = 3;
-
-/** One replay serves at most so many steps of a round. */
-export const replayEverySteps = 4;
-
-/** A peer that must not memorize plans for at most so many epochs at the peak learning rate. */
-export const exposureMax = 2.5;
 
 /** The sparse mean of n deltas divides each value by √n to n. */
 export const dilution = { power: 0.75, contributorsMax: 3 } as const;

@@ -4,16 +4,15 @@ import { machineMemory } from '@murmuration/machine';
 import type { Head, ShardRunner } from '@murmuration/parameters';
 import { spareRowsMin } from './defaults.ts';
 import { rememberDevice, rememberedDevice } from './device/remembered-device.ts';
+import { recipeIn } from './graph/recipe-facts.ts';
 import type { OpenedRun } from './open-run.ts';
 import { createOptimizer, type OptimizerMemory, withoutState } from './optimizers/optimizer.ts';
 import { createLearnerByUnits, type LearnerWithLots } from './private/create-private-learner.ts';
-import { hasPrivateTuning } from './private/private-tuning.ts';
 import { openProtection, type Protection, warnOfMiscount } from './private/protection.ts';
 import type { PrivateRandomness } from './private/secret-random.ts';
 import { deviceFailure } from './runtime/device-error.ts';
 import type { DeviceChoice } from './runtime/devices.ts';
 import type { TrainerParts, TrainingState } from './served-trainer.ts';
-import { studiesAdaptively } from './steps/adaptive-study.ts';
 import { createCommonMoments } from './steps/common-moments.ts';
 import { createLearner, type LearnerInit } from './steps/create-learner.ts';
 import { createReplay } from './steps/replay.ts';
@@ -115,6 +114,8 @@ export async function prepareTrainer(
   const { run, runId, self, threads, privacy } = init;
   const { declarations, layout, inputs } = runModel;
   const { sampleShapes } = data;
+  const recipe = recipeIn(init, { runModel, data });
+  const { warmupSteps } = recipe.schedule;
   // First, so that a refused trainer costs no budget.
   const trainer =
     init.trainer &&
@@ -124,18 +125,7 @@ export async function prepareTrainer(
   let protection: Protection | undefined;
   try {
     const units = data.units?.();
-    protection =
-      privacy &&
-      units &&
-      openProtection({
-        privacy,
-        run,
-        self,
-        units,
-        directory: init.directory,
-        dataRevision: init.dataRevision,
-        randomness,
-      });
+    protection = privacy && units && openProtection({ ...init, privacy, units, randomness });
   } catch (error) {
     await trainer?.close();
     throw error;
@@ -144,18 +134,25 @@ export async function prepareTrainer(
   const stepBytesMax = stepMemoryOf(init, layout.length, frozen);
   const onDevice = init.device.name !== 'cpu';
   const isTimed = onDevice && rememberedDevice(init)?.name === init.device.name;
-  const studiesPassages = studiesAdaptively(run, data.report, trainer !== undefined);
+  const studiesPassages = recipe.loss.adaptiveSampling;
   const make = async (stepParts: StepParts): Promise<MadeLearner> => {
     const { batch, inner } = partedRun(run, stepParts);
     // A lot of units takes any number of micro-batches.
     const accumulate = protection ? Math.max(2, inner.accumulate) : inner.accumulate;
-    const optimizer = createOptimizer({ declarations, layout, inner: { ...inner, accumulate }, threads });
+    const optimizer = createOptimizer({
+      declarations,
+      layout,
+      inner: { ...inner, accumulate },
+      threads,
+      warmupSteps,
+    });
     if (!sampleShapes) return { optimizer };
     const parts = {
       inner,
       runModel,
       frozen,
       optimizer,
+      warmupSteps,
       threads,
       noiseSeed: `${runId}/${self}/noise`,
       checkpointActivations: stepParts.checkpointActivations,
@@ -180,11 +177,7 @@ export async function prepareTrainer(
           sampleShapes,
         })
       : await createLearner({ ...parts, packed, sizes, isTimed, studiesPassages });
-    const isClipped = protection && hasPrivateTuning(runModel.model);
-    const replay =
-      run.fineTuning &&
-      packed &&
-      createReplay(init, { ...parts, packed, sizes, tokenizer, isClipped }, run.fineTuning.replay);
+    const replay = packed && createReplay(init, { ...parts, packed, sizes, tokenizer }, recipe.replay);
     const summed = run.sites && new SummedSteps(run, placed.learner, optimizer);
     return { ...placed, learner: summed?.learner ?? placed.learner, summed, replay, optimizer, stepParts };
   };

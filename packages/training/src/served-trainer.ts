@@ -14,11 +14,13 @@ import {
   type SaidMoments,
 } from '@murmuration/parameters';
 import { handOver } from '@murmuration/parameters/internal';
+import type { Recipe } from '@murmuration/recipe';
+import { recipeIn } from './graph/recipe-facts.ts';
 import type { RunModel } from './graph/run-model.ts';
 import type { LocalTrainer, PoolTrainer, TrainProgress } from './local-trainer.ts';
 import type { OptimizerMemory } from './optimizers/optimizer.ts';
 import type { Lots } from './private/lots.ts';
-import { hasPrivateTuning, privateRateFactor } from './private/private-tuning.ts';
+import { privateRateShare } from './private/private-plan.ts';
 import type { Protection } from './private/protection.ts';
 import type { Schedule } from './schedule/schedule.ts';
 import { TrainingQueue } from './schedule/training-queue.ts';
@@ -217,6 +219,9 @@ export class ServedTrainer {
     const { init, runModel, data, learner, trainer, stepParts, lots, protection, report, tell } = this.#parts;
     const { run } = init;
     const { counters } = this.#state;
+    // A caller may pass only the run as `init`.
+    const choice = { privacy: protection, ...(data.report?.training?.masked && { memorize: false }) };
+    const recipe = recipeIn({ ...choice, ...init }, this.#parts);
     const context: TrainingContext = {
       run: stepParts ? partedRun(run, stepParts) : run,
       tokensPerByte: data.tokensPerByte,
@@ -225,7 +230,7 @@ export class ServedTrainer {
       tell,
       // A site's own samples must not change the common optimizer.
       reset: (again) => (this.#parts.summed ? learner?.discard() : this.#reset(again)),
-      rateShareAt: (round) => this.#rateShareAt(round),
+      rateShareAt: (round) => this.#rateShareAt(round, recipe),
       shareOf: (samples) => this.#weighMoments(samples),
       timeUse: this.#parts.schedule.timeUse,
     };
@@ -252,17 +257,17 @@ export class ServedTrainer {
     return trainer ? trainer.waits.around(training, () => learner.discard()) : training;
   }
 
-  #rateShareAt(round: number): number {
+  #rateShareAt(round: number, { privacy, schedule: { exposureMax } }: Recipe): number {
     const { run } = this.#parts.init;
     const { counters } = this.#state;
-    if (this.#parts.protection && hasPrivateTuning(this.#parts.runModel.model)) return privateRateFactor(run);
+    if (privacy.rateFactor) return privateRateShare(run, privacy.rateFactor);
     const text = this.#parts.data.report?.training;
-    if (!text?.masked) return 1;
+    if (!text || !exposureMax) return 1;
     if (counters.dataSince?.tokens !== text.tokens)
       counters.dataSince = { step: counters.step, tokens: text.tokens };
     const epochSteps = Math.max(1, text.samples / (run.batch * run.inner.accumulate));
     return rateShareOf(
-      { run, epochSteps },
+      { run, epochSteps, exposureMax },
       counters.step - counters.dataSince.step,
       round,
       this.#contributors,

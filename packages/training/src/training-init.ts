@@ -48,6 +48,8 @@ export interface TrainingInit extends DataSettings, Omit<ComputeSettings, 'devic
    */
   readonly unit?: string | undefined;
   readonly threads: number;
+  /** The owner's overrides of the recipe, by key. */
+  readonly set?: Readonly<Record<string, number | boolean | string>> | undefined;
   /**
    * A program that does the inner steps in the place of this engine, which then needs neither gradient nor optimizer: see
    * `@murmuration/trainer`. With `privacy` it computes only clipped gradients, and the engine adds the noise and steps.

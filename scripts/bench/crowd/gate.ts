@@ -1,8 +1,8 @@
 /** Do pools learn faster than a few peers, and do slow volunteers' languages count? See ../convergence/README.md. */
 import { join } from 'node:path';
 import { runDefaults } from '@murmuration/base';
+import { pooledBeta1 } from '@murmuration/recipe/presets';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
-import { pooledBeta1 } from '../../../packages/run/src/create/defaults.ts';
 import type { Crowd, TrainingPlan } from '../convergence/plan.ts';
 import { shortened } from '../convergence/results.ts';
 import { type Point, trainPlan } from '../convergence/train.ts';

@@ -1,13 +1,15 @@
 /** What the peers of a finished job trained on, as the steps of one optimizer. */
+
 import { join } from 'node:path';
 import { adaptersOf } from '@murmuration/autodiff';
 import { assert, decodeRunConfig, type PeerId, type RunConfig } from '@murmuration/base';
 import { learningRateAt } from '@murmuration/parameters';
+import { recipeOf as recordOf } from '@murmuration/recipe';
 import { openStore } from '@murmuration/store';
 import { openRun, type TrainingInit, textContextOf } from '@murmuration/training';
 import { defaultStore } from '../../../packages/cli/src/default-store.ts';
 import { runFiles } from '../../../packages/peer/src/session/run-files.ts';
-import { replayedAt, replayPeriodOf, replaysAt } from '../../../packages/training/src/steps/replay.ts';
+import { replayedAt, replaysAt } from '../../../packages/training/src/steps/replay.ts';
 import { Friend } from './friend.ts';
 import { jsonOf } from './json-output.ts';
 import type { Job, Outcome } from './play.ts';
@@ -54,6 +56,7 @@ export async function recipeOf(
   const founder = join(directory, 'friend-0');
   const stored = await storedRun(join(founder, defaultStore));
   const { run, runId } = stored;
+  const { replay } = recordOf(run, {});
   const rounds = await jsonOf<Round>(new Friend(murmur, founder), 'log', '--from', '1');
   const steps = rounds.map((): Step[] => []);
   let lora: Pick<Recipe, 'rank' | 'scale'> | undefined;
@@ -74,8 +77,8 @@ export async function recipeOf(
         ofRound[at] = step;
         const batches = Array.from({ length: run.inner.accumulate }, () => source?.sequences?.() ?? []);
         step.data.push(plain(batches.flat()));
-        if (run.fineTuning && round + at > 0 && replaysAt(taken, replayPeriodOf(run)))
-          step.replay.push(plain(replayedAt(init, encoding, taken)));
+        if (run.fineTuning && round + at > 0 && replaysAt(taken, replay.every))
+          step.replay.push(plain(replayedAt(init, encoding, taken, replay.samples)));
       }
     }
     assert(taken > 0, 'every friend has contributed');
@@ -84,7 +87,7 @@ export async function recipeOf(
   return {
     ...lora,
     inner: run.inner,
-    replayWeight: replayPeriodOf(run) * (run.fineTuning?.replay ?? 0),
+    replayWeight: replay.every * replay.weight,
     steps: steps.flat(),
   };
 }

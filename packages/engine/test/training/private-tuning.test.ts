@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { privateTuning } from '@murmuration/training/internal';
+import { presets } from '@murmuration/recipe';
 import { distanceOf, replayedSteps } from './replayed-steps.ts';
 
 const trains = { kind: 'lora', rank: 2, alpha: 128 };
@@ -30,7 +30,7 @@ test('its replay is clipped, so that it cannot drown the clipped gradients', asy
     await movedBy(t, { ...recipe, replay: 0 }),
     await movedBy(t, { ...recipe, replay: 1 }),
   ];
-  const secondRate = 0.1 * (2 / 10) * privateTuning.rateFactor;
+  const secondRate = 0.1 * (2 / 10) * presets.private.privacy.rateFactor;
   const norm = (distanceOf(replayed, without) * Math.hypot(...without)) / secondRate;
-  assert.ok(norm > 0.02 && norm < 1.001 * privateTuning.replay.normShare, `${norm}`);
+  assert.ok(norm > 0.02 && norm < 1.001 * presets.private.replay.clipShare, `${norm}`);
 });

@@ -6,21 +6,21 @@
  * With study material the training loss decides nothing: a peer is done once the shared model answers its quiz, once
  * the loss on the quiz has stopped falling, or after a bounded effort. A peer that must not memorize is done after a few epochs.
  */
-import { hasGivenWeights, type RunConfig } from '@murmuration/base';
+import type { RunConfig } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
 import type { EngineState } from '@murmuration/engine';
+import { type Recipe, recipeOf } from '@murmuration/recipe';
 import type { Store } from '@murmuration/store';
 import { exposureOf } from '@murmuration/training/internal';
 import {
-  generalizingLength,
-  improvementShareMin,
-  patienceStepsMin,
+  fittedShare,
+  forgottenRecall,
+  quizzesPerPatience,
   recentLossesMax,
-  rowPatience,
-  scratchPatience,
-  studyPatience,
-  validationSteps,
+  validationBatches,
+  validationStepsMin,
   validationsPerEpoch,
+  watchedSteps,
 } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
@@ -56,12 +56,9 @@ export interface EarlyStoppingInit {
   readonly epochSteps: number;
   /** Rows per step; absent for text. */
   readonly stepRows?: number | undefined;
-  /** Whether the run began with random weights. */
-  readonly isFromScratch?: boolean;
+  readonly rule: Recipe['stopping'];
   /** Whether the data are study material. */
   readonly studies?: boolean;
-  /** Whether most of it is from documents. */
-  readonly hasPassages?: boolean;
   /** Of a peer that must not memorize: what so many steps up to a round are worth, in epochs at the peak learning rate. */
   readonly exposureOf?: ((steps: number, round: number) => number) | undefined;
   /** Rounds of the learning rate's schedule that must pass, whatever the loss does. */
@@ -69,34 +66,22 @@ export interface EarlyStoppingInit {
 }
 
 interface Patience {
-  /** The validation loss must fall by this share of the first one within so many steps. */
-  readonly share: number;
+  /** The validation loss must improve within so many steps. */
   readonly steps: number;
   /** Between two validations. */
   readonly validationStepsMax: number;
 }
 
 const epochOf = ({ epochSteps }: EarlyStoppingInit): number =>
-  Math.max(validationSteps.min, Math.round(epochSteps));
+  Math.max(validationStepsMin, Math.round(epochSteps));
 
 function patienceOf(init: EarlyStoppingInit): Patience {
-  const epoch = epochOf(init);
-  const validationStepsMax = validationSteps.max;
-  if (init.studies) {
-    const { share, epochs, stepsMin, passageStepsMin, quizzes } = studyPatience;
-    const every = Math.max(
-      init.hasPassages ? passageStepsMin : stepsMin,
-      Math.round(epochs * init.epochSteps),
-    );
-    return { share, steps: quizzes * every, validationStepsMax: every };
-  }
-  if (init.stepRows) {
-    const { share, epochs, stepsMin, stepsMax } = rowPatience;
-    return { share, steps: Math.min(stepsMax, Math.max(stepsMin, epochs * epoch)), validationStepsMax };
-  }
-  if (init.isFromScratch) return { ...scratchPatience, steps: Math.max(scratchPatience.stepsMin, epoch) };
-  const stepsMin = init.exposureOf ? generalizingLength.stepsMin : patienceStepsMin;
-  return { share: improvementShareMin, steps: Math.max(stepsMin, epoch), validationStepsMax };
+  const { patienceEpochs, patienceStepsMin, patienceStepsMax, validationStepsMax } = init.rule;
+  const usual = init.studies
+    ? quizzesPerPatience * Math.round((patienceEpochs * init.epochSteps) / quizzesPerPatience)
+    : patienceEpochs * epochOf(init);
+  const steps = Math.min(patienceStepsMax || Infinity, Math.max(patienceStepsMin, usual, 1));
+  return { steps, validationStepsMax: validationStepsMax || steps / quizzesPerPatience };
 }
 
 /** How many more deltas it takes until the last `kept` losses sum to less than `sumMax`, if all of those have no loss. */
@@ -141,7 +126,7 @@ export class EarlyStopping {
   /** How many rows a validation takes at most; absent for text. */
   get validationRows(): number | undefined {
     const { stepRows } = this.#init;
-    return stepRows && stepRows * rowPatience.batches;
+    return stepRows && stepRows * validationBatches;
   }
 
   get studies(): boolean {
@@ -155,18 +140,18 @@ export class EarlyStopping {
       this.#patience.validationStepsMax,
       Math.round(this.#init.epochSteps / validationsPerEpoch),
     );
-    const { epochs, stepsMin, watchedSteps } = generalizingLength;
-    const isExtended = Math.max(steps, epochs * this.#init.epochSteps) < stepsMin;
+    const { stepsMin } = this.#init.rule;
+    const isExtended = Math.max(steps, this.#epochsMax * this.#init.epochSteps) < stepsMin;
     if (losses && this.#init.exposureOf && isExtended) return steps - losses.newestSteps >= watchedSteps;
     // A small peer would otherwise spend a long run on validation.
-    const least = this.#init.exposureOf ? stepsMin / 2 : validationSteps.min;
+    const least = this.#init.exposureOf ? stepsMin / 2 : validationStepsMin;
     return losses ? steps - losses.newestSteps >= Math.max(least, every) : steps > 0;
   }
 
   noteLoss(loss: number, recall?: number): void {
     const { steps, losses = { first: loss, best: loss, bestSteps: steps } } = this.#progress;
     const scale = this.studies || this.#init.exposureOf ? losses.best : losses.first;
-    const isBetter = loss < losses.best - this.#patience.share * scale;
+    const isBetter = loss < losses.best - this.#init.rule.improvement * scale;
     const isRising = loss > (this.#progress.losses?.newest ?? loss);
     this.#save({
       losses: {
@@ -185,7 +170,7 @@ export class EarlyStopping {
    * or peers whose facts contradict each other would never stop. Returns whether it does.
    */
   noteFinalRecall(recall: number): boolean {
-    if (recall > (this.#leftWith ?? 0) - studyPatience.forgotten) return false;
+    if (recall > (this.#leftWith ?? 0) - forgottenRecall) return false;
     this.#leftWith = undefined;
     this.#progress = { data: this.#init.data, steps: 0, announced: true };
     this.#save({});
@@ -206,14 +191,14 @@ export class EarlyStopping {
       this.studies && validates
         ? this.#hasStudied
         : (this.#hasGeneralized(round, validates) ??
-          (losses && steps >= epoch && mean < improvementShareMin * losses.first));
+          (losses && steps >= epoch && mean < fittedShare * losses.first));
     const scheduled = delta.steps * ((this.#init.roundsMin ?? 0) - round);
     const announced =
       scheduled > 0 || !losses || (!isFitted && losses.newestSteps - losses.bestSteps < patience);
     const untilImpatient = (losses?.bestSteps ?? steps) + patience - steps;
-    const sumMax = improvementShareMin * (losses?.first ?? Number.POSITIVE_INFINITY) * kept;
+    const sumMax = fittedShare * (losses?.first ?? Number.POSITIVE_INFINITY) * kept;
     const untilFitted = this.#init.exposureOf
-      ? generalizingLength.epochs * epoch - steps
+      ? this.#epochsMax * epoch - steps
       : Math.max(epoch - steps, delta.steps * deltasUntilBelow(recent, kept, sumMax));
     const left = announced ? Math.max(delta.steps, scheduled, Math.min(untilImpatient, untilFitted)) : 0;
     this.#save({ announced, stepsLeftMin: left });
@@ -222,20 +207,25 @@ export class EarlyStopping {
 
   #hasGeneralized(round: number, validates: boolean): boolean | undefined {
     const { exposureOf, epochSteps } = this.#init;
-    const { epochs, stepsMin, exposureMin } = generalizingLength;
+    const { stepsMin, exposureMin } = this.#init.rule;
     const { steps, losses } = this.#progress;
     return (
       exposureOf &&
-      steps >= Math.max(validates && losses?.isRising ? 0 : stepsMin, epochs * epochSteps) &&
+      steps >= Math.max(validates && losses?.isRising ? 0 : stepsMin, this.#epochsMax * epochSteps) &&
       exposureOf(steps, round) >= exposureMin
     );
   }
 
+  get #epochsMax(): number {
+    return this.#init.rule.epochsMax || Infinity;
+  }
+
   get #hasStudied(): boolean {
     const { steps, losses } = this.#progress;
-    const { recall, epochsMax, allowedStepsMin } = studyPatience;
+    const { recall, stepsMin } = this.#init.rule;
     return (
-      (losses?.recall ?? 0) >= recall || steps > Math.max(allowedStepsMin, epochsMax * this.#init.epochSteps)
+      (losses?.recall ?? 0) >= (recall || Infinity) ||
+      steps > Math.max(stepsMin, this.#epochsMax * this.#init.epochSteps)
     );
   }
 
@@ -272,9 +262,8 @@ export function earlyStoppingOf(
         documents?.training?.masked && ((steps, round) => exposureOf({ run, epochSteps }, steps, round)),
       stepRows: { text: undefined, rows: samples && stepSamples }[taskTraitsOf(run.data).patience],
       studies,
-      hasPassages: study !== undefined && study.passages > study.conversations,
       roundsMin: 'restarts' in run.inner.schedule ? run.inner.schedule.floorRound : undefined,
-      isFromScratch: !hasGivenWeights(run),
+      rule: recipeOf(run, config, { study, hasLossMask: documents?.training?.masked !== undefined }).stopping,
     },
     store,
   );

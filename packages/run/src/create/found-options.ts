@@ -3,11 +3,17 @@
 import { publicKeyOf, type RunConfig, sizesOfRun } from '@murmuration/base';
 import { type RunModel, sizesOfModel } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
+import {
+  adapterDeltas,
+  adapterOptimizer,
+  type InnerSettings,
+  optimizers,
+  pooledBeta1,
+} from '@murmuration/recipe/presets';
 import { type FoundedRun, type FoundOptions, found } from '../govern/found.ts';
 import { spareIn } from '../govern/spare-key.ts';
 import { setsToFoundWith } from '../use/use-sets.ts';
 import { withNamedWeights } from './class-weights.ts';
-import { adapterDeltas, adapterOptimizer, type InnerSettings, optimizers, pooledBeta1 } from './defaults.ts';
 import { checkExcludedSets } from './excluded-sets.ts';
 import { checkMachine } from './machine-check.ts';
 import { withPixelRange } from './pixel-range.ts';

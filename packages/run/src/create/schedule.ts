@@ -1,6 +1,6 @@
 /** A run with early stopping has no last round to decay to: its `rounds` are only a limit. */
 import { runDefaults } from '@murmuration/base';
-import type { InnerSettings } from './defaults.ts';
+import type { InnerSettings } from '@murmuration/recipe/presets';
 import type { Recipe, RunSettings } from './settings.ts';
 
 type Schedule = InnerSettings['schedule'];

@@ -1,7 +1,7 @@
 /** What follows from the table of settings: their type, their defaults, and how a run stores them. */
 import { type RunConfigInput, type RunSizes, runDefaults, second, sizeDefaults } from '@murmuration/base';
+import { adapterOptions, type InnerSettings } from '@murmuration/recipe/presets';
 import * as z from 'zod';
-import { adapterOptions, type InnerSettings } from './defaults.ts';
 import { initSettings, type Setting } from './setting-table.ts';
 
 type Shape<Table extends Record<string, Setting>> = { [Key in keyof Table]: Table[Key]['schema'] };

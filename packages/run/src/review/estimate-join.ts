@@ -1,7 +1,7 @@
 import { minute, second, tokenizerFileOf } from '@murmuration/base';
 import { machineCores } from '@murmuration/machine';
 import type { JoinPlan } from '@murmuration/peer/internal';
-import { passages, unknownData, usualLength } from '../train/recipes/defaults.ts';
+import { passages, unknownData, usualLength } from '@murmuration/recipe/presets';
 import { planRun } from '../train/recipes/fine-tuning-plan.ts';
 import type { PlanFacts } from '../train/recipes/plan-facts.ts';
 import { bytesPerToken, studiedTokens } from './defaults.ts';

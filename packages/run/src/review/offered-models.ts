@@ -1,5 +1,5 @@
 import { machineMemory, memoryShareMax } from '@murmuration/machine';
-import { unknownData } from '../train/recipes/defaults.ts';
+import { unknownData } from '@murmuration/recipe/presets';
 import { planRun } from '../train/recipes/fine-tuning-plan.ts';
 import { typicalModel } from './typical-model.ts';
 

@@ -12,6 +12,7 @@ import {
   reviewInRun,
   settledPatterns,
 } from '@murmuration/peer/internal';
+import { privateExamplesMin } from '@murmuration/recipe/presets';
 import { openStore } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
 import type { Following } from '../create/progress.ts';
@@ -20,7 +21,6 @@ import { badOption } from '../errors.ts';
 import { parseRunLink } from '../join/parse-link.ts';
 import { firstRendezvous } from '../train/first-rendezvous.ts';
 import { planJoin, planTraining } from '../train/open-training.ts';
-import { privateExamplesMin } from '../train/recipes/defaults.ts';
 import { termsOf } from '../train/recipes/terms.ts';
 import { savedIn, settledInitOf } from '../train/start-peer.ts';
 import { taskNameOf } from '../train/tasks/tasks.ts';

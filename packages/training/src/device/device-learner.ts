@@ -6,9 +6,8 @@
 import type { ParameterLayout, RunConfig } from '@murmuration/base';
 import type { ParameterDeclaration } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
-import { freshOptimizerSteps } from '../defaults.ts';
 import { type TrainingGraph, wantedBy } from '../graph/training-graph.ts';
-import { type Blend, type Optimizer, plainSum } from '../optimizers/optimizer.ts';
+import { type Blend, type Optimizer, plainSum, warmupShareAt } from '../optimizers/optimizer.ts';
 import { createTensor } from '../runtime/load-runtime.ts';
 import type { Learner } from '../steps/learner.ts';
 import {
@@ -31,6 +30,7 @@ export interface DeviceLearnerInit {
   readonly dimensions: Readonly<Record<string, number>>;
   /** The host's copies; its step and count of micro-batches are the learner's. */
   readonly optimizer: Optimizer;
+  readonly warmupSteps?: number | undefined;
 }
 
 const prefixed = (prefix: string, tensors: DeviceTensors): Record<string, Tensor> =>
@@ -130,7 +130,7 @@ class DeviceLearner implements Learner {
     optimizer.step++;
     const mean = 1 / optimizer.collected;
     const clip = gradientNorm > inner.clipNorm ? inner.clipNorm / gradientNorm : 1;
-    const fresh = Math.min(1, optimizer.step / freshOptimizerSteps);
+    const fresh = warmupShareAt(optimizer.step, this.#init.warmupSteps);
     const numbers = this.#update.numbers({
       mean,
       scale: clip * mean,

@@ -6,7 +6,7 @@
 import type { ParameterLayout, RunConfig } from '@murmuration/base';
 import type { ParameterDeclaration } from '@murmuration/onnx';
 import { createVectorMemory, type FlatVector } from '@murmuration/parameters';
-import { freshOptimizerSteps } from '../defaults.ts';
+import { presets } from '@murmuration/recipe';
 import { createAdamW } from './adamw.ts';
 import { createMuon } from './muon.ts';
 import { createOrthogonalizer } from './newton-schulz.ts';
@@ -66,7 +66,15 @@ export interface OptimizerInit {
   readonly inner: RunConfig['inner'];
   /** Threads of a rule that runs graphs. */
   readonly threads: number;
+  /** Over so many updates a fresh optimizer reaches the learning rate, whatever its rule; 10 unless given. */
+  readonly warmupSteps?: number | undefined;
 }
+
+/** The share of the learning rate in an optimizer's update, counted from 1. */
+export const warmupShareAt = (
+  step: number,
+  warmupSteps: number = presets.default.schedule.warmupSteps,
+): number => Math.min(1, step / warmupSteps);
 
 function createRule({ declarations, layout, inner, threads }: OptimizerInit): UpdateRule {
   const { optimizer, weightDecay } = inner;
@@ -103,9 +111,7 @@ function allocate(rule: UpdateRule, length: number, accumulate: number) {
   return { memory, parameters, gradient, sum, scratch, states };
 }
 
-/**
- * Makes a run's optimizer. The first `freshOptimizerSteps` updates of a fresh one are smaller, whatever its rule.
- */
+/** Makes a run's optimizer. */
 export function createOptimizer(init: OptimizerInit): Optimizer {
   const { declarations, layout, inner } = init;
   const { clipNorm, accumulate } = inner;
@@ -163,7 +169,7 @@ export function createOptimizer(init: OptimizerInit): Optimizer {
       optimizer.step++;
       const mean = 1 / optimizer.collected;
       const clip = gradientNorm > clipNorm ? clipNorm / gradientNorm : 1;
-      const fresh = Math.min(1, optimizer.step / freshOptimizerSteps);
+      const fresh = warmupShareAt(optimizer.step, init.warmupSteps);
       updateAverages(mean);
       const context = { memory, parameters, gradient: collectedIn, states, decayFactor };
       await rule.update(

@@ -1,7 +1,8 @@
-/** The size and number of a private peer's steps. They follow from the run's settings alone. */
-import type { PeerId, RunConfig } from '@murmuration/base';
-import { fineTunesText, skippedRoundsOf } from '@murmuration/base/internal';
-import { privatePlan } from '../defaults.ts';
+/** The size and number of a private peer's steps. They never follow from its data. */
+import type { RunConfig } from '@murmuration/base';
+import { skippedRoundsOf } from '@murmuration/base/internal';
+import { type Owner, recipeOf } from '@murmuration/recipe';
+import { privateAdapters } from '@murmuration/recipe/presets';
 
 export interface PrivatePlan {
   /** Units that a step has on average. */
@@ -17,19 +18,17 @@ export const planOfRun = (run: RunConfig): PrivatePlan => ({
   roundSteps: run.round.steps,
 });
 
-/**
- * The peer's own plan where a fine-tuning run was not made for DP-SGD: it stops early, or is somebody else's pool or part
- * with small batches. Elsewhere the founder's settings count.
- */
-export function privatePlanOf(run: RunConfig, self: PeerId): PrivatePlan {
+/** A step of the peer's own plan takes longer than a round of the other peers, so a round has one. */
+export function privatePlanOf(run: RunConfig, self: Owner['self'], set?: Owner['set']): PrivatePlan {
   const ofRun = planOfRun(run);
-  const { lotSize, steps, roundSteps } = privatePlan;
-  const isOfOthers = (run.pools ?? run.partOf) && !run.privacy && !run.founders.includes(self);
-  const isUnsuited = run.trusted?.earlyStopping || (isOfOthers && ofRun.lotSize < lotSize);
-  if (!fineTunesText(run) || !isUnsuited) return ofRun;
+  const { lotSize, steps } = recipeOf(run, { self, set, privacy: true }).privacy;
   return {
+    ...ofRun,
     lotSize: Math.max(lotSize, ofRun.lotSize),
-    steps: Math.min(steps, (run.rounds - skippedRoundsOf(run)) * roundSteps),
-    roundSteps,
+    ...(steps > 0 && { steps: Math.min(steps, run.rounds - skippedRoundsOf(run)), roundSteps: 1 }),
   };
 }
+
+/** Of the run's learning rate. The noise in the weights grows with the root of the steps, so a longer run gets less. */
+export const privateRateShare = (run: RunConfig, rateFactor: number): number =>
+  rateFactor * Math.min(1, Math.sqrt(privateAdapters.rounds / planOfRun(run).steps));

@@ -81,6 +81,7 @@ export function openProtection(init: {
   readonly privacy: NonNullable<TrainingInit['privacy']>;
   readonly run: RunConfig;
   readonly self: PeerId;
+  readonly set?: TrainingInit['set'];
   readonly units: UnitData;
   /** As in `TrainingInit`. */
   readonly dataRevision?: string | undefined;
@@ -90,7 +91,7 @@ export function openProtection(init: {
 }): Protection {
   const { run, units, directory, randomness } = init;
   const { guarantee, ledger, declaredUnits } = init.privacy;
-  const wanted = privatePlanOf(run, init.self);
+  const wanted = privatePlanOf(run, init.self, init.set);
   // Up to 0.7.0 every private peer had the run's plan, and none was in a run with early stopping.
   const earlier = run.trusted?.earlyStopping ? wanted : planOfRun(run);
   const isWeighted = run.aggregation.weights === 'samples';

@@ -34,6 +34,8 @@ export interface LearnerInit extends TrainingGraphInit {
   readonly packed?: PackedModel | undefined;
   readonly studiesPassages?: boolean;
   readonly optimizer: Optimizer;
+  /** Those of the optimizer. */
+  readonly warmupSteps?: number | undefined;
   readonly threads: number;
   readonly device: DeviceChoice;
   /** Whether an earlier start has found the device faster. */
@@ -71,6 +73,7 @@ function createRemote(init: LearnerInit): Promise<Learner> {
     layout,
     inner,
     optimizer,
+    warmupSteps: init.warmupSteps,
     dimensions: sizes.sizes,
     frozen: { layout: runModel.frozen, values: flatWeights(runModel.frozen, frozen) },
     graph: createTrainingGraph(init),

@@ -5,7 +5,7 @@
  */
 import type { RunConfig } from '@murmuration/base';
 import { learningRateAt } from '@murmuration/parameters';
-import { dilution, exposureMax } from '../defaults.ts';
+import { dilution } from '../defaults.ts';
 
 export interface Exposed {
   readonly run: Pick<RunConfig, 'inner' | 'rounds' | 'round' | 'follows' | 'trusted'>;
@@ -35,8 +35,13 @@ function horizonOf({ trusted, inner: { schedule }, rounds }: Exposed['run']): nu
  * The share of the run's rate after so many steps. It spreads `exposureMax` over the expected rounds, and at most as much
  * again over all later ones. Aggregation shortens its deltas, so among several `contributors` the bound is higher.
  */
-export function rateShareOf(peer: Exposed, steps: number, round: number, contributors = 1): number {
-  const bound = exposureMax * Math.min(contributors, dilution.contributorsMax) ** dilution.power;
+export function rateShareOf(
+  peer: Exposed & { readonly exposureMax: number },
+  steps: number,
+  round: number,
+  contributors = 1,
+): number {
+  const bound = peer.exposureMax * Math.min(contributors, dilution.contributorsMax) ** dilution.power;
   const horizon = horizonOf(peer.run);
   const stepsByThen = Math.max(0, steps + (horizon - round) * peer.run.round.steps);
   const planned = Math.max(bound, exposureOf(peer, stepsByThen, horizon));

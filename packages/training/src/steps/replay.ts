@@ -3,10 +3,10 @@
  * (Li and Hoiem 2016, "Learning without Forgetting"). It is computed on the CPU, whichever learner makes the step. With
  * DP-SGD it is added after the noise, and reads no private data.
  */
-import { outerStepAt, type RunConfig } from '@murmuration/base';
+
 import { inputsOfSamples, replaySample } from '@murmuration/datasets';
+import type { Recipe } from '@murmuration/recipe';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { privateTuning, replayEverySteps, replayedPerStep } from '../defaults.ts';
 import { createPredictor, distillationModel, type Predict } from '../graph/distributions.ts';
 import { firstParameters } from '../graph/first-weights.ts';
 import { createIntegerWeights } from '../graph/integer-weights.ts';
@@ -23,7 +23,6 @@ import type { Learner } from './learner.ts';
 interface ReplayParts extends LearnerInit {
   readonly packed: PackedModel;
   readonly tokenizer: Tokenizer;
-  readonly isClipped?: boolean | undefined;
 }
 
 /** The general samples of a peer's step. */
@@ -31,18 +30,11 @@ export const replayedAt = (
   { runId, self }: Pick<TrainingInit, 'runId' | 'self'>,
   encoding: Parameters<typeof replaySample>[0],
   step: number,
-  samples: number = replayedPerStep,
+  samples: number,
 ): readonly Uint32Array[] =>
   Array.from({ length: samples }, (_, row) =>
     replaySample(encoding, `${runId}/${self}/replay`, step * samples + row),
   );
-
-/**
- * So many steps share one replay. That step learns little of its data, so only a run with a raised outer learning rate can
- * afford it. A setting of its own would lock older peers out.
- */
-export const replayPeriodOf = (run: RunConfig): number =>
-  outerStepAt(run, 0) > 1 ? Math.min(replayEverySteps, run.round.steps) : 1;
 
 /** The middle step of a period: the first one would not see what the round's own steps have changed. */
 export const replaysAt = (step: number, period: number): boolean => step % period === period >> 1;
@@ -51,7 +43,13 @@ export const replaysAt = (step: number, period: number): boolean => step % perio
 export type Replay = (learner: Learner, step: number) => Promise<void>;
 
 /** The KL divergence has no gradient while the model is the base model, so a run's first step needs no graph for it. */
-export function createReplay(init: TrainingInit, parts: ReplayParts, weight: number): Replay {
+export function createReplay(
+  init: TrainingInit,
+  parts: ReplayParts,
+  recipe: Recipe['replay'],
+): Replay | undefined {
+  const { weight, samples, every: period, clipShare } = recipe;
+  if (weight * samples === 0) return undefined;
   const { packed, optimizer, runModel, tokenizer, stepBytesMax } = parts;
   const { parameters } = optimizer;
   const encoding = { tokenizer, context: textContextOf(init.run, runModel) };
@@ -64,15 +62,10 @@ export function createReplay(init: TrainingInit, parts: ReplayParts, weight: num
   let distill: RunPass | undefined;
   const base = firstParameters(init, runModel);
   const gradient = new Float32Array(parameters.length);
-  const period = replayPeriodOf(init.run);
-  const clipped = parts.isClipped ? privateTuning.replay : undefined;
   const whole = [{ start: 0, end: gradient.length }];
   return async (learner, step) => {
     if (!replaysAt(step, period)) return;
-    const sequences = sequencesIn(
-      inputsOfSamples(replayedAt(init, encoding, step, clipped?.samples), -1),
-      -1,
-    );
+    const sequences = sequencesIn(inputsOfSamples(replayedAt(init, encoding, step, samples), -1), -1);
     const sum = optimizer.sum ?? optimizer.gradient;
     const scale = (period * weight * learner.collected) / countedIn(sequences);
     await learner.pull('all');
@@ -86,11 +79,8 @@ export function createReplay(init: TrainingInit, parts: ReplayParts, weight: num
         data: await predict(base, pass),
       } as const;
       await distill({ ...pass.inputs, teacher }, gradient);
-      const factor =
-        scale *
-        (clipped
-          ? clipFactor(gradient, whole, pass.counted * clipped.normShare * init.run.inner.clipNorm)
-          : 1);
+      const normMax = pass.counted * clipShare * init.run.inner.clipNorm;
+      const factor = scale * (clipShare ? clipFactor(gradient, whole, normMax) : 1);
       for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] as number) + factor * (gradient[i] as number);
     }
     learner.push('all');

@@ -1,12 +1,14 @@
 /** What a trainer needs for replay: θ₀ in a file, and the general samples of its steps. */
+
 import { join, resolve } from 'node:path';
 import { inputsOfSamples } from '@murmuration/datasets';
 import { type RunMessage, type SamplesPlace, writeArrays } from '@murmuration/trainer';
 import { replayColumnsMultiple } from '../defaults.ts';
 import { initialFile, seededPieces } from '../graph/first-weights.ts';
+import { recipeIn } from '../graph/recipe-facts.ts';
 import { textContextOf } from '../graph/text-model.ts';
 import type { OpenedRun } from '../open-run.ts';
-import { replayedAt, replayPeriodOf } from '../steps/replay.ts';
+import { replayedAt } from '../steps/replay.ts';
 import type { TrainingInit } from '../training-init.ts';
 import { writeSamples } from './given-samples.ts';
 
@@ -34,17 +36,18 @@ function baseFile({ init, runModel, directory }: TrainerReplayInit): string {
 export function replayForTrainer(given: TrainerReplayInit): TrainerReplay | undefined {
   const { init, runModel, packed, tokenizer, folder } = given;
   const { run, privacy } = init;
-  if (!run.fineTuning || !packed || privacy) return undefined;
+  const { weight, every, samples: perStep } = recipeIn(init, { runModel }).replay;
+  if (weight * perStep === 0 || !packed || privacy) return undefined;
   const context = textContextOf(run, runModel);
   return {
-    settings: { weight: run.fineTuning.replay, base: resolve(baseFile(given)), every: replayPeriodOf(run) },
+    settings: { weight, base: resolve(baseFile(given)), every },
     give(firstStep, steps) {
       const samples = Array.from({ length: steps }, (_, step) =>
-        replayedAt(init, { tokenizer, context }, firstStep + step),
+        replayedAt(init, { tokenizer, context }, firstStep + step, perStep),
       ).flat();
       const longest = samples.reduce((most, { length }) => Math.max(most, length - 1), 1);
       const columns = Math.min(context, replayColumnsMultiple * Math.ceil(longest / replayColumnsMultiple));
-      const shape = [steps, 1, samples.length / steps, columns];
+      const shape = [steps, 1, perStep, columns];
       return writeSamples(join(folder, 'replay'), inputsOfSamples(samples, -1, columns), () => shape);
     },
   };

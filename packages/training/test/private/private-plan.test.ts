@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { exampleRun } from '@murmuration/base';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { privatePlan } from '../../src/defaults.ts';
 import { planOfRun, privatePlanOf } from '../../src/private/private-plan.ts';
 import { openProtection } from '../../src/private/protection.ts';
 
+const privatePlan = { lotSize: 64, steps: 80, roundSteps: 1 };
 const fixed = { ...exampleRun, founders: ['founder'], model: { frozen: {} }, batch: 8, rounds: 1_000 };
 const early = { ...fixed, trusted: { earlyStopping: true } };
 const pool = { ...fixed, pools: {} };
@@ -16,7 +16,7 @@ test('privatePlanOf replaces only settings that were not chosen for DP-SGD', () 
     assert.deepEqual(privatePlanOf(run, 'guest'), privatePlan);
   assert.deepEqual(privatePlanOf(early, 'founder'), privatePlan);
   assert.equal(privatePlanOf({ ...pool, rounds: 20 }, 'guest').steps, 20);
-  for (const run of [fixed, { ...pool, batch: privatePlan.lotSize }, { ...pool, data: { kind: 'table' } }])
+  for (const run of [fixed, { ...pool, batch: privatePlan.lotSize }, { ...pool, data: { kind: 'arrays' } }])
     assert.deepEqual(privatePlanOf(run, 'guest'), planOfRun(run));
   assert.deepEqual(privatePlanOf(pool, 'founder'), planOfRun(pool));
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { learningRateAt } from '@murmuration/parameters';
-import { exposureMax } from '../../src/defaults.ts';
+import { presets } from '@murmuration/recipe';
 import { rateShareOf } from '../../src/steps/exposure.ts';
 
 const runOf = (trusted, schedule, rounds) => ({
@@ -18,8 +18,12 @@ const runs = {
   public: runOf(undefined, { kind: 'cosine', floor: 0.1 }, 2_000),
 };
 
+const { exposureMax } = presets['no-memorize'].schedule;
+
 const sharesOf = (run, epochSteps, from, to) =>
-  Array.from({ length: to - from }, (_, at) => rateShareOf({ run, epochSteps }, 2 * at, from + at));
+  Array.from({ length: to - from }, (_, at) =>
+    rateShareOf({ run, epochSteps, exposureMax }, 2 * at, from + at),
+  );
 
 test('rateShareOf leaves the rate to a peer of three epochs, a latecomer and a new volunteer', () => {
   const shares = [
@@ -37,7 +41,8 @@ test('rateShareOf gives a small peer one lower share for the whole schedule', ()
 });
 
 test('rateShareOf makes up for the mean over a few peers, and for no more', () => {
-  const among = (peers, epochSteps = 4) => rateShareOf({ run: runs.decaying, epochSteps }, 20, 10, peers);
+  const among = (peers, epochSteps = 4) =>
+    rateShareOf({ run: runs.decaying, epochSteps, exposureMax }, 20, 10, peers);
   assert.ok(among(3) > Math.sqrt(3) * among(1) && among(3) < 3 * among(1));
   assert.equal(among(100), among(3));
   assert.equal(among(3, 40), 1);

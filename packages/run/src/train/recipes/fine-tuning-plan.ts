@@ -3,11 +3,17 @@ import { type FrozenBits, frozenBytesOf } from '@murmuration/autodiff';
 import { type Role, type RunSizes, roleNeeds, second } from '@murmuration/base';
 import { machineMemory, memoryShareMax } from '@murmuration/machine';
 import { shortestRoundSeconds } from '@murmuration/peer/internal';
+import { presets } from '@murmuration/recipe';
+import * as defaults from '@murmuration/recipe/presets';
 import { estimateTraining, type TrainingEstimate } from '@murmuration/training';
-import { privatePlan } from '@murmuration/training/internal';
 import type { RunSettings } from '../../create/settings.ts';
-import type { DataSize } from './defaults.ts';
-import * as defaults from './defaults.ts';
+import type { TextMeasure } from '../../prepare/measure-texts.ts';
+
+export interface DataSize
+  extends Pick<TextMeasure, 'conversations' | 'lengths' | 'conversationTokens' | 'textTokens'> {
+  /** Whether other peers may bring conversations, though these data have none. */
+  readonly expectsChats?: boolean;
+}
 
 export interface ModelSize {
   /** Of its weights. */
@@ -143,7 +149,7 @@ export function planRun(init: PlanInit): Plan {
   const k = given.k ?? between(Math.max(delta.kMin, given.kMin ?? 0), Math.round(fitting), delta.kMax);
   // One step on one thread. Samples are usually much shorter than the context.
   const stepSeconds = (batch * accumulate * sampleTokens + overhead.replayTokens) * secondsPerToken;
-  const privateTokens = privatePlan.roundSteps * paddedTokens(data, context, privatePlan.lotSize);
+  const privateTokens = paddedTokens(data, context, presets['private-guest'].privacy.lotSize);
   const slowestSeconds = Math.max(
     grace.slowdown * roundSeconds,
     init.awaitsPrivate ? grace.privateSlowdown * privateTokens * secondsPerToken : 0,

@@ -5,6 +5,20 @@ import { contextOf, isCheckpoint, readModelHeader, weightShapes } from '@murmura
 import { mlpNames } from '@murmuration/checkpoints/internal';
 import { readStudy } from '@murmuration/datasets/internal';
 import { machineCores } from '@murmuration/machine';
+import { isMostlyPassages } from '@murmuration/recipe';
+import {
+  adamw,
+  context,
+  errorFeedback,
+  passages,
+  privateExamplesMin,
+  replayWeight,
+  round,
+  studiedConversations,
+  unknownData,
+  usualLength,
+  warmupRounds,
+} from '@murmuration/recipe/presets';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { withThinking } from '@murmuration/tokenizer/internal';
 import { readTokenizer } from '@murmuration/training';
@@ -18,19 +32,6 @@ import { type Recipe, withDefaults } from '../../create/settings.ts';
 import { badOption } from '../../errors.ts';
 import { measureTexts } from '../../prepare/measure-texts.ts';
 import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
-import {
-  adamw,
-  context,
-  errorFeedback,
-  passages,
-  privateExamplesMin,
-  replayWeight,
-  round,
-  studiedConversations,
-  unknownData,
-  usualLength,
-  warmupRounds,
-} from './defaults.ts';
 import { type ModelSize, type Plan, planRun } from './fine-tuning-plan.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { privateAdaptersOf } from './private-adapters.ts';
@@ -95,7 +96,7 @@ export async function fineTuningRecipe(
           textTokens: 0,
         }
       : undefined;
-  const hasPassages = study !== undefined && study.passages > study.conversations;
+  const hasPassages = isMostlyPassages(study);
   const privateAdapters = privateAdaptersOf(request, model);
   const { trusted, rounds: roundsMax } = withDefaults({ ...termsOf(request), ...privateAdapters });
   const isLora = !model.part && (request.train?.kind ?? 'lora') === 'lora';

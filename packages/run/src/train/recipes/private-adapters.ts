@@ -2,10 +2,10 @@
  * LoRA for DP-SGD. Clipping gives each example one unit of gradient, and the late MLPs use it best: there examples with the
  * same answer agree most. Attention and the last layer have sharp directions, in which noise does the most harm.
  */
-import { privateTuning } from '@murmuration/training/internal';
+
+import { learningRate, privateAdapters } from '@murmuration/recipe/presets';
 import type { Request } from '../../create/request.ts';
 import type { RunSettings } from '../../create/settings.ts';
-import { learningRate, privateAdapters } from './defaults.ts';
 import type { ModelSize } from './fine-tuning-plan.ts';
 
 type Settings = Pick<RunSettings, 'train' | 'batch' | 'accumulate' | 'learningRate' | 'schedule' | 'rounds'>;
@@ -13,7 +13,7 @@ type Settings = Pick<RunSettings, 'train' | 'batch' | 'accumulate' | 'learningRa
 /** These settings work only together, so a founder who sets the adapters or their optimizer gets none of them. */
 export function privateAdaptersOf(request: Request, { mlps = [], width }: ModelSize): Settings | undefined {
   const { privacy, askPrivacy, sites, strangers, pool, train, optimizer } = request;
-  const { layersMin, fromDepth, rank, scale, lot, rate } = privateAdapters;
+  const { layersMin, fromDepth, rank, scale, lot, rate, rounds } = privateAdapters;
   const isSet = train ?? optimizer ?? request.learningRate;
   if (!(privacy || askPrivacy?.asked) || isSet || sites || strangers || pool || mlps.length < layersMin)
     return undefined;
@@ -23,6 +23,6 @@ export function privateAdaptersOf(request: Request, { mlps = [], width }: ModelS
     train: { kind: 'lora', rank, alpha: scale * rank, targets },
     learningRate: Number((rate * Math.min(1, learningRate.width / width)).toPrecision(2)),
     schedule: 'wsd',
-    rounds: privateTuning.steps,
+    rounds,
   };
 }

@@ -1,11 +1,11 @@
 import { modelNameOf } from '@murmuration/checkpoints';
+import { rank } from '@murmuration/recipe/presets';
 import { withPrivateTuning } from '@murmuration/training/internal';
 import { chooseModel } from '../../create/choose-model.ts';
 import type { Request } from '../../create/request.ts';
 import { resolveModelOptions, trainingUse } from '../../create/resolve-model.ts';
 import { knownOf } from '../../create/training-request.ts';
 import { chosenRecipe } from '../recipes/chosen-recipe.ts';
-import { rank } from '../recipes/defaults.ts';
 import { sizeOf } from '../recipes/fine-tuning.ts';
 import { privateAdaptersOf } from '../recipes/private-adapters.ts';
 import type { PreparedTask, Task } from './task.ts';

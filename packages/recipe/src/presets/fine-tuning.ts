@@ -1,12 +1,5 @@
 /** What fine-tuning chooses from. The benchmark `friends` checks these together. */
 import { MiB, minute } from '@murmuration/base';
-import type { TextMeasure } from '../../prepare/measure-texts.ts';
-
-export interface DataSize
-  extends Pick<TextMeasure, 'conversations' | 'lengths' | 'conversationTokens' | 'textTokens'> {
-  /** Whether other peers may bring conversations, though these data have none. */
-  readonly expectsChats?: boolean;
-}
 
 /** LoRA on all matrices; beyond so many tokens of data with the larger rank. */
 export const rank = { usual: 8, large: 16, largeFromTokens: 2_000_000 } as const;
@@ -62,6 +55,7 @@ export const privateAdapters = {
   scale: 64,
   rate: 1.4e-4,
   lot: { batch: 8, accumulate: 24 },
+  rounds: 32,
 } as const;
 
 /** Fewer draw a warning. The recipe was tuned for about 1,600 at each peer. */
@@ -74,12 +68,12 @@ export const delta = { bytes: MiB, bitsPerValue: 5, kMin: 64, kMax: 1_024 } as c
 export const grace = { slowdown: 10, privateSlowdown: 2, minMs: minute, maxMs: 24 * 60 * minute } as const;
 
 /** A run whose founder has private data or none is planned for this much text: a context of 256, and one step in a round. */
-export const unknownData: DataSize = {
+export const unknownData = {
   conversations: 0,
   lengths: [],
   conversationTokens: 0,
   textTokens: 256 * 256,
-};
+} as const;
 
 /** Fine-tuning takes about so many epochs until it stops, and at least so many rounds. */
 export const usualLength = { epochs: 3, roundsMin: 24 } as const;

@@ -1,0 +1,3 @@
+/** What the planner chooses from. A new run stores the result, so another value here changes new runs only. */
+export * from './fine-tuning.ts';
+export * from './init.ts';

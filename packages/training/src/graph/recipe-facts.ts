@@ -1,0 +1,40 @@
+/** What a run's graph shows of its recipe. */
+import { adaptersOf, classesOf } from '@murmuration/autodiff';
+import type { RunConfig } from '@murmuration/base';
+import type { RunData } from '@murmuration/datasets';
+import { type Model, parametersOf } from '@murmuration/onnx';
+import { type Facts, type Owner, type Recipe, recipeOf } from '@murmuration/recipe';
+import type { RunModel } from './run-model.ts';
+
+/** Released peers look for this mark. It changes only what happens after the noise, so it cannot weaken a guarantee. */
+const [key, mark] = ['murmuration.recipe', 'dp-lora'];
+
+export const withPrivateTuning = (model: Model): Model => ({
+  ...model,
+  metadata: { ...model.metadata, [key]: mark },
+});
+
+function adapterOf(model: Model): Facts['adapter'] {
+  const adapters = adaptersOf(model);
+  const [first] = adapters;
+  if (!first) return { rank: 0 };
+  const rank = parametersOf(model).find(({ name }) => name === first.a)?.shape[1] ?? 0;
+  return { rank, alpha: rank * first.scale, targets: adapters.map(({ weight }) => weight).join() };
+}
+
+export const factsOf = (model: Model, study?: Facts['study']): Facts => ({
+  adapter: adapterOf(model),
+  hasLossMask: classesOf(model)?.ignore !== undefined,
+  isMadeForPrivacy: model.metadata[key] === mark,
+  study,
+});
+
+/** Before the data are read, it lacks the presets of study material. */
+export const recipeIn = (
+  init: Owner & { readonly run: RunConfig; readonly trainer?: unknown },
+  { runModel, data }: { readonly runModel: Pick<RunModel, 'model'>; readonly data?: RunData },
+): Recipe =>
+  recipeOf(init.run, init, {
+    ...factsOf(runModel.model, data?.report?.training?.study),
+    hasTrainer: init.trainer !== undefined,
+  });
