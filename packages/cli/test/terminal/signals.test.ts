@@ -129,7 +129,9 @@ test('stopOnSignals finishes a stop by Ctrl-Break although the terminal closes',
     for (const output of [process.stdout, process.stderr]) output.emit('error', new Error('write EIO'));
     process.exit(0);
   }`;
-  const prelude = `process.stdout.on('error', () => process.exit(8));
+  // Under Node's test runner, SIGUSR2 also writes a diagnostic report into the working directory.
+  const prelude = `process.report.reportOnSignal = false;
+    process.stdout.on('error', () => process.exit(8));
     process.on('SIGUSR2', () => process.emit('SIGBREAK', 'SIGBREAK') || process.exit(9));`;
   const { child, ended } = await start(context, stop, prelude);
   child.kill('SIGUSR2');
