@@ -13,20 +13,23 @@ const timeoutMs = 10 * 60_000;
 const folder = fileURLToPath(new URL('../node_modules/.cache/murmuration/python', import.meta.url));
 const python = join(folder, 'bin/python3');
 
-/** PyTorch alone and first: without this very version pip takes the newest, with some GB of CUDA. */
+/**
+ * Pinned, so that no new release fails a commit that has passed. PyTorch alone and first: without this very version pip
+ * takes the newest, with some GB of CUDA.
+ */
 const packages = [
   ['torch==2.13.0'],
   [
-    'numpy',
-    'onnx',
-    'onnxruntime',
-    'pandas',
-    'pillow',
-    'transformers',
-    'safetensors',
-    'pytest',
-    'ruff',
-    'mypy',
+    'numpy==2.4.6',
+    'onnx==1.24.0',
+    'onnxruntime==1.32.0',
+    'pandas==3.1.2',
+    'pillow==13.0.0',
+    'transformers==5.27.1',
+    'safetensors==0.8.0',
+    'pytest==9.2.0',
+    'ruff==0.17.8',
+    'mypy==2.5.0',
   ],
 ];
 
