@@ -8,6 +8,7 @@ import { createUserWithPackage } from './installed/installation.ts';
 import { copyRepository } from './installed/repository.ts';
 import { commandsIn, createUser, type User } from './installed/user.ts';
 import { assertLockedVersions } from './installed/versions.ts';
+import { isExploring } from './seed.ts';
 import { writeTinyChatModel } from './tiny-chat-model.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'murmuration-install-commands-'));
@@ -25,6 +26,8 @@ const policies: Readonly<Record<string, Readonly<Record<string, NodeJS.ProcessEn
   11: { allowed: {}, blocked: { npm_config_ignore_scripts: 'true' } },
   12: { allowed: { npm_config_dangerously_allow_all_scripts: 'true' }, blocked: {} },
 };
+/** `npm run test:explore` takes the newest of each instead. */
+const pinned: Readonly<Record<string, string>> = { 11: '11.21.3', 12: '12.2.3' };
 const skip =
   process.platform !== 'linux' || process.arch !== 'x64' ? 'the CUDA recipe is for Linux x64' : false;
 
@@ -61,7 +64,7 @@ describe('the install commands', { skip }, () => {
 
       before(async () => {
         const user = await createUser(join(scratch, `npm-${npm}`));
-        await user.type(`npm install --prefix . npm@${npm}`);
+        await user.type(`npm install --prefix . npm@${isExploring ? npm : pinned[npm]}`);
         symlinkSync(process.execPath, join(programs, 'node'));
       });
 

@@ -1,7 +1,8 @@
-/** fast-check with the same cases at each `npm test`, and others at each `npm run test:all`. */
+/** fast-check with the same cases at each run. */
+// biome-ignore lint/style/noRestrictedImports: this module seeds it
 import fc from 'fast-check';
-import { isThorough } from './thorough.ts';
+import { seed } from './seed.ts';
 
-if (!isThorough) fc.configureGlobal({ seed: 1 });
+fc.configureGlobal({ seed });
 
 export { fc };

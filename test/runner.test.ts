@@ -1,12 +1,14 @@
 /** The test runner itself: a fault in it would turn every other test green. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { whyAllowed } from '../scripts/test/allowed-skips.ts';
+import { readDurations } from '../scripts/test/durations.ts';
+import { alwaysFirst, firstTier } from '../scripts/test/first-tier.ts';
 import { runJob } from '../scripts/test/run-job.ts';
 import { schedule } from '../scripts/test/schedule.ts';
 import { jobsOf, testsIn } from '../scripts/test/test-files.ts';
@@ -129,6 +131,15 @@ test('jobsOf puts the longest first, and lets only quick files of one package sh
       ['packages/b/1'],
     ],
   );
+});
+
+test('firstTier has the real peers, and the cheapest recorded tests that fit its budget', () => {
+  const seconds = { dear: 170, cheap: 1, middle: 160 };
+  const tier = firstTier(['new', ...Object.keys(seconds), ...alwaysFirst], (name) =>
+    alwaysFirst.includes(name) ? 10 : seconds[name],
+  );
+  assert.deepEqual([...tier], [...alwaysFirst, 'cheap', 'middle']);
+  for (const file of alwaysFirst) assert.ok(existsSync(file) && readDurations('sample').has(file), file);
 });
 
 for (const [idle, most] of [

@@ -22,7 +22,7 @@ jobs:
       fail-fast: false
       matrix:
         # Every change gets the quick checks. The long suites run nightly, and on request.
-        suite: ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["quick"]' || '["all", "simulator"]') }}
+        suite: ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["quick"]' || '["all", "simulator", "explore"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ matrix.suite == 'quick' && 45 || 360 }}
     # .ci/run installs Debian packages and makes network namespaces, so it needs Debian and root.
@@ -94,5 +94,7 @@ jobs:
           MURMURATION_ARCHIVES: release
       - if: ${{ !cancelled() && steps.install.outcome == 'success' }}
         run: npm test
+      - if: ${{ !cancelled() && steps.install.outcome == 'success' }}
+        run: npm test -- --rest
       - if: ${{ !cancelled() && steps.install.outcome == 'success' }}
         run: npm test -- test/installed.slow.test.ts

@@ -16,8 +16,15 @@ const besideModule = /(?:new URL\(|import\.meta\.dirname,)\s*['`]([\w./-]*)/g;
 const sourceOf = (path: string): string =>
   path.replace('/dist/browser', '/browser').replace(/\/dist\/(.*)\.js$/, '/src/$1.ts');
 
-/** `files` are all paths of the checkout. The function returns those that one depends on, itself included. */
-export function createDependencies(root: string, files: readonly string[]): (file: string) => Set<string> {
+/**
+ * `files` are all paths of the checkout. The function returns those that one depends on, itself included. With `onlyNamed`,
+ * folders, globs and computed paths do not count.
+ */
+export function createDependencies(
+  root: string,
+  files: readonly string[],
+  { onlyNamed = false } = {},
+): (file: string) => Set<string> {
   const known = new Set(files);
   const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
@@ -43,7 +50,7 @@ export function createDependencies(root: string, files: readonly string[]): (fil
     const named = strings.flatMap((path) =>
       path.startsWith('@') ? entryOf(path) : [resolve(path), ...(isProduct ? [] : [path])],
     );
-    const globs = /^\s*\/\/ @reads (.*)/m.exec(text)?.[1]?.split(' ');
+    const globs = onlyNamed ? [] : /^\s*\/\/ @reads (.*)/m.exec(text)?.[1]?.split(' ');
     if (globs) named.push(...files.filter((other) => globs.some((glob) => posix.matchesGlob(other, glob))));
     else if (code.includes('import.meta')) {
       const starts = [...found(besideModule), ...strings.filter((path) => /\w\/|^\.\.\//.test(path))].map(

@@ -1,14 +1,19 @@
-/** How long each test took in `npm run test:all -- --record`. The record is committed, so a fresh clone starts the longest first. */
+/** How long each test took with `--record`. The records are committed: they decide the first tier, and the order of jobs. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { FileResult } from './run-files.ts';
 import { fileOf } from './test-files.ts';
 
 type Duration = Pick<FileResult, 'file' | 'seconds' | 'cpuSeconds'>;
 
-const record = new URL('durations.tsv', import.meta.url);
+/** A file takes longer with all its cases than with a sample. */
+const records = {
+  sample: new URL('durations.tsv', import.meta.url),
+  all: new URL('durations-all.tsv', import.meta.url),
+};
+type Cases = keyof typeof records;
 
-export function readDurations(): Map<string, Duration> {
-  const [, ...rows] = readFileSync(record, 'utf8')
+export function readDurations(cases: Cases): Map<string, Duration> {
+  const [, ...rows] = readFileSync(records[cases], 'utf8')
     .trim()
     .split(/\r?\n/)
     .map((line) => line.split('\t'));
@@ -29,9 +34,9 @@ export const tableOf = (durations: readonly Duration[]): string[] => [
 ];
 
 /** Tests that did not run keep their duration, if their file is among `files`. */
-export function recordDurations(files: readonly string[], results: readonly Duration[]): void {
-  const durations = readDurations();
+export function recordDurations(cases: Cases, files: readonly string[], results: readonly Duration[]): void {
+  const durations = readDurations(cases);
   for (const result of results) durations.set(result.file, result);
   const kept = [...durations.values()].filter(({ file }) => files.includes(fileOf(file)));
-  writeFileSync(record, `${tableOf(kept).join('\n')}\n`);
+  writeFileSync(records[cases], `${tableOf(kept).join('\n')}\n`);
 }

@@ -3,22 +3,14 @@
  * They share loaded modules, which take longer to load than most files take to run. Each file gets the original
  * environment variables and a state directory of its own.
  */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import '../own-state.ts';
+import { cpuSeconds } from './processor-time.ts';
 
 const environment = { ...process.env };
 process.execArgv.push(`--import=${new URL('bundled-children.ts', import.meta.url)}`);
-
-/** Of this process and, on Linux, of its descendants that have ended. */
-function cpuSeconds(): number {
-  const { user, system } = process.cpuUsage();
-  const stat = process.platform === 'linux' ? readFileSync('/proc/self/stat', 'utf8') : '';
-  const [childUser = 0, childSystem = 0] = stat.replace(/.*\) /, '').split(' ').slice(13).map(Number);
-  return (user + system) / 1e6 + (childUser + childSystem) / 100;
-}
 
 for (const [index, file] of process.argv.splice(2).entries()) {
   for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];

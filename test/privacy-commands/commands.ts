@@ -1,5 +1,5 @@
 /** What the owner of protected data may do, as data: a failing sequence can be printed and replayed. */
-import fc from 'fast-check';
+import { fc } from '../properties.ts';
 
 /** Two data directories in two runs. */
 export type PeerName = 'first' | 'second';

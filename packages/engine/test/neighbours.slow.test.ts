@@ -9,7 +9,7 @@ import { type TestContext, test } from 'node:test';
 import { createRandom, exampleRun } from '@murmuration/base';
 import { parseGuarantee } from '@murmuration/privacy';
 import type { PrivateRandomness } from '@murmuration/training';
-import fc from 'fast-check';
+import { fc } from '../../../test/properties.ts';
 import { block, genesis, peer, settingOf } from '../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { type DataKind, dataKinds, type Visit, visitsOf } from './neighbours.ts';
@@ -108,7 +108,7 @@ for (const [name, kind] of Object.entries(dataKinds))
         assert.ok(moved < 1.001, `${distances}`);
         assert.deepEqual(fewer.left, all.left);
       }),
-      { seed: 1, numRuns: 6, endOnFailure: true },
+      { numRuns: 6, endOnFailure: true },
     );
     assert.ok(moved > 0.5, `the unit was never drawn: ${moved}`);
   });

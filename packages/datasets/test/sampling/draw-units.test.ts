@@ -58,5 +58,5 @@ test('drawUnits takes rates of 0 and 1, and refuses what is none', () => {
     [5, 1.1],
     [5, Number.NaN],
   ] as const)
-    assert.throws(() => drawUnits(count, rate, Math.random), { code: 'bad-input' });
+    assert.throws(() => drawUnits(count, rate, () => 0.5), { code: 'bad-input' });
 });

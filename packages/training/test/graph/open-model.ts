@@ -5,7 +5,7 @@ import { createLayout, createRandom } from '@murmuration/base';
 import { type Checkpoint, graphOf } from '@murmuration/checkpoints';
 import { type Inputs, type InputValues, sizeInputs } from '@murmuration/datasets';
 import { parametersOf } from '@murmuration/onnx';
-import fc from 'fast-check';
+import { fc } from '../../../../test/properties.ts';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';
 import { openFrozenWeights } from '../../src/graph/frozen-weights.ts';
 import { packedModelOf } from '../../src/graph/packed-model.ts';

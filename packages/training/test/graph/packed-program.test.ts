@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gpt, writeModel } from '@murmuration/onnx';
-import fc from 'fast-check';
+import { fc } from '../../../../test/properties.ts';
 import { settingOf } from '../../../../test/run-setting.ts';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';
 import { packedModelOf } from '../../src/graph/packed-model.ts';
@@ -57,7 +57,7 @@ for (const { name, what, request } of cases)
       assert.ok(difference < 1e-4, `the gradient differs by ${difference}`);
     });
     const nothingLearned = Array.from({ length: size.batch }, () => []);
-    await fc.assert(property, { seed: 1, numRuns: 6, examples: [[nothingLearned]], endOnFailure: true });
+    await fc.assert(property, { numRuns: 6, examples: [[nothingLearned]], endOnFailure: true });
   });
 
 /** Both programs on the same rows: how far apart losses and gradients are, as shares. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createInput } from '@murmuration/datasets';
-import fc from 'fast-check';
+import { fc } from '../../../../test/properties.ts';
 import { type Pass, passesOf, sequencesIn } from '../../src/graph/passes.ts';
 import { fillRows, ignored, type Row, rowsOf } from './open-model.ts';
 
@@ -44,5 +44,5 @@ test('passesOf exceeds the limit only for one longer sequence, and keeps every t
       );
     },
   );
-  fc.assert(property, { seed: 1 });
+  fc.assert(property);
 });

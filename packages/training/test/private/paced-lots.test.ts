@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exampleRun, parseRunConfig } from '@murmuration/base';
-import fc from 'fast-check';
+import { fc } from '../../../../test/properties.ts';
 import { createOptimizer } from '../../src/optimizers/optimizer.ts';
 import { parameterRanges } from '../../src/optimizers/ranges.ts';
 import { createLearnerByUnits } from '../../src/private/create-private-learner.ts';

@@ -34,7 +34,6 @@ test('tidyLines gives the same wherever its chunks end', async () => {
         assert.equal(tidy, `${text.replace(/[ \t]+$/gm, '').trimEnd()}${end}`);
       },
     ),
-    { seed: 1 },
   );
 });
 

@@ -98,7 +98,6 @@ test('a list of JSON is cut where its elements end, wherever its chunks do', asy
         );
       },
     ),
-    { seed: 1 },
   );
 });
 
