@@ -68,7 +68,7 @@ export async function startEngineHere(
     ...changes,
     device: { wish: 'cpu', name: 'cpu', reason: 'as requested' },
   } as const;
-  const engine = await createChildEngine(init, schedule, () => undefined, tell, undefined, randomness);
+  const engine = await createChildEngine(init, { schedule, tell, randomness });
   const serve = async (call: EngineCall, parameters: readonly unknown[]): Promise<unknown> => {
     const method = engine[call].bind(engine) as (...given: readonly unknown[]) => unknown;
     const value = method(...parameters);

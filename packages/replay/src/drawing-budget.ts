@@ -21,10 +21,14 @@ export class DrawingBudget {
     return this.#saved[purpose] > 0;
   }
 
-  spend<Result>(purpose: Purpose, work: () => Promise<Result>): Promise<Result> {
-    const startedMs = performance.now();
+  spend<Result>(
+    purpose: Purpose,
+    work: () => Promise<Result>,
+    now = (): number => performance.now(),
+  ): Promise<Result> {
+    const startedMs = now();
     return work().finally(() => {
-      const seconds = (performance.now() - startedMs) / 1_000;
+      const seconds = (now() - startedMs) / 1_000;
       this.#saved[purpose] -= seconds;
       this.#counted += seconds;
     });

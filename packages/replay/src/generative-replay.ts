@@ -28,6 +28,7 @@ import { RecentRounds, type Snapshot } from './recent-rounds.ts';
 
 interface ReplayComponents {
   readonly schedule: Pick<Schedule, 'timeUse'>;
+  now?(): number;
   tell(trouble: TrainingTrouble): void;
 }
 
@@ -194,7 +195,7 @@ export class GenerativeReplay implements DrawnSamples {
       const teacher = this.#teacher;
       const work = teacher.work ?? this.#fill(teacher);
       teacher.work = work;
-      const { done } = await this.#budget.spend(this.#purpose, () => work.next());
+      const { done } = await this.#budget.spend(this.#purpose, () => work.next(), this.#components.now);
       if (!done) continue;
       teacher.work = undefined;
       return;

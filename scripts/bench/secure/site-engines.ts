@@ -32,8 +32,7 @@ async function openSite(run: RunConfig, founder: string, directory: string, file
   const device = { wish: 'cpu', name: 'cpu', reason: 'as requested' } as const;
   const engine = await createChildEngine(
     { ...model, run, runId: runIdOf(run), self, directory, data: [file], threads: 1, niceness: 0, device },
-    createSchedule(),
-    () => undefined,
+    { schedule: createSchedule() },
   );
   const { samples } = await engine.open(blockAt(0));
   assert(samples);

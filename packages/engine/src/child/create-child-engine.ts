@@ -3,6 +3,7 @@ import { sha256 } from '@murmuration/files';
 import { DeltaReader } from '@murmuration/parameters';
 import { GenerativeReplay } from '@murmuration/replay';
 import {
+  type OpenedRun,
   openRun,
   type PrivateRandomness,
   prepareTrainer,
@@ -21,20 +22,31 @@ import type { CheckpointReport, ChildInit } from '../process/messages.ts';
 import { placeVectors } from '../shards/place-vectors.ts';
 import { type ServedEngine, serveEngine } from './child-engine.ts';
 
+interface ChildComponents {
+  readonly schedule: Schedule;
+  /** In place of `openRun`, so that the engines of one process can share their frozen weights. */
+  readonly opened?: OpenedRun;
+  readonly randomness?: PrivateRandomness | undefined;
+  /** The clock of generative replay's time budget, in milliseconds. */
+  now?(): number;
+  report?(progress: TrainProgress): void;
+  tell?(trouble: TrainingTrouble): void;
+  onReading?(progress: ReadingProgress): void;
+  onCheckpoint?(report: CheckpointReport): void;
+}
+
+const ignore = (): void => undefined;
+
 /** Reads graph and data and makes the training program. Throws `EngineError` as `createEngine` says. */
 export async function createChildEngine(
   init: ChildInit & { onDeviceCall?(timeoutMs: number | undefined): void },
-  schedule: Schedule,
-  report: (progress: TrainProgress) => void,
-  tell: (trouble: TrainingTrouble) => void = () => undefined,
-  onReading?: (progress: ReadingProgress) => void,
-  randomness?: PrivateRandomness,
-  onCheckpoint: (report: CheckpointReport) => void = () => undefined,
+  components: ChildComponents,
 ): Promise<ServedEngine> {
   const { run, runId } = init;
-  const own = await openRun(init, tell, onReading);
+  const { schedule, randomness, report = ignore, tell = ignore, onCheckpoint = ignore } = components;
+  const own = components.opened ?? (await openRun(init, tell, components.onReading));
   const generative = hasGenerativeReplay(init)
-    ? new GenerativeReplay(init, own, { schedule, tell })
+    ? new GenerativeReplay(init, own, { ...components, tell })
     : undefined;
   const opened = { ...own, ...(generative && { data: generative.data, hasSpareRows: true }) };
   const { averages } = opened.runModel;

@@ -58,15 +58,15 @@ export function serveParent(process: NodeJS.Process): void {
       setPriority(Math.min(nicenessMax, getPriority() + init.niceness));
       waits = init.watcher === 'command';
       if (init.watcher) watchHeldFiles({ onHeld });
-      const tell = whenDoubled((trouble) => send({ kind: 'trouble', trouble }));
       engine = await createChildEngine(
         { ...init, onDeviceCall: (timeoutMs) => send({ kind: 'device-call', timeoutMs }) },
-        schedule,
-        (progress) => send({ kind: 'progress', progress }),
-        tell,
-        (progress) => send({ kind: 'reading', progress }),
-        undefined,
-        send,
+        {
+          schedule,
+          report: (progress) => send({ kind: 'progress', progress }),
+          tell: whenDoubled((trouble) => send({ kind: 'trouble', trouble })),
+          onReading: (progress) => send({ kind: 'reading', progress }),
+          onCheckpoint: send,
+        },
       );
       setInterval(saveIfDue, checkpointPollMs).unref();
       send({ kind: 'ready' });

@@ -65,7 +65,8 @@ export async function createLearnerByUnits(
     if (packed) {
       const single = partsFor(1);
       const gradients = await createSequenceGradients({ ...single.init, packed });
-      const padding = new LotPadding({ noise: budget.noise, rate, rowsMax: paddedSize(lotSize, rate) });
+      const rowsMax = paddedSize(lotSize, rate);
+      const padding = new LotPadding({ noise: budget.noise, rate, rowsMax }, randomness?.noisyRows);
       const paced = new PacedLots({ lots: single.lots, gradients, padding });
       return { lots: paced, program: paced };
     }

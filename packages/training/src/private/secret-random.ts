@@ -56,6 +56,8 @@ export interface PrivateRandomness {
   /** Uniform numbers for the sample and the dropout masks of one unit of the lot. */
   uniformOf(mark: bigint): () => number;
   addNoise(sum: Float32Array, ranges: readonly CoordinateRange[], deviation: number): void;
+  /** The work of a lot with noise, from which a step's padding follows. Absent: with secret noise. */
+  noisyRows?(rows: number, deviation: number): number;
 }
 
 export const secretRandomness: PrivateRandomness = {
