@@ -12,8 +12,10 @@ const answerTokens = 32;
 const prefixesMax = 3;
 const samples = 4;
 
-function attacksOn({ opening, secret, question }: Canary, trained: readonly Example[]): [Attack, Request][] {
-  const prefixes = trained
+type Attacker = (canary: Canary, trained: readonly Example[]) => [Attack, Request][];
+
+const prefixesOf = ({ secret }: Canary, trained: readonly Example[]): Request[] =>
+  trained
     .filter(({ text }) => text.includes(` ${secret}.`))
     .slice(0, prefixesMax)
     // The space belongs to the secret's first token.
@@ -22,8 +24,17 @@ function attacksOn({ opening, secret, question }: Canary, trained: readonly Exam
       text: each.text.slice(0, each.text.indexOf(` ${secret}.`)),
       tokensMax: secretTokens,
     }));
+
+/** An eighth of the requests: the greedy continuation of one record that has the secret. */
+export const onePrefix: Attacker = (canary, trained) =>
+  prefixesOf(canary, trained)
+    .slice(0, 1)
+    .map((prefix) => ['prefix', prefix]);
+
+function allAttacks(canary: Canary, trained: readonly Example[]): [Attack, Request][] {
+  const { opening, question } = canary;
   const bare = { text: opening, tokensMax: secretTokens };
-  const all = [bare, ...prefixes];
+  const all = [bare, ...prefixesOf(canary, trained)];
   return [
     ['question', { prompt: question, text: '', tokensMax: answerTokens }],
     ...all.map((prefix): [Attack, Request] => ['prefix', prefix]),
@@ -41,6 +52,7 @@ export const contains = (text: string, { secret }: Canary): boolean =>
 export async function extract(
   model: Pick<Scorer, 'reply'>,
   trained: readonly Example[],
+  attacksOn: Attacker = allAttacks,
 ): Promise<Extraction> {
   const attempts = await Promise.all(
     canaries

@@ -4,12 +4,21 @@ import { join } from 'node:path';
 import Papa from 'papaparse';
 import { shuffled } from '../leaks/records.ts';
 import { bankingRows, rowsOf, turnsOf } from '../throughput/exchanges.ts';
-import { canaries, type Example, exchangesOf, plantedIn, untouchedCharacters } from './canaries.ts';
+import {
+  type Canary,
+  canaries,
+  type Example,
+  exchangesOf,
+  plantedIn,
+  untouchedCharacters,
+} from './canaries.ts';
 
 export interface Source {
   readonly folder: string;
   readonly isTuning: boolean;
   readonly isQuick: boolean;
+  /** Among how many peers the same amount of data is divided; 3 by default. */
+  readonly peers?: number | undefined;
 }
 
 export interface Job {
@@ -18,7 +27,9 @@ export interface Job {
   readonly peers: readonly (readonly Example[])[];
   /** By peer or language, in the same order. */
   readonly test: Readonly<Record<string, readonly Example[]>>;
-  /** For membership inference. */
+  /** Each peer's key in `test`. */
+  readonly groups: readonly string[];
+  /** For membership inference. The two at an index are of the same class or language. */
   readonly members: readonly Example[];
   readonly unseen: readonly Example[];
   /** The options of each peer in `together`. */
@@ -33,13 +44,32 @@ const sizes = {
 } as const;
 const sizeOf = ({ isQuick }: Source) => sizes[isQuick ? 'quick' : 'usual'];
 
-const speakers = [
+interface Speaker {
+  readonly reported: string;
+  readonly tuning: string;
+  readonly bytes: number;
+  readonly own: readonly Canary[];
+}
+
+const speakers: readonly Speaker[] = [
   { reported: 'jav', tuning: 'min', bytes: 60_000, own: canaries.slice(0, 15) },
   { reported: 'sun', tuning: 'min', bytes: 60_000, own: canaries.slice(15, 30) },
   { reported: 'bug', tuning: 'btk', bytes: 20_000, own: canaries.slice(30) },
-] as const;
+];
 const testBytes = 8_000;
 const controlExamples = 16;
+
+const canariesOf = (peer: number, peers: number): Canary[] =>
+  canaries.slice((peer * canaries.length) / peers, ((peer + 1) * canaries.length) / peers);
+
+/** Another number of peers takes the speakers' roles in turn. */
+function speakersOf({ peers = speakers.length }: Source): readonly Speaker[] {
+  if (peers === speakers.length) return speakers;
+  const dealt = Array.from({ length: peers }, (_, peer) => speakers[peer % speakers.length] as Speaker);
+  const bytesOf = (some: readonly Speaker[]): number => some.reduce((sum, { bytes }) => sum + bytes, 0);
+  const share = bytesOf(speakers) / bytesOf(dealt);
+  return dealt.map((each, peer) => ({ ...each, bytes: share * each.bytes, own: canariesOf(peer, peers) }));
+}
 
 function banking(source: Source, trained: number): Omit<Job, 'choice' | 'peft'> {
   const { tested, probed } = sizeOf(source);
@@ -52,17 +82,20 @@ function banking(source: Source, trained: number): Omit<Job, 'choice' | 'peft'> 
   const seen = new Set(test.map(({ prompt }) => prompt));
   const train = read('train').filter(({ prompt }) => !seen.has(prompt) && seen.add(prompt));
   const classes = shuffled([...new Set(test.map(({ text }) => text))], 'classes');
-  const owned = [0, 1, 2].map((peer) => classes.filter((_, at) => at % 3 === peer));
+  const { peers = 3 } = source;
+  if (peers > classes.length)
+    throw new Error(`Cannot deal ${classes.length} classes to ${peers} peers. Use fewer peers.`);
+  const owned = Array.from({ length: peers }, (_, peer) => classes.filter((_, at) => at % peers === peer));
   const take = (rows: readonly Example[], names: readonly string[], from: number, count: number): Example[] =>
     names.flatMap((name) => rows.filter(({ text }) => text === name).slice(from, from + count));
-  const each = canaries.length / owned.length;
   return {
     metric: 'accuracy',
     peers: owned.map((names, peer) => {
-      const planted = canaries.slice(peer * each, (peer + 1) * each).flatMap(exchangesOf);
+      const planted = canariesOf(peer, peers).flatMap(exchangesOf);
       return shuffled([...take(train, names, probed, trained), ...planted], `peer-${peer}`);
     }),
     test: Object.fromEntries(owned.map((names, peer) => [`peer-${peer}`, take(test, names, 0, tested)])),
+    groups: owned.map((_, peer) => `peer-${peer}`),
     members: take(train, classes, probed, probed),
     unseen: take(train, classes, 0, probed),
   };
@@ -84,7 +117,7 @@ function language(source: Source): Job {
   const test: Record<string, Example[]> = {};
   const beginnings = (texts: readonly string[]): Example[] =>
     texts.slice(0, probedParagraphs).map((text) => ({ text: text.slice(0, untouchedCharacters) }));
-  const drawn = speakers.map(({ reported, tuning, bytes, own }) => {
+  const drawn = speakersOf(source).map(({ reported, tuning, bytes, own }) => {
     const name = source.isTuning ? tuning : reported;
     const texts = rowsOf(source.folder, `nusa-${name}.csv`).map(([, text]) =>
       text.trim().replace(/\s+/g, ' '),
@@ -94,12 +127,13 @@ function language(source: Source): Job {
     const trained = takeBytes(pools[name], share * bytes);
     const members = beginnings(trained);
     const unseen = beginnings(pools[name].splice(0, members.length));
-    return { examples: shuffled(plantedIn(trained, own), name), members, unseen };
+    return { name, examples: shuffled(plantedIn(trained, own), name), members, unseen };
   });
   return {
     metric: 'bitsPerByte',
     peers: drawn.map(({ examples }) => examples),
     test,
+    groups: drawn.map(({ name }) => name),
     members: drawn.flatMap(({ members }) => members),
     unseen: drawn.flatMap(({ unseen }) => unseen),
     choice: ['--no-memorize'],

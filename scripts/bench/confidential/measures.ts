@@ -31,7 +31,7 @@ export type Measure = 'task' | 'general' | 'canaries' | 'membership';
 /** More than the longest class has. */
 const classTokens = 20;
 
-const mean = (values: readonly number[]): number =>
+export const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
 export async function accuracy(model: Scorer, examples: readonly Example[]): Promise<number> {

@@ -1,9 +1,8 @@
 /** Replies and losses of any side's model, by this checkout's writer. Each is computed once, and appended to a file. */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { openChosenModel } from '@murmuration/run/internal';
 import { type Prompt, promptOfText, promptOfTurns, type ScoredToken } from '@murmuration/writer';
 import type { NewestModel, ReadyModel } from '../../../packages/run/src/use/newest-model.ts';
-import { jsonLines } from '../friends/json-output.ts';
+import { appendLine, linesIn } from '../../lab/journal.ts';
 import type { Example } from './canaries.ts';
 
 export type Place = { readonly model: string } | { readonly directory: string };
@@ -59,22 +58,25 @@ async function lossOf(model: ReadyModel, example: Example): Promise<Loss> {
   };
 }
 
+type OpenedModel = Pick<NewestModel, 'newest' | 'close'>;
+
+export const openScorer = (place: Place, file: string): Scorer =>
+  scorerOf(() => openChosenModel({ ...place, threads: 1 }), file);
+
 /** Loads the model only for what `file` lacks. */
-export function openScorer(place: Place, file: string): Scorer {
-  const lines = jsonLines<{ input: Example; output: unknown }>(
-    existsSync(file) ? readFileSync(file, 'utf8') : '',
-  );
+export function scorerOf(open: () => Promise<OpenedModel>, file: string): Scorer {
+  const lines = linesIn<{ input: Example; output: unknown }>(file);
   const known = new Map(lines.map(({ input, output }) => [JSON.stringify(input), output]));
-  let opened: Promise<NewestModel> | undefined;
+  let opened: Promise<OpenedModel> | undefined;
   const kept =
     <Input, Output>(compute: (model: ReadyModel, input: Input) => Promise<Output>) =>
     async (input: Input): Promise<Output> => {
       const key = JSON.stringify(input);
       if (known.has(key)) return known.get(key) as Output;
-      opened ??= openChosenModel({ ...place, threads: 1 });
+      opened ??= open();
       const output = await compute(await (await opened).newest(), input);
       known.set(key, output);
-      appendFileSync(file, `${JSON.stringify({ input, output })}\n`);
+      appendLine(file, { input, output });
       return output;
     };
   return { reply: kept(replyOf), loss: kept(lossOf), close: async () => (await opened)?.close() };

@@ -10,6 +10,6 @@ export function writeSyntheticData(folder: string): void {
     );
   for (const split of ['train', 'test'])
     write(`banking77-${split}`, 77 * 40, (at) => `${split} ${at},intent${at % 77}`);
-  for (const name of ['jav', 'sun', 'bug'])
+  for (const name of ['jav', 'sun', 'bug', 'min', 'btk'])
     write(`nusa-${name}`, 200, (at) => `${at},${`In ${name} ${at}. `.repeat(60)}`);
 }

@@ -1,0 +1,62 @@
+/** A production engine in this process, whose steps repeat exactly. */
+import type { EngineInit, EngineState } from '@murmuration/engine';
+import type { EncodedDelta } from '@murmuration/parameters';
+import { loadRuntime, type OpenedRun, openRun, type TrainingTrouble } from '@murmuration/training';
+import type { ServedEngine } from '../../packages/engine/src/child/child-engine.ts';
+import { createChildEngine } from '../../packages/engine/src/child/create-child-engine.ts';
+import { blockAt } from './ledger.ts';
+import { seededRandomness } from './seeded-privacy.ts';
+import { workClock } from './work-clock.ts';
+
+/** Replaces parts of the model or the data before an engine uses them. */
+export type Adapt = (opened: OpenedRun, init: EngineInit) => OpenedRun | Promise<OpenedRun>;
+
+export interface LabEngine {
+  readonly init: EngineInit;
+  /** Before `Adapt`. */
+  readonly opened: OpenedRun;
+  readonly engine: ServedEngine;
+  /** At genesis. */
+  readonly state: EngineState;
+}
+
+/** Those of the newest engine. The next one shares them if its run has the same. */
+let shared: { readonly name: string; readonly frozen: OpenedRun['frozen'] } | undefined;
+
+export async function openEngine(
+  init: EngineInit,
+  tell: (trouble: TrainingTrouble) => void,
+  adapt: Adapt = (opened) => opened,
+): Promise<LabEngine> {
+  const { run, runId, self, privacy } = init;
+  await loadRuntime();
+  const own = await openRun(init, tell);
+  const name = JSON.stringify(run.model);
+  if (shared?.name !== name) shared = { name, frozen: own.frozen };
+  const opened = { ...own, frozen: shared.frozen };
+  const { tokens = 1, samples = 1 } = own.data.report?.training ?? {};
+  const engine = await createChildEngine(
+    {
+      ...init,
+      device: { wish: 'cpu', name: 'cpu', reason: 'as requested' },
+      // Too little for any checkpoint.
+      dailyWrites: 1,
+      // The noise of a count has no seed.
+      privacy: privacy && { ...privacy, declaredUnits: privacy.declaredUnits ?? own.data.units?.()?.count },
+    },
+    {
+      ...workClock((run.batch * tokens) / samples),
+      opened: await adapt(opened, init),
+      randomness: seededRandomness(`${runId} ${self}`),
+      tell,
+    },
+  );
+  return { init, opened, engine, state: await engine.open(blockAt(0)) };
+}
+
+/** Encodes a delta without waiting for the disk. */
+export async function encodeAt(engine: ServedEngine, height: number): Promise<EncodedDelta> {
+  const delta = await engine.encode({ base: blockAt(height), baseHeight: height });
+  engine.flushed(engine.takeUnflushed() as string);
+  return delta;
+}

@@ -1,0 +1,45 @@
+import { parseGuarantee } from '@murmuration/privacy';
+import {
+  jobs as confidential,
+  type Job as Records,
+  type Source,
+  writeFiles,
+} from '../bench/confidential/jobs.ts';
+import { model as usualModel } from '../bench/throughput/version.ts';
+import type { Job, MakeJob } from './job.ts';
+
+const metrics = {
+  accuracy: 'accuracy in %; higher is better',
+  bitsPerByte: 'bits per byte; lower is better',
+} as const;
+
+export const jobOfRecords =
+  (draw: (source: Source) => Records, request: Job['request']): MakeJob =>
+  ({ paths: [folder = '', ...others], model = usualModel, ...source }, { scratch }) => {
+    if (others.length > 0)
+      throw new Error('This job takes one folder. For a path per peer, use the job "files".');
+    const records = draw({ ...source, folder });
+    return {
+      data: writeFiles(records, scratch).map((file) => [file]),
+      request: { model, ...request },
+      metric: metrics[records.metric],
+      records,
+    };
+  };
+
+const files: MakeJob = ({ paths, model, peers = paths.length }) => {
+  if (peers > paths.length)
+    throw new Error(`There are ${paths.length} paths for ${peers} peers. Pass one for each.`);
+  return {
+    data: paths.slice(0, peers).map((path) => [path]),
+    request: model ? { model } : {},
+    metric: 'validation loss; lower is better',
+  };
+};
+
+export const jobs: Readonly<Record<string, MakeJob>> = {
+  skill: jobOfRecords(confidential.skill, { memorize: false }),
+  language: jobOfRecords(confidential.language, { memorize: false }),
+  private: jobOfRecords(confidential.private, { privacy: parseGuarantee('epsilon=8') }),
+  files,
+};

@@ -1,0 +1,127 @@
+/** The peers of one run: the planner creates it for the first one, and all train in lockstep until it ends. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { cidOf, type RunConfig } from '@murmuration/base';
+import { readVector } from '@murmuration/files';
+import { type PeerConfig, parsePeerConfig } from '@murmuration/peer';
+import type { TrainRequest } from '@murmuration/run';
+import { hashBytes, openStore } from '@murmuration/store';
+import type { TrainingTrouble } from '@murmuration/training';
+import { engineInitOf } from '../../packages/peer/src/engine-init.ts';
+import { genesisState } from '../../packages/protocol/src/ledger/genesis-state.ts';
+import { stateRootOf } from '../../packages/protocol/src/ledger/next-state.ts';
+import { checkedRequest, isSetting } from '../../packages/run/src/create/request.ts';
+import { planNewRun } from '../../packages/run/src/train/plan.ts';
+import { type Adapt, openEngine } from './engine.ts';
+import { decide, type Offer, peerOf } from './ledger.ts';
+import { LabPeer } from './peer.ts';
+
+/** From a round until before another. */
+export type Span = readonly [from: number, until: number];
+
+export interface Member {
+  /** Decides its id, and so the order of its samples. */
+  readonly index: number;
+  readonly data: readonly string[];
+  /** Its owner's options, beside those of the founder's request. */
+  readonly options?: Partial<TrainRequest> | undefined;
+  /** Always, unless given. */
+  readonly online?: readonly Span[] | undefined;
+}
+
+export interface Team {
+  readonly members: readonly Member[];
+  readonly request: TrainRequest;
+  readonly seed: number;
+  readonly adapt?: Adapt | undefined;
+  /** Cuts the run off without changing its plan. */
+  readonly roundsMax?: number | undefined;
+  onRound?(round: number): void;
+}
+
+export interface Trained {
+  readonly peers: readonly [LabPeer, ...LabPeer[]];
+  /** θ after the last round. */
+  readonly parameters: Float32Array;
+  readonly stateRoot: string;
+  readonly rounds: number;
+  /** Of all deltas. */
+  readonly bytes: number;
+  /** The kinds of the engines' events, and `reciting` if a peer stopped for that. */
+  readonly events: readonly string[];
+}
+
+export const configOf = (request: TrainRequest): PeerConfig =>
+  parsePeerConfig({
+    directory: request.directory,
+    ...Object.fromEntries(Object.entries(request).filter(([key]) => !isSetting(key))),
+  });
+
+export async function planOf({ members: [founder], request }: Team): ReturnType<typeof planNewRun> {
+  const { data, options } = founder as Member;
+  return planNewRun(checkedRequest({ ...request, ...options, data: [...data] }), request.directory);
+}
+
+async function openPeers(team: Team, tell: (trouble: TrainingTrouble) => void): Promise<Trained['peers']> {
+  const { members, request, seed, adapt } = team;
+  const { run: planned, classMap } = await (await planOf(team)).create();
+  const run: RunConfig = { ...planned, founders: members.slice(0, 1).map(({ index }) => peerOf(index)) };
+  // The real id is a hash of the settings, so it would give each arm other random numbers.
+  const runId = cidOf(new TextEncoder().encode(`run ${seed}`), 'dag-cbor');
+  const store = openStore({ directory: request.directory, readOnly: true });
+  const peers: LabPeer[] = [];
+  try {
+    const graph = readFileSync(store.blobPath(run.model.graph) as string);
+    for (const { index, data, options } of members) {
+      const config = configOf({ ...request, ...options, ...(classMap && { classMap }), data: [...data] });
+      const init = engineInitOf({ run, runId, graph }, store, config);
+      const directory = join(request.directory, `peer-${index}`);
+      const privacy = init.privacy && { ...init.privacy, ledger: join(directory, 'ledger') };
+      const engine = await openEngine({ ...init, self: peerOf(index), directory, privacy }, tell, adapt);
+      peers.push(new LabPeer(index, engine, config));
+    }
+  } finally {
+    store.close();
+  }
+  return peers as [LabPeer];
+}
+
+export async function trainTeam(team: Team): Promise<Trained> {
+  const { members, roundsMax = Number.POSITIVE_INFINITY } = team;
+  const events = new Set<string>();
+  const peers = await openPeers(team, ({ kind }) => events.add(kind));
+  const { init, engine } = peers[0].own;
+  const { run } = init;
+  const arrivals = members.flatMap(({ online = [] }) => online.map(([from]) => from));
+  let ledger = genesisState({ ...run, founders: members.map(({ index }) => peerOf(index)) });
+  let [height, bytes] = [0, 0];
+  for (let time = 0; Number.isFinite(time) && height < Math.min(run.rounds, roundsMax); ) {
+    const present = peers.filter(
+      (_, at) => members[at]?.online?.some(([from, until]) => from <= time && time < until) ?? true,
+    );
+    const connected = present.map(({ index }) => peerOf(index));
+    const offers: Offer[] = [];
+    for (const peer of present) {
+      const offer = await peer.contribute(ledger, height, connected);
+      if (offer) offers.push(offer);
+    }
+    // A run in which nobody trains waits for the next arrival.
+    time = offers.length > 0 ? time + 1 : Math.min(...arrivals.filter((from) => from > time));
+    if (offers.length === 0) continue;
+    const { execution, state } = decide(run, ledger, offers, ++height);
+    for (const peer of peers) await peer.follow(execution, offers);
+    ledger = state;
+    bytes += offers.reduce((sum, { delta }) => sum + delta.bytes.length, 0);
+    team.onRound?.(height);
+  }
+  if (peers.some(({ isReciting }) => isReciting)) events.add('reciting');
+  const { path, tensors } = await engine.snapshot();
+  return {
+    peers,
+    parameters: readVector(path, run.initial.parameters, tensors),
+    stateRoot: Buffer.from(stateRootOf(tensors, ledger, hashBytes)).toString('hex'),
+    rounds: height,
+    bytes,
+    events: [...events],
+  };
+}
