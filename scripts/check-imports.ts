@@ -140,6 +140,10 @@ const importPattern =
 
 const commentLines = /^\s*(\*|\/\/|\/\*).*$/gm;
 
+/** Blanks each raw template without a substitution: it is data, even where it quotes code. */
+const withoutRawText = (text: string): string =>
+  text.replaceAll(/String\.raw`[^`]*`/g, (raw) => (raw.includes('${') ? raw : raw.replaceAll(/.+/g, '')));
+
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const problems: string[] = [];
 
@@ -262,10 +266,12 @@ function checkSource(name: string, rule: Rule, sources: readonly Source[]): void
       ])
         complain(`its folder is pure and imports ${used}`);
     if (rule.doors === pure || isInPureFolder(file))
-      text.split('\n').forEach((line, index) => {
-        if (platformGlobals.test(line.replace(commentLines, '')))
-          problems.push(`${file}:${index + 1}: ${name} is pure: ${line.trim()}`);
-      });
+      withoutRawText(text)
+        .split('\n')
+        .forEach((line, index) => {
+          if (platformGlobals.test(line.replace(commentLines, '')))
+            problems.push(`${file}:${index + 1}: ${name} is pure: ${line.trim()}`);
+        });
   }
   const used = new Set(sources.flatMap(({ names }) => names.map(packageOf)));
   const ours = [...used].filter((dependency) => dependency.startsWith(own));

@@ -16,6 +16,7 @@ export {
 export { noPattern, patternsOf, problemOfPatterns } from './file-patterns.ts';
 export { maskedParametersMax, maskedTraffic } from './masked-size.ts';
 export { problemOfFields, replacingFields } from './named-fields.ts';
+export { createPermutation } from './permutation.ts';
 export {
   type PixelRange,
   pixelRangeInWords,

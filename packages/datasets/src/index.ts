@@ -164,8 +164,7 @@ export {
   thresholdOf,
 } from './split/split.ts';
 export { isLongNumber, type NoUnit, noUnitInWords, readUnit, unitValueOf } from './split/unit-value.ts';
-export { generalQuiz, replaySample } from './study/general-samples.ts';
-export { readStudyMaterial, type StudyMaterial } from './study/study-material.ts';
+export { encoderOf } from './study/encode-exchange.ts';
 export { type ColumnSpans, columnSpansOf } from './tables/column-spans.ts';
 export { declaresSchema, formatSchema, readSchema } from './tables/declared-schema.ts';
 export { encodeTable } from './tables/encode-table.ts';

@@ -8,9 +8,10 @@ import type {
   Inputs,
   SkippedSamples,
 } from '@murmuration/datasets';
-import { generalQuiz, inputsOfSamples } from '@murmuration/datasets';
+import { encoderOf, inputsOfSamples } from '@murmuration/datasets';
 import type { EvaluationSet, MeasuredModel, SetResult } from '@murmuration/evaluations';
 import type { ValueInfo } from '@murmuration/onnx';
+import { generalQuiz } from '@murmuration/recipe/ingredients';
 import type { OpenedRun, OpenedTrainer, Schedule } from '@murmuration/training';
 import { textContextOf } from '@murmuration/training';
 import { type Answers, keptOf, predictAnswers } from './answers.ts';
@@ -182,7 +183,7 @@ export function createInference(
     async kept(parameters, base) {
       if (!packed || !answerWith) return undefined;
       const inputs = inputsOfSamples(
-        generalQuiz({ tokenizer: init.tokenizer, context: textContextOf(run, runModel) }),
+        generalQuiz(encoderOf({ tokenizer: init.tokenizer, context: textContextOf(run, runModel) })),
         packed.ignored,
       );
       const passes = passesOfJob();

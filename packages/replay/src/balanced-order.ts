@@ -1,4 +1,4 @@
-import type { Frame } from '@murmuration/datasets/internal';
+import type { Frame } from '@murmuration/recipe/ingredients';
 
 const goldenRatio = (1 + Math.sqrt(5)) / 2;
 

@@ -3,9 +3,9 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeKeptCbor, encodeCbor } from '@murmuration/base';
-import type { Form } from '@murmuration/datasets/internal';
 import { whenFreeSync, writeWholeFile } from '@murmuration/files';
 import { throwIfHeld } from '@murmuration/files/internal';
+import type { Form } from '@murmuration/recipe/ingredients';
 import type { TrainingInit } from '@murmuration/training';
 
 export interface ReplayBuffer {

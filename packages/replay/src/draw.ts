@@ -1,7 +1,6 @@
 /** Draws from a model what it has learned under a tag, or any text. */
 import type { Random } from '@murmuration/base';
-import { unlearned } from '@murmuration/datasets';
-import type { Form, Tags, Tokens } from '@murmuration/datasets/internal';
+import { type Form, type Tags, type Tokens, unlearned } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { LanguageModel } from '@murmuration/writer';
 import { drawToken, logNormalizer } from '@murmuration/writer/internal';
@@ -12,6 +11,7 @@ export interface Drawer {
   readonly model: LanguageModel;
   readonly tokenizer: Tokenizer;
   readonly tags: Tags;
+  readonly stops: Tokens;
   readonly context: number;
   readonly random: Random;
 }
@@ -49,7 +49,11 @@ function favorCue(logits: Float32Array, [cue = 0, ...prompt]: Tokens, tokenizer:
     logits[word] = (logits[word] as number) + drawing.cueBias;
 }
 
-function extend(line: Line, logits: Float32Array, { tokenizer, tags: { frame }, random }: Drawer): void {
+function extend(
+  line: Line,
+  logits: Float32Array,
+  { tokenizer, tags: { frame }, stops, random }: Drawer,
+): void {
   const { body, separatorAt } = line;
   function draw(part: 'text' | 'cue' | 'prompt' | 'answer', ends: readonly (number | undefined)[]): boolean {
     const mayDraw = (token: number): boolean => tokenizer.isText(token) || ends.includes(token);
@@ -63,7 +67,7 @@ function extend(line: Line, logits: Float32Array, { tokenizer, tags: { frame }, 
     if (draw('prompt', frame.separator.slice(0, 1))) line.separatorAt = body.length - 1;
   } else {
     const given = frame.separator[body.length - separatorAt];
-    if (given === undefined) line.isDone = draw('answer', frame.stops);
+    if (given === undefined) line.isDone = draw('answer', stops);
     else body.push(given + unlearned);
   }
 }

@@ -8,13 +8,9 @@ import { createRandom } from '@murmuration/base';
 import { originOf } from '@murmuration/base/internal';
 import type { Checkpoint } from '@murmuration/checkpoints';
 import type { RunData } from '@murmuration/datasets';
-import {
-  type DrawnSamples,
-  type DrawnSource,
-  Tags,
-  withGenerativeReplay,
-} from '@murmuration/datasets/internal';
 import type { Head } from '@murmuration/parameters';
+import { Tags } from '@murmuration/recipe/ingredients';
+import { stopTokensOf } from '@murmuration/tokenizer';
 import type { OpenedRun, Schedule, TrainingInit, TrainingTrouble } from '@murmuration/training';
 import type { Absence } from '@murmuration/training/internal';
 import { createRememberingModel, type LanguageModel, type RememberingModelInit } from '@murmuration/writer';
@@ -25,6 +21,7 @@ import { drawing, drawnMax, enoughSamples } from './defaults.ts';
 import { type Drawer, drawBodies, knowsTag } from './draw.ts';
 import { DrawingBudget, type Purpose } from './drawing-budget.ts';
 import { RecentRounds, type Snapshot } from './recent-rounds.ts';
+import { type DrawnSamples, type DrawnSource, withGenerativeReplay } from './replayed-text.ts';
 
 interface ReplayComponents {
   readonly schedule: Pick<Schedule, 'timeUse'>;
@@ -72,7 +69,9 @@ export class GenerativeReplay implements DrawnSamples {
     this.#opened = opened;
     this.#components = components;
     this.#buffers = loadBuffers(init);
-    this.#drawer = { tokenizer, tags, context, random: createRandom(`${init.self}/draws ${this.#draws}`) };
+    const stops = tags.frame ? stopTokensOf(tokenizer, [{ role: 'user', content: 'a' }]) : [];
+    const random = createRandom(`${init.self}/draws ${this.#draws}`);
+    this.#drawer = { tokenizer, tags, stops, context, random };
     this.data = withGenerativeReplay(data, this, { ...init, ...this.#drawer, ignored });
   }
 

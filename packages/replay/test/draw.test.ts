@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
-import { Tags } from '@murmuration/datasets/internal';
+import { Tags } from '@murmuration/recipe/ingredients';
 import { drawBodies } from '../src/draw.ts';
 
 const words = ['top', ' top', ' card', 'noise'];
@@ -22,7 +22,7 @@ async function drawn(logitsAt, bodies = []) {
     rows.map((_, row) => Object.assign(new Float32Array(6).fill(-50), logitsAt(steps, row)));
   const model = { context: 512, begin: () => ({ read }) };
   const tags = new Tags(tokenizer, 'run', true);
-  const drawer = { model, tokenizer, tags, context: 512, random: createRandom('draw') };
+  const drawer = { model, tokenizer, tags, stops: [end], context: 512, random: createRandom('draw') };
   const work = drawBodies(drawer, { peer: 'gone', form: 'chat', bodies });
   for (; ; steps++) {
     const { done, value } = await work.next();

@@ -1,9 +1,10 @@
 /** Which rows of an array come next. Neither a shuffled list of them nor the array itself has to lie in memory. */
+
+import { createPermutation } from '@murmuration/base/internal';
 import { heldOutShare } from '../defaults.ts';
 import { DataError } from '../errors.ts';
 import { risingOnce } from '../split/rising-once.ts';
 import { createDraw } from '../split/split.ts';
-import { createPermutation } from './permutation.ts';
 import { checkShape } from './sampler.ts';
 
 /** Rows of arrays by their use; row `rowOf(i)` is held out for i below `heldOut`, trained on above. */

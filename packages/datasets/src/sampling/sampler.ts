@@ -1,6 +1,6 @@
 import { createRandom } from '@murmuration/base';
+import { createPermutation } from '@murmuration/base/internal';
 import { DataError } from '../errors.ts';
-import { createPermutation } from './permutation.ts';
 import { learnedLength, planSamples, type SamplePlan } from './sample-plan.ts';
 import { asTokenStream, type TokenRecord, type TokenStream, unlearned } from './token-stream.ts';
 

@@ -1,8 +1,9 @@
 /** Structure that authors type instead of marking it up, in any format: questions, lists and headings. */
+
+import { wordsOf } from '@murmuration/recipe/ingredients';
 import type { Block } from '../documents/content/blocks.ts';
 import { listMarker } from '../documents/markdown/wrapped-lines.ts';
 import { headingLengthMax } from './defaults.ts';
-import { wordsOf } from './languages.ts';
 import { hasColon, hasStop, isQuestion, isShort } from './sentences.ts';
 
 /** Below every marked heading. */

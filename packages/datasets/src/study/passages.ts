@@ -1,31 +1,16 @@
 /** Cuts a document into the sentences that answer questions, each with what a question may refer to. */
 import { parse } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { type Passage, questionOpeningsOf } from '@murmuration/recipe/ingredients';
 import type { Block } from '../documents/content/blocks.ts';
 import { blocksOfMarkdown } from '../documents/markdown/markdown-blocks.ts';
 import { headingLengthMax, passageLength } from './defaults.ts';
 import { impliedBlocks } from './implied-blocks.ts';
 import { withoutJunk, withoutNumber } from './junk.ts';
-import { questionOpeningsOf } from './languages.ts';
 import { withoutDebris, withoutPageLabels } from './page-labels.ts';
 import { blocksOfPlainText } from './plain-blocks.ts';
 import { isQuestion, isShort } from './sentences.ts';
 import { asLead, listed, type Statement, statementsOf } from './statements.ts';
-
-export interface Passage {
-  readonly text: string;
-  /** The beginning of `text` that its neighbors share: a list's lead-in, or a row's first cell. */
-  readonly lead?: string;
-  /** Of the document, then of each section that contains it. */
-  readonly titles: readonly string[];
-  /** The title that distinguishes it from a similar passage. Every question names it. */
-  readonly topic?: string;
-  /** The sentence before it, which may name what this one calls "it". */
-  readonly previous: string;
-  readonly openings: readonly string[];
-  /** The question that stands before it, as in a FAQ. */
-  readonly question?: string | undefined;
-}
 
 /** A heading or a question, and what stands below it. */
 interface Section {

@@ -1,15 +1,12 @@
 /** What there is to study in each file. */
 import { type DataSettings, dataSettingsOf } from '@murmuration/base';
-import type { Turn } from '@murmuration/tokenizer';
+import type { Item } from '@murmuration/recipe/ingredients';
 import { readBeginning } from '../documents/read-beginning.ts';
 import { pathOfFound } from '../documents/selection/find-files.ts';
 import { findTexts } from '../documents/selection/find-texts.ts';
 import type { TextPiece, TextTaker } from '../documents/text-taker.ts';
 import { studied } from './defaults.ts';
-import { type Passage, passagesOf } from './passages.ts';
-
-/** One thing to learn. */
-export type Item = Passage | { readonly turns: readonly Turn[] };
+import { passagesOf } from './passages.ts';
 
 export interface StudyFiles extends DataSettings {
   readonly paths: readonly string[];

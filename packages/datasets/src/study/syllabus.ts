@@ -1,9 +1,9 @@
 /** Decides what a peer studies, by measured tokens. The plan, the review and the peer all ask here. */
 import { createRandom, KiB } from '@murmuration/base';
-import { effort, namedFilesMax, passageLength, shortAnswers, studied } from './defaults.ts';
-import { type Encoding, encodeTurns, turnsOf } from './encode-exchange.ts';
-import { clozeOf } from './questions.ts';
-import { type Item, itemsOf, readStudyTexts, type StudyFiles, type Text } from './read-items.ts';
+import { clozeOf, type Item, isPassage, shortAnswers, turnsOf } from '@murmuration/recipe/ingredients';
+import { effort, namedFilesMax, passageLength, studied } from './defaults.ts';
+import { type Encoding, encoderOf } from './encode-exchange.ts';
+import { itemsOf, readStudyTexts, type StudyFiles, type Text } from './read-items.ts';
 
 export interface Entry {
   readonly item: Item;
@@ -24,13 +24,13 @@ export interface Syllabus {
 type Measure = (item: Item) => Entry;
 
 function createMeasure({ tokenizer }: Encoding): Measure {
-  const whole = { tokenizer, context: Number.POSITIVE_INFINITY };
-  const template = encodeTurns(turnsOf(['?', '.']), whole).length;
+  const encode = encoderOf({ tokenizer, context: Number.POSITIVE_INFINITY });
+  const template = encode(turnsOf(['?', '.'])).length;
   const count = (text: string): number => tokenizer.encode(text).length;
   const random = createRandom('measure');
   return (item) => {
     if ('turns' in item) {
-      const { length } = encodeTurns(item.turns, whole);
+      const { length } = encode(item.turns);
       return { item, length, tokens: length };
     }
     const answer = count(item.text);
@@ -53,8 +53,7 @@ async function entriesOf(text: Text, path: string, measure: Measure, context: nu
   }
 }
 
-export const isPassage = (item: Item): boolean => 'text' in item && !item.question;
-
+/** Dialogues teach a manner rather than facts. */
 const isDialogue = ({ item }: Entry): boolean =>
   'turns' in item && item.turns.filter(({ role }) => role === 'assistant').length > 1;
 

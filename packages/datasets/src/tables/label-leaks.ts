@@ -1,7 +1,7 @@
 /** Target leakage: columns that nearly give the label away, and are probably not known when a prediction is wanted. */
 import { classNamesOf, type SettingsOf } from '@murmuration/base';
+import { createPermutation } from '@murmuration/base/internal';
 import { judgedValuesMin, leakingShare, profiledCells, publishedPatientsMin } from '../defaults.ts';
-import { createPermutation } from '../sampling/permutation.ts';
 import { isNamedAs } from './column-names.ts';
 import { momentsOf } from './distribution.ts';
 import type { Encoding } from './encodings.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createPermutation } from '@murmuration/base/internal';
 import { fc } from '../../../../test/properties.ts';
-import { createPermutation } from '../../src/sampling/permutation.ts';
 import { createRowSampler, splitByLabels, splitRows } from '../../src/sampling/rows.ts';
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
+import { clozeOf, reworded } from '@murmuration/recipe/ingredients';
 import { fc } from '../../../../test/properties.ts';
 import type { Block } from '../../src/documents/content/blocks.ts';
 import { passagesOf } from '../../src/study/passages.ts';
-import { clozeOf, reworded } from '../../src/study/questions.ts';
 
 const [first, second] = [
   'The spare key to the cabin hangs on a nail behind the Blue Shed by the lake.',

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { tokenizerWarnings } from '../../src/batches/text/tokenizer-fit.ts';
 import { unlearned } from '../../src/sampling/token-stream.ts';
-import { readStudy } from '../../src/study/study-material.ts';
+import { readStudy } from '../../src/study/read-study.ts';
 
 const applyChatTemplate = (turns) =>
   turns.map(({ role, content }) => ({

@@ -4,8 +4,9 @@
  * DP-SGD it is added after the noise, and reads no private data.
  */
 
-import { inputsOfSamples, replaySample } from '@murmuration/datasets';
+import { encoderOf, inputsOfSamples } from '@murmuration/datasets';
 import type { Recipe } from '@murmuration/recipe';
+import { replaySample } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { createPredictor, distillationModel, type Predict } from '../graph/distributions.ts';
 import { firstParameters } from '../graph/first-weights.ts';
@@ -28,12 +29,12 @@ interface ReplayParts extends LearnerInit {
 /** The general samples of a peer's step. */
 export const replayedAt = (
   { runId, self }: Pick<TrainingInit, 'runId' | 'self'>,
-  encoding: Parameters<typeof replaySample>[0],
+  encoding: Parameters<typeof encoderOf>[0],
   step: number,
   samples: number,
 ): readonly Uint32Array[] =>
   Array.from({ length: samples }, (_, row) =>
-    replaySample(encoding, `${runId}/${self}/replay`, step * samples + row),
+    replaySample(encoderOf(encoding), `${runId}/${self}/replay`, step * samples + row),
   );
 
 /** The middle step of a period: the first one would not see what the round's own steps have changed. */

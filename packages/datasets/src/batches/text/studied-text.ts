@@ -1,10 +1,10 @@
 /** Puts study material in the place of a peer's text, where it has any. */
 
 import { textSettingsOf } from '@murmuration/base';
+import { type StudyMaterial, unlearned } from '@murmuration/recipe/ingredients';
 import { examplesMax } from '../../defaults.ts';
 import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
-import { unlearned } from '../../sampling/token-stream.ts';
-import { type Course, readStudy, readStudyMaterial, type StudyMaterial } from '../../study/study-material.ts';
+import { readStudy } from '../../study/read-study.ts';
 import { createInput, type Inputs } from '../inputs.ts';
 import type { SampleFiles } from '../reader.ts';
 import type { EvaluationBatch, EvaluationRequest, Grade, RunData, SampleSource } from '../samples.ts';
@@ -31,7 +31,8 @@ export function inputsOfSamples(
   return inputs;
 }
 
-function sourceOf(material: Course, { batch, ignored }: Init, seed: string, from: number): SampleSource {
+function sourceOf(material: StudyMaterial, init: Init, seed: string, from: number): SampleSource {
+  const { batch, ignored } = init;
   let position = from;
   const exercises = material.exercises(seed, from);
   let grade: Grade | undefined;
@@ -80,20 +81,16 @@ function* quizBatches(
 export async function withStudyMaterial(data: RunData, init: Init): Promise<RunData> {
   const { paths, trainedOn = paths, tokenizer, context } = init;
   const trainingTokenizer = init.learnsPrompts ? withLearnedPrompts(tokenizer) : undefined;
-  const {
-    material: own,
-    obstacle,
-    warnings,
-  } = paths.length > 0 ? await readStudy({ ...init, trainingTokenizer }) : {};
+  const study = paths.length > 0 ? await readStudy({ ...init, trainingTokenizer }) : undefined;
+  const { material: own, obstacle, warnings } = study ?? {};
   async function materialFor(request: EvaluationRequest): Promise<StudyMaterial | undefined> {
     const { data: files, part } = request;
     if (part !== 'held-out' || (files && !shareFiles(files, trainedOn))) return undefined;
     // Files that are gone must not keep the others from being measured.
-    const whole =
-      paths.length > 0 ? own : await readStudyMaterial({ ...init, paths: trainedOn }).catch(() => undefined);
-    if (!whole) return undefined;
-    const some = files && (await readStudyMaterial({ ...init, ...textSettingsOf(request), paths: files }));
-    return some ?? whole;
+    const whole = study ?? (await readStudy({ ...init, paths: trainedOn }).catch(() => undefined));
+    if (!whole?.material) return undefined;
+    const some = files && (await readStudy({ ...init, ...textSettingsOf(request), paths: files }));
+    return some?.material ?? whole.material;
   }
   const batches: RunData['batches'] = async (request) => {
     const material = await materialFor(request);

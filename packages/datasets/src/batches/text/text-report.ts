@@ -1,8 +1,8 @@
 /** What a peer's text comes to as samples, and what its owner should know of that: for `start` and `data show` alike. */
 
 import { EngineError } from '@murmuration/base';
+import { type MaskedStream, maskedStream } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { type MaskedStream, maskedStream } from '../../masking/masked-stream.ts';
 import { type ConversationFit, planSamples, type SamplePlan } from '../../sampling/sample-plan.ts';
 import { createSampler } from '../../sampling/sampler.ts';
 import type { TokenStream } from '../../sampling/token-stream.ts';

@@ -5,7 +5,7 @@ import { byteTokenizer } from '@murmuration/tokenizer';
 import { pieceTokens } from '../../src/masking/defaults.ts';
 import { maskedStream } from '../../src/masking/masked-stream.ts';
 import { createSeen } from '../../src/masking/repeats.ts';
-import { streamOfTokens, unlearned } from '../../src/sampling/token-stream.ts';
+import { unlearned } from '../../src/masking/token-stream.ts';
 
 const random = createRandom('masks');
 const words = (count, letters = 'abcdefghijklmnopqrstuvwxyz') =>
@@ -23,9 +23,11 @@ function learnedOf(items) {
     end += tokens.length;
     return { kind: 'conversation', start: end - tokens.length, length: tokens.length, tokens, prompt };
   });
+  const all = parts.flatMap(({ tokens }) => tokens);
   const stream = maskedStream(
     {
-      ...streamOfTokens(Uint32Array.from(parts.flatMap(({ tokens }) => tokens))),
+      length: all.length,
+      read: (start, target) => target.set(all.slice(start, start + target.length)),
       spans: () => parts.filter(({ prompt }) => prompt.length > 0),
     },
     byteTokenizer,

@@ -1,7 +1,7 @@
 /** Tokens as shingles and sentences, with hashes that ignore case, punctuation, line breaks and tokenization. */
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { unlearned } from '../sampling/token-stream.ts';
 import { shingle } from './defaults.ts';
+import { unlearned } from './token-stream.ts';
 
 /** Of one token. `hash` is a polynomial of its letters, and `power` shifts an earlier hash past them. */
 export interface Spelling {

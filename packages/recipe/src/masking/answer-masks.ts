@@ -2,11 +2,12 @@
  * Which tokens of conversations the loss leaves out. Answers repeat their labels, keys and phrases, and those are the
  * skill. So only whole sentences of prose count as repeats, and the goldfish mask differs between conversations.
  */
-import { unlearned } from '../sampling/token-stream.ts';
+
 import { goldfishEvery, newWord, repeatedShareMin } from './defaults.ts';
 import { newWordsIn } from './new-words.ts';
 import { createSeen, repeatsIn, type Seen } from './repeats.ts';
 import { drawOf, extendHash, lettersIn, rangesOf, type Spelled, sentencesIn } from './shingles.ts';
+import { unlearned } from './token-stream.ts';
 
 /** Why a token is masked; 0 if it is not. */
 export const masked = { repeat: 1, goldfish: 2 } as const;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
-import { Novelty } from '../../src/replay/novelty.ts';
+import { Novelty } from '../src/novelty.ts';
 
 test('Novelty passes another language with the same letters, and little of its own', () => {
   const random = createRandom('novelty');

@@ -5,8 +5,8 @@
  * A body is what follows a tag: plain text, or a cue, a prompt, the template's separator and an answer.
  */
 import { createRandom } from '@murmuration/base';
-import { stopTokensOf, type Tokenizer } from '@murmuration/tokenizer';
-import { unlearned } from '../sampling/token-stream.ts';
+import type { Tokenizer } from '@murmuration/tokenizer';
+import { unlearned } from '../masking/token-stream.ts';
 import { cues, promptTokensMax, tagLength } from './defaults.ts';
 
 export type Tokens = readonly number[];
@@ -19,7 +19,6 @@ export interface Frame {
   /** Its end, which opens the user's turn. */
   readonly opening: Tokens;
   readonly separator: Tokens;
-  readonly stops: Tokens;
 }
 
 export const unpredicted = (tokens: Tokens): Tokens => tokens.map((token) => (token % unlearned) + unlearned);
@@ -31,16 +30,15 @@ export function sharedPrefixOf(left: Tokens, right: Tokens): Tokens {
 
 /** Nothing without a template, or if no special token ends a prompt. */
 export function frameOf(tokenizer: Tokenizer): Frame | undefined {
-  const turnsOf = (content: string) => [{ role: 'user', content }];
-  const [one = [], two = []] = ['a', 'the a'].map((text) => [
-    ...(tokenizer.generationPrompt?.(turnsOf(text)) ?? []),
+  const [one = [], two = []] = ['a', 'the a'].map((content) => [
+    ...(tokenizer.generationPrompt?.([{ role: 'user', content }]) ?? []),
   ]);
   const isSpecial = (token: number): boolean => !tokenizer.isText(token);
   const head = sharedPrefixOf(one, two);
   const end = one.findIndex((token, at) => at > head.length && isSpecial(token));
   if (end < 0 || !head.some(isSpecial)) return undefined;
   const opening = head.slice(head.findLastIndex(isSpecial));
-  return { head, opening, separator: one.slice(end), stops: stopTokensOf(tokenizer, turnsOf('a')) };
+  return { head, opening, separator: one.slice(end) };
 }
 
 /** The first prompt of a sample, and all that follows it with its masks. Nothing for plain text. */
@@ -100,7 +98,9 @@ export class Tags {
    */
   #cueOf(prompt: Tokens, answer: Tokens): number | undefined {
     const wordOf = (token: number): string => this.#tokenizer.decode([token]).trim().toLowerCase();
-    const words = prompt.map(wordOf).filter((word) => Buffer.byteLength(word) >= cues.wordBytesMin);
+    const words = prompt
+      .map(wordOf)
+      .filter((word) => new TextEncoder().encode(word).length >= cues.wordBytesMin);
     const rarest = answer
       .slice(0, cues.answerTokens)
       .filter((token) => token < unlearned && this.#tokenizer.isText(token))

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createInput } from '@murmuration/datasets';
+import { Tags, unpredicted } from '@murmuration/recipe/ingredients';
 import { byteTokenizer } from '@murmuration/tokenizer';
-import { createInput } from '../../src/batches/inputs.ts';
-import { withGenerativeReplay } from '../../src/replay/replayed-text.ts';
-import { Tags, unpredicted } from '../../src/replay/tags.ts';
+import { withGenerativeReplay } from '../src/replayed-text.ts';
 
 const [end, user, assistant, context] = [257, 258, 259, 200];
 const bytes = (text: string) => [...byteTokenizer.encode(text)];

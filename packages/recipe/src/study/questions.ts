@@ -5,8 +5,8 @@
 import type { Random } from '@murmuration/base';
 import { cloze } from './defaults.ts';
 import { generalExchanges } from './general-exchanges.ts';
+import type { Passage } from './item.ts';
 import { questionMarkOf, seemsEnglish, unspaced, wordsOf } from './languages.ts';
-import type { Passage } from './passages.ts';
 
 const needlessSpace = new RegExp(`(?<=${unspaced.source}) (?=${unspaced.source})`, 'gu');
 

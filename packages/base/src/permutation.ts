@@ -1,5 +1,5 @@
 /** An order of any length that is computed place by place. */
-import { createRandom } from '@murmuration/base';
+import { createRandom } from './random.ts';
 
 const feistelRounds = 4;
 
@@ -8,8 +8,8 @@ const feistelRounds = 4;
  * until it falls below `size` again (at most four steps on average).
  */
 export function createPermutation(size: number, seed: string): (index: number) => number {
-  const halfBits = Math.max(1, Math.ceil(Math.ceil(Math.log2(Math.max(2, size))) / 2));
-  const half = 2 ** halfBits;
+  let half = 2;
+  while (half * half < size) half *= 2;
   const random = createRandom(seed);
   const keys = Array.from({ length: feistelRounds }, () => random.uint32());
   const mix = (value: number, key: number): number => {

@@ -3,14 +3,25 @@
  * token for token in a program with spare rows, and otherwise row for row.
  */
 import { createRandom } from '@murmuration/base';
+import {
+  learnedLength,
+  type RunData,
+  type SampleSource,
+  type TokenArray,
+  writeRows,
+} from '@murmuration/datasets';
+import type { Grade } from '@murmuration/datasets/internal';
+import {
+  createPromptMask,
+  exchangeIn,
+  type Form,
+  instruction,
+  type Tags,
+  type Tokens,
+} from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import type { Grade, RunData, SampleSource } from '../batches/samples.ts';
-import { learnedLength } from '../sampling/sample-plan.ts';
-import { type TokenArray, writeRows } from '../sampling/sampler.ts';
-import { instruction, novelty, replayedShareMax, taggedEvery } from './defaults.ts';
+import { novelty, replayedShareMax, taggedEvery } from './defaults.ts';
 import { Novelty } from './novelty.ts';
-import { createPromptMask } from './prompt-masks.ts';
-import { exchangeIn, type Form, type Tags, type Tokens } from './tags.ts';
 
 export interface DrawnSource {
   /** Whose tag its samples were drawn by, if any. */

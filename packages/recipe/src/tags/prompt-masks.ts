@@ -4,7 +4,7 @@ import { maskOfText } from '../masking/masked-stream.ts';
 import { namesIn, newWordsIn } from '../masking/new-words.ts';
 import { createSeen } from '../masking/repeats.ts';
 import { createSpeller } from '../masking/shingles.ts';
-import { unlearned } from '../sampling/token-stream.ts';
+import { unlearned } from '../masking/token-stream.ts';
 import { instruction } from './defaults.ts';
 import { sharedPrefixOf, type Tokens } from './tags.ts';
 

@@ -4,11 +4,11 @@
  * In running text that mask follows from the last few words alone, so peers who share a passage mask it alike.
  */
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { type TokenStream, unlearned } from '../sampling/token-stream.ts';
 import { AnswerMasks, masked } from './answer-masks.ts';
 import { goldfishEvery, pieceTokens, shingle } from './defaults.ts';
 import { createSeen, repeatsIn, type Seen } from './repeats.ts';
 import { createSpeller, drawOf, hashOfLetters, type Spelled, shingleAt } from './shingles.ts';
+import { type TokenStream, unlearned } from './token-stream.ts';
 
 export interface MaskedStream extends TokenStream {
   readonly repeatedTokens: number;

@@ -4,7 +4,7 @@
  * answers follow the first error, and whole ones the second. Without grades, each pass has every item once.
  */
 import { createRandom } from '@murmuration/base';
-import { createPermutation } from '../sampling/permutation.ts';
+import { createPermutation } from '@murmuration/base/internal';
 import { practice, shortAnswers } from './defaults.ts';
 
 export interface Lesson {
