@@ -1,5 +1,6 @@
 import { type Cid, runDigest } from '@murmuration/base';
 import { parseAddress } from '@murmuration/network';
+import { withoutUnset } from '@murmuration/recipe';
 import { openStore, type Store, StoreError } from '@murmuration/store';
 import { loadRuntime } from '@murmuration/training';
 import { hasAmendedSecret, hasRun, linkedRun, pinLinkedRun } from './amendment/linked-run.ts';
@@ -49,6 +50,8 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   };
   // Version 0.7.0 refuses saved keys that it does not know, even with null.
   for (const key of ['promptField', 'answerField'] as const) settled[key] ??= undefined;
+  const set = withoutUnset({ ...saved.set, ...init.config.set });
+  settled.set &&= Object.keys(set).length > 0 ? set : undefined;
   settled.plan &&= readPlan(settled.plan);
   const hasNewSites = Boolean(settled.sites) && !saved.sites;
   // Saved, or a later command without the proxy or `--privacy` would contact the DHT.
@@ -97,6 +100,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     // Even if this start fails. But consent for new data must not apply to the saved data.
     if (config.memorize === false || (config.memorize && !saved.data?.length))
       save({ memorize: config.memorize });
+    if (init.config.set) save({ set: config.set });
     if (init.config.exclude ?? init.config.include) save(stricterPatterns(config, saved));
     else if (config.exclude) save({ exclude: config.exclude });
     await saveColumnsEarly(store, config);

@@ -19,6 +19,7 @@ import {
 import { usualStudyOf, withColumnsReading } from '@murmuration/base/internal';
 import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
 import { type GptConfig, gpt, type Model, parametersOf, writeModel } from '@murmuration/onnx';
+import { type Overrides, withOverrides } from '@murmuration/recipe';
 import {
   type BlobSource,
   type HashOptions,
@@ -140,6 +141,8 @@ export interface RunOptions {
   readonly graceMs?: number;
   readonly viewTimeoutMs?: number;
   readonly membership?: Partial<RunConfigInput['membership']>;
+  /** Overrides of the training recipe, by key. They are applied last. */
+  readonly set?: Overrides | undefined;
 }
 
 /** 128 random bits in hex. */
@@ -230,10 +233,6 @@ function runAround(
     ...(suited?.learningRate && { learningRate: suited.learningRate }),
     ...options.inner,
   });
-  const moments = {
-    values: chosen.momentsEvery > 0 ? momentCount(declarations, inner.optimizer.kind) : 0,
-    every: chosen.momentsEvery,
-  };
   // Where every peer must train with differential privacy, none sends any.
   const statistics = options.privacy?.asked ? undefined : statisticsLayersOf(model.graph);
   const shared = { ...(statistics && { statistics }), ...(localFrom && { localFrom }) };
@@ -259,16 +258,7 @@ function runAround(
   };
   const isStudy = options.sites && data.kind === 'table' && !options.privacy;
   const study = options.study ?? (isStudy && usualStudyOf(data as SettingsOf<'table'>));
-  const run = parseRunConfig({
-    protocol: formatFor({
-      ...options,
-      study,
-      aggregation,
-      delta: shared,
-      data,
-      model: frozen ? { frozen } : {},
-      initial: { ...origin, parameters },
-    }),
+  const planned = {
     nonce,
     name: options.name,
     model: { graph: graphId, bytes: graph.length, ...(frozen ? { frozen } : {}) },
@@ -297,15 +287,13 @@ function runAround(
     delta: {
       chunk: 4_096,
       k: chosen.k,
-      kMin: options.kMin ?? Math.min(runDefaults.kMin, chosen.k),
       bits: chosen.bits,
       feedback: chosen.feedback,
       ahead: chosen.ahead,
-      ...(moments.values > 0 ? { moments } : {}),
+      moments: { every: chosen.momentsEvery },
       ...(options.fragments ? { fragments: options.fragments } : {}),
       ...(options.shift ? { shift: options.shift } : {}),
       ...shared,
-      blobBytesMax: deltaBytesMax(parameters, chosen, moments.values, statisticsCount(statistics)),
     },
     aggregation,
     ...(options.scores && { scores: options.scores }),
@@ -328,6 +316,19 @@ function runAround(
     lateHeights: runDefaults.lateHeights,
     snapshotEvery: options.snapshotEvery ?? snapshotInterval(parameters),
     rounds: chosen.rounds,
+  };
+  const settings = withOverrides(planned as RunConfig, options.set);
+  const { moments: { every = 0 } = {}, ...delta } = settings.delta;
+  const values = every > 0 ? momentCount(declarations, settings.inner.optimizer.kind) : 0;
+  const run = parseRunConfig({
+    ...settings,
+    protocol: formatFor(settings),
+    delta: {
+      ...delta,
+      kMin: options.kMin ?? Math.min(runDefaults.kMin, delta.k),
+      ...(values > 0 && { moments: { values, every } }),
+      blobBytesMax: deltaBytesMax(parameters, delta, values, statisticsCount(statistics)),
+    },
   });
   const runId = runIdOf(run);
   const blobs = new Map<Cid, Uint8Array>([

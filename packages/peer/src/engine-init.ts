@@ -28,6 +28,7 @@ export function engineInitOf(
     inherited: inheritedPaths(store, config),
     ...dataSettingsOf(config),
     ...computeSettingsOf(config),
+    ...(config.set && { set: config.set }),
     threads: config.threads,
     niceness: config.niceness,
     privacy: privacy

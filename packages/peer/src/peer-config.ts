@@ -1,4 +1,5 @@
 import { computeSettings, dataSettings, describeIssues, problemOfNickname } from '@murmuration/base';
+import { overridesIn, overridesSchema } from '@murmuration/recipe';
 import type { Store } from '@murmuration/store';
 import * as z from 'zod';
 import { defaults, evaluationSetsMax } from './defaults.ts';
@@ -12,6 +13,11 @@ export const configSetting = 'peer-config';
 const nicknameSchema = z.string().superRefine((nickname, context) => {
   const problem = problemOfNickname(nickname);
   if (problem) context.addIssue(problem);
+});
+
+const ownOverridesSchema = overridesSchema.superRefine((set, context) => {
+  for (const key of Object.keys(overridesIn(set, 'run')))
+    context.addIssue(`all peers share ${key}, so only a new run can set it`);
 });
 
 const peerConfigSchema = z.strictObject({
@@ -59,6 +65,8 @@ const peerConfigSchema = z.strictObject({
   trainer: z.array(z.string()).min(1).nullable().default(null),
   /** The trainer's launcher as an argument list; it replaces `python3`, or precedes a custom program. */
   launch: z.array(z.string()).min(1).nullable().default(null),
+  /** Overrides of the training recipe, such as `{ 'tags.share': 0 }`. They add to the saved ones; `'default'` removes one. */
+  set: ownOverridesSchema.optional(),
   ...privacySettings,
   /** The peer ids of all sites of secure aggregation, as this peer's owner has checked them. */
   sites: z.array(z.string().min(1)).optional(),

@@ -34,7 +34,8 @@ export function parseOverride(text: string): Overrides {
   const [, key, word] = /^\s*([^=\s]+)\s*=\s*(.*\S)\s*$/.exec(text) ?? [];
   if (!key || !word) throw refusal('expected KEY=VALUE, such as tags.share=0');
   const words = new Map(Object.entries({ true: true, on: true, false: false, off: rows.get(key)?.off }));
-  const value = words.get(word.toLowerCase()) ?? (Number.isNaN(Number(word)) ? word : Number(word));
+  const isText = Number.isNaN(Number(word)) || !problemOf(key, word);
+  const value = words.get(word.toLowerCase()) ?? (isText ? word : Number(word));
   const problem = problemOf(key, value);
   if (problem) throw refusal(problem);
   return { [key]: value };
@@ -66,9 +67,12 @@ export function withOverrides(planned: RunConfig, given: Overrides | undefined):
     if (value === undefined || key.startsWith('adapter.')) continue;
     const names = path?.split('.') ?? [];
     const group = valueAt(run, names.slice(0, -1));
+    const before = valueAt(run, names);
+    const isOptional = key === 'schedule.floorRound' && run.inner.schedule.kind === 'cosine';
     if (!path) run.recipe = { ...run.recipe, [key]: value };
-    else if (value === (valueAt(run, names) ?? off)) continue;
-    else if (!group) throw refusal(`this run does not use ${key}; omit it`);
+    else if (value === (before ?? off)) continue;
+    else if (!group || (before === undefined && !isOptional))
+      throw refusal(`this run does not use ${key}; omit it`);
     else if (key.endsWith('.kind')) Object.assign(run.inner, { [`${names[1]}`]: ofKind(value, group, run) });
     else Object.assign(group, { [`${names.at(-1)}`]: value });
   }
@@ -85,12 +89,12 @@ export function* recipeWarnings(run: RunConfig, owner: Owner, facts: Facts): Gen
   for (const [key, value] of Object.entries(run.recipe ?? {}))
     if (problemOf(key, value))
       yield `ignoring ${key} in the run's recipe, which this version cannot follow. Update murmur.`;
-  for (const [key, value] of Object.entries(owner.set ?? {})) {
+  for (const [key, value] of Object.entries(withoutUnset(owner.set ?? {}))) {
     const [scope, before = value] = [rows.get(key)?.scope, usual[key]?.value];
-    const remedy = `Remove it with --set ${key}=${unset}.`;
     const isRisky = scope === 'capped' ? value > before : scope === 'owner' && value !== before;
-    if (!values[key]) yield `ignoring --set ${key}, which this peer's recipe does not use. ${remedy}`;
+    if (!values[key] && value !== rows.get(key)?.off)
+      yield `--set ${key} has no effect on this peer, whose recipe does not use it.`;
     else if (isRisky && !owner.privacy)
-      yield `with --set ${key}=${value}, the model may memorize more of your data than with ${before}. ${remedy}`;
+      yield `with --set ${key}=${value}, the model may memorize more of your data than with ${before}. To undo it, pass --set ${key}=${unset}.`;
   }
 }

@@ -98,7 +98,7 @@ const groups = {
     ahead: stored('delta.ahead', upTo(1), 0),
     shift: stored('delta.shift.gain', upTo(0.25), 0),
     momentsEvery: stored('delta.moments.every', whole(0), 0),
-    kappa: stored('aggregation.kappa', upTo(16), 16),
+    kappa: stored('aggregation.kappa', upTo(16), 0),
     outerStep: stored('outer.0.step', positive.max(100), 1),
   },
   stopping: {

@@ -2,9 +2,10 @@ import { EngineError, MiB } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
 import type { Head, ShardRunner } from '@murmuration/parameters';
+import { recipeWarnings } from '@murmuration/recipe';
 import { spareRowsMin } from './defaults.ts';
 import { rememberDevice, rememberedDevice } from './device/remembered-device.ts';
-import { recipeIn } from './graph/recipe-facts.ts';
+import { factsOf, recipeIn } from './graph/recipe-facts.ts';
 import type { OpenedRun } from './open-run.ts';
 import { createOptimizer, type OptimizerMemory, withoutState } from './optimizers/optimizer.ts';
 import { createLearnerByUnits, type LearnerWithLots } from './private/create-private-learner.ts';
@@ -115,6 +116,10 @@ export async function prepareTrainer(
   const { declarations, layout, inputs } = runModel;
   const { sampleShapes } = data;
   const recipe = recipeIn(init, { runModel, data });
+  for (const problem of sampleShapes
+    ? recipeWarnings(run, init, factsOf(runModel.model, data.report?.training?.study))
+    : [])
+    tell({ kind: 'recipe-warning', count: 1, problem });
   const { warmupSteps } = recipe.schedule;
   // First, so that a refused trainer costs no budget.
   const trainer =

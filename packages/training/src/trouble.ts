@@ -6,6 +6,8 @@ export type TrainingTrouble =
    * The data has `count` privacy units, but the sampling rate is set for a very different number, `planned`.
    */
   | { readonly kind: 'units-miscounted'; readonly count: number; readonly planned: number }
+  /** An override of the recipe is ignored, or protects the data less. */
+  | { readonly kind: 'recipe-warning'; readonly count: number; readonly problem: string }
   /** The local part starts anew after `count` steps, because the present privacy budget does not cover them. */
   | { readonly kind: 'local-part-reset'; readonly count: number }
   /** `count` samples have been skipped so far; `first` describes the problem with one of them. */

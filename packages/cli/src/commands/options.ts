@@ -11,6 +11,7 @@ import {
 } from '@murmuration/base';
 import { noPattern } from '@murmuration/base/internal';
 import { type Guarantee, PrivacyError, parseGuarantee } from '@murmuration/privacy';
+import { type Overrides, parseOverride } from '@murmuration/recipe';
 import type { DeviceWish } from '@murmuration/training';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { defaultStore } from '../default-store.ts';
@@ -317,9 +318,22 @@ const withDataAndPrivacyOptions = (command: Command): Command =>
       spentEpsilon,
     );
 
+function addOverride(text: string, before?: Overrides): Overrides {
+  try {
+    return { ...before, ...parseOverride(text) };
+  } catch (error) {
+    throw new InvalidArgumentError((error as Error).message);
+  }
+}
+
 const withEngineOptions = (command: Command): Command =>
   command
     .optionsGroup('Training:')
+    .option(
+      '--set <key=value>',
+      'change one value of the training recipe, such as tags.share=off; `murmur train --dry-run --json` lists the keys; repeatable',
+      addOverride,
+    )
     .option('--checkpoint-activations', 'activation checkpointing: less memory, slower steps', false)
     .option(
       '--trainer <program>',
@@ -463,6 +477,7 @@ export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings 
   readonly page?: Listening | false;
   readonly json: boolean;
   readonly tensorboard?: string;
+  readonly set?: Overrides;
   /** `false`: none; absent: that of the last time. */
   readonly nickname?: string | false;
   readonly data?: string[];

@@ -61,6 +61,7 @@ export const peerRequestOf = (options: PeerOptions): PeerRequest => ({
   privacySpent: options.privacySpent,
   ...(options.fork && { fork: true }),
   ...computeSettingsOf(options),
+  set: options.set,
   trainer: orNone(options.trainer),
   launch: options.launch,
   archive: options.archive,

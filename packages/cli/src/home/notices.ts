@@ -13,6 +13,7 @@ const lasting: readonly PeerEvent['kind'][] = [
   'spending-unknown',
   'trained-without-noise',
   'units-miscounted',
+  'recipe-warning',
   'files-missing',
   'files-skipped',
 ];

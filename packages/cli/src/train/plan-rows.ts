@@ -101,7 +101,7 @@ const dataRows = ({ data, leftOut, patients, classWeights }: TrainingPlan): Rows
 });
 
 function fineTuningRows(
-  { task, run, data, study, studyObstacle: obstacle, memorize }: TrainingPlan,
+  { task, run, data, study, studyObstacle: obstacle, memorize, recipe }: TrainingPlan,
   isPrivate: boolean,
 ): Rows {
   if (!run.fineTuning)
@@ -115,7 +115,7 @@ function fineTuningRows(
   return {
     study:
       data && studyParts(study, { isPrivate: isPrivate || Boolean(run.privacy?.asked), obstacle, memorize }),
-    replay: replayParts(run.fineTuning.replay),
+    replay: replayParts(Number(recipe?.['replay.weight']?.value ?? run.fineTuning.replay)),
   };
 }
 

@@ -30,7 +30,7 @@ function printPlanEvent(plan: TrainingPlan): void {
   /**
    * Only from `murmur train`: the settings chosen for a new run. A classifier has `classes`. A language model has
    * `context`; a pretrained one also has `train`, and its estimated duration and memory use. A dry run adds the `findings`
-   * of `murmur data show`.
+   * of `murmur data show`. `recipe` has each `value` of the training recipe, and its `origin`.
    */
   console.log(
     JSON.stringify({
@@ -44,6 +44,7 @@ function printPlanEvent(plan: TrainingPlan): void {
       steps: round.steps,
       learningRate: inner.learningRate,
       k: delta.k,
+      ...(plan.recipe && { recipe: plan.recipe }),
       ...(plan.memorize !== undefined && { memorize: plan.memorize }),
       ...(plan.findings && { findings: plan.findings, findingCounts: plan.findingCounts }),
       ...(plan.uncheckedFiles && { uncheckedFiles: plan.uncheckedFiles }),
@@ -54,9 +55,11 @@ function printPlanEvent(plan: TrainingPlan): void {
 
 export function printPlan(
   plan: TrainingPlan,
-  { json, privacy }: Pick<PeerOptions, 'json' | 'privacy'>,
+  { json, privacy, set }: Pick<PeerOptions, 'json' | 'privacy' | 'set'>,
 ): void {
   const own = privacy ? [{ name: 'DP-SGD', parts: [printable(guaranteeInBrief(privacy))] }] : [];
+  const changed = Object.entries(set ?? {}).map(([key, value]) => printable(`${key}=${value}`));
+  if (changed.length > 0) own.push({ name: 'set', parts: changed });
   if (json) printPlanEvent(plan);
   else
     console.log(

@@ -162,6 +162,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `cannot train on the data; this peer still votes: ${event.reason}`;
     case 'files-skipped':
       return `skipped ${event.count === 1 ? '' : `${event.count} files, including `}${event.path}: ${event.reason}`;
+    case 'recipe-warning':
+      return event.problem;
     case 'units-miscounted':
       return `the DP-SGD sampling rate is set for ${event.planned} privacy units, but the training data has ${event.count}. The privacy guarantee holds, but training suffers: pass a round number that may be public as --privacy-units`;
     case 'local-part-reset':

@@ -61,6 +61,7 @@ export function levelOf(event: PeerEvent): Level {
     case 'synced-folder':
     case 'data-unusable':
     case 'units-miscounted':
+    case 'recipe-warning':
     case 'local-part-reset':
     case 'steps-skipped':
     case 'trainer-stopped':

@@ -74,6 +74,7 @@ export async function foundOptions(
     ),
     ...(options.train?.kind === 'lora' && adapterDeltas),
     ...options.delta,
+    set: options.set,
   };
 }
 

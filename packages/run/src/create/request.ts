@@ -1,6 +1,8 @@
 /** A request has only what its user chose: an absent value means "choose for me", or "as saved" for a peer's options. */
+
 import { describeIssues, problemOfPartName } from '@murmuration/base';
 import type { PeerComponents, PeerConfigInput, PeerInit } from '@murmuration/peer';
+import { overridesSchema } from '@murmuration/recipe';
 import * as z from 'zod';
 import { badOption } from '../errors.ts';
 import type { Following } from './progress.ts';
@@ -28,7 +30,7 @@ export const isSetting = (key: string): boolean => Object.hasOwn(requestSchema.s
 
 /** Throws `RunError` `bad-option` that names each bad setting. */
 export function checkedRequest(request: TrainRequest): Request {
-  const { error } = requestSchema.safeParse(request);
+  const { error } = requestSchema.extend({ set: overridesSchema.optional() }).safeParse(request);
   if (error) throw badOption(`Invalid training request: ${describeIssues(error, request)}`);
   const problem = request.part && request.name !== undefined && problemOfPartName(request.name);
   if (problem) throw badOption(`Invalid name of the part: ${problem}.`);

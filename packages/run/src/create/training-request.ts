@@ -1,11 +1,28 @@
-import type { TrainingRequest } from '@murmuration/autodiff';
+import type { Trainable, TrainingRequest } from '@murmuration/autodiff';
+import { type Overrides, withoutUnset } from '@murmuration/recipe';
 import { badOption } from '../errors.ts';
 import type { RunSettings } from './settings.ts';
 
 /** How a model file is trained. */
 export type TrainingOptions = Partial<
   Pick<RunSettings, 'samples' | 'loss' | 'train' | 'mode' | 'tokenizer' | 'tokens' | 'targets' | 'tying'>
->;
+> & { readonly set?: Overrides | undefined };
+
+/** What trains, with the overrides of the adapter. */
+export function withAdapterOverrides(train: Trainable, set: Overrides = {}): Trainable {
+  const given = withoutUnset(set);
+  const lora = train.kind === 'lora' ? { alpha: 2 * train.rank, ...train } : undefined;
+  const { 'adapter.rank': rank = lora?.rank, 'adapter.alpha': alpha, 'adapter.targets': targets } = given;
+  if (!Object.keys(given).some((key) => key.startsWith('adapter.'))) return train;
+  if (!rank) return lora ? { kind: 'all' } : train;
+  return {
+    ...lora,
+    kind: 'lora',
+    rank: Number(rank),
+    ...(alpha && { alpha: Number(alpha) }),
+    ...(targets && { targets: `${targets}`.split(',') }),
+  };
+}
 
 /**
  * An open language model on disk says by itself that it reads text, by which tokens, and what its loss is; what was
@@ -44,7 +61,7 @@ export function trainingRequest(options: TrainingOptions): TrainingRequest {
   if (samples !== 'text' && ofText) throw badOption(`--${ofText} requires --samples text.`);
   return {
     loss,
-    trains: train,
+    trains: withAdapterOverrides(train, options.set),
     tying,
     ...(samples === 'text' && { text: { ...(tokens && { tokens }), ...(targets && { targets }) } }),
     ...(mode && { mode }),

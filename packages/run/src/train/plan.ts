@@ -1,13 +1,15 @@
 /**
  * The planner. Settings are merged here, each overriding those before it: the defaults of `init`, the terms of membership
- * and length, the task's recipe, the request, and what the model fixes.
+ * and length, the task's recipe, the request, what the model fixes, and `set`.
  */
 
 import { peerIdOf, type RunConfig, second } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
 import type { TextSurvey } from '@murmuration/datasets/internal';
 import { checkPatterns, protectionWarnings } from '@murmuration/peer/internal';
+import { type Owner, type RecipeValue, recipeWarnings } from '@murmuration/recipe';
 import { keepingTokenizer } from '@murmuration/tokenizer/internal';
+import { factsOf } from '@murmuration/training/internal';
 import { combine } from '../create/combine.ts';
 import { settledDataPaths } from '../create/data-paths.ts';
 import { foundOptions, foundWith } from '../create/found-options.ts';
@@ -16,11 +18,13 @@ import { roleIn } from '../create/machine-check.ts';
 import { notify } from '../create/progress.ts';
 import type { Request } from '../create/request.ts';
 import { flagOf, type NamedWeights, withDefaults } from '../create/settings.ts';
+import { withAdapterOverrides } from '../create/training-request.ts';
 import { badOption } from '../errors.ts';
 import { checkedDraft } from '../govern/found.ts';
 import { rememberBaseModel } from './base-model.ts';
 import { idleMemorize } from './memorizing-notices.ts';
 import { planWarnings } from './plan-warnings.ts';
+import { checkAdapterOverrides, plannedRecipe } from './planned-recipe.ts';
 import { balancedWeights } from './recipes/balanced-weights.ts';
 import { maskedRecipe } from './recipes/masked.ts';
 import type { PlanFacts } from './recipes/plan-facts.ts';
@@ -33,6 +37,8 @@ export interface TrainingPlan extends PlanFacts, Omit<TextSurvey, 'warnings'> {
   /** `resume` if the data directory has the run already. */
   readonly task: TaskName | 'resume';
   readonly classWeights?: NamedWeights;
+  /** Of a new run: the values that apply to this peer, by the keys of `set`. */
+  readonly recipe?: Readonly<Record<string, RecipeValue>>;
   /** The settings that all peers see. Until the run exists, its nonce, first founder and hashes of weights are placeholders. */
   readonly run: RunConfig;
 }
@@ -85,6 +91,8 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
     trunk,
     found = foundWith,
   } = await keepingTokenizer(() => tasks[task].prepare(request, workspace));
+  const known = factsOf(model.graph, facts.study);
+  checkAdapterOverrides(request, known);
   const study = studyOf(request, model);
   checkSitesModel(request, model, study);
   checkPatterns(model.data.kind, request);
@@ -102,10 +110,17 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
   for (const warning of planWarnings(task, request, chosen)) notify(request, `Warning: ${warning}`);
   const options = { ...(await foundOptions(chosen, model, trunk)), study };
   request.signal?.throwIfAborted();
+  const ownerIn = ({ founders: [self] }: RunConfig): Request & Owner => ({
+    ...request,
+    ...(facts.memorize !== undefined && { memorize: facts.memorize }),
+    self,
+  });
   const planOf = (run: RunConfig): TrainingPlan => ({
     task,
     ...withShortestRounds(facts, run),
     ...weights,
+    ...(facts.train && { train: withAdapterOverrides(facts.train, request.set) }),
+    recipe: plannedRecipe(run, ownerIn(run), known),
     run,
   });
   return {
@@ -117,7 +132,8 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
         data: settledDataPaths(request.data ?? []),
       }))
         notify(request, `Warning: ${warning}`);
-      for (const warning of facts.studyWarnings ?? []) notify(request, `Warning: ${warning}`);
+      for (const warning of [...(facts.studyWarnings ?? []), ...recipeWarnings(run, ownerIn(run), known)])
+        notify(request, `Warning: ${warning}`);
       if (request.memorize && request.data && !facts.study)
         notify(
           request,

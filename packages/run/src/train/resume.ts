@@ -6,6 +6,7 @@ import { foldName, type RunConfig, type SettingsOf } from '@murmuration/base';
 import { declaresSchema, readSchema, type TableSchema } from '@murmuration/datasets';
 import { columnKeyOf } from '@murmuration/datasets/internal';
 import { checkRunPlan } from '@murmuration/peer/internal';
+import { overridesIn } from '@murmuration/recipe';
 import { notify } from '../create/progress.ts';
 import { isSetting, type Request } from '../create/request.ts';
 import { flagOf } from '../create/settings.ts';
@@ -93,11 +94,12 @@ export async function planResumedRun(request: Request): Promise<TrainingPlan | u
   const ignored = [
     ...Object.keys(part ?? {}),
     ...Object.keys(request).filter((key) => isSetting(key) && !compared.includes(key)),
-  ];
+  ].map(flagOf);
+  ignored.push(...Object.keys(overridesIn(request.set, 'run')).map((key) => `--set ${key}`));
   if (ignored.length > 0)
     notify(
       request,
-      `Warning: ignoring ${ignored.map(flagOf).join(', ')}: the run in ${directory} keeps the settings it was created with. Pass another --store to create a new run.`,
+      `Warning: ignoring ${ignored.join(', ')}: the run in ${directory} keeps the settings it was created with. Pass another --store to create a new run.`,
     );
   const classMap = resumedClassMap(request);
   return { task: 'resume', model: run.name, run, ...(classMap && { classMap }) };

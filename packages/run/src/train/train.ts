@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { removeTree } from '@murmuration/files';
 import { checkCertificate, freshNonce, type Peer, parsePeerConfig } from '@murmuration/peer';
 import { checkCombination, checkHostData, checkMemorize, checkTrainer } from '@murmuration/peer/internal';
+import { overridesIn } from '@murmuration/recipe';
 import { checkSurvivesUpdate } from '@murmuration/store/internal';
 import { withoutRepeats } from '../create/progress.ts';
 import {
@@ -46,6 +47,7 @@ export interface TrainOptions extends TrainRequest {
 const peerRequestOf = (request: Request): PeerRequest => ({
   directory: request.directory,
   ...Object.fromEntries(Object.entries(request).filter(([key]) => !isSetting(key))),
+  ...(request.set && { set: overridesIn(request.set, 'peer', 'capped', 'owner') }),
 });
 
 /** Checks what needs no download, and returns the plan of a run that exists. */

@@ -19,7 +19,11 @@ function adapterOf(model: Model): Facts['adapter'] {
   const [first] = adapters;
   if (!first) return { rank: 0 };
   const rank = parametersOf(model).find(({ name }) => name === first.a)?.shape[1] ?? 0;
-  return { rank, alpha: rank * first.scale, targets: adapters.map(({ weight }) => weight).join() };
+  return {
+    rank,
+    alpha: Number((rank * first.scale).toPrecision(12)),
+    targets: adapters.map(({ weight }) => weight).join(),
+  };
 }
 
 export const factsOf = (model: Model, study?: Facts['study']): Facts => ({

@@ -11,8 +11,8 @@ export function whenDoubled(
 ): (trouble: TrainingTrouble) => void {
   const told = new Map<string, { readonly count: number; readonly atMs: number }>();
   return (trouble) => {
-    // Its count is a state, which is sent only when it changes.
-    if (trouble.kind === 'generative-replay') return tell(trouble);
+    // These are sent only when they change.
+    if (trouble.kind === 'generative-replay' || trouble.kind === 'recipe-warning') return tell(trouble);
     const kind = trouble.kind === 'training-reset' && trouble.stuck ? 'stuck' : trouble.kind;
     const last = told.get(kind);
     if (last && trouble.count < 2 * last.count && now() - last.atMs < sameTroubleMs) return;

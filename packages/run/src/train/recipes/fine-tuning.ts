@@ -161,7 +161,7 @@ export async function fineTuningRecipe(
     facts: {
       train,
       ...thinking,
-      ...(study && { study }),
+      ...(study && request.set?.['loss.studyMaterial'] !== false && { study }),
       ...(warnings?.length && { studyWarnings: warnings }),
       ...(obstacle && { studyObstacle: obstacle }),
       ...(frozenBits && { frozenBits }),

@@ -4,6 +4,7 @@ import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, isPrivateRun, privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import { resolveModel, trainingUse } from '../../create/resolve-model.ts';
+import { withAdapterOverrides } from '../../create/training-request.ts';
 import { badOption } from '../../errors.ts';
 import { classifierFromEncoder } from '../../prepare/classifier-from-encoder.ts';
 import { type SupervisedRecipes, supervisedRecipe } from '../recipes/supervised.ts';
@@ -80,7 +81,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
     rules,
     label: name,
     classes: label.classes,
-    trains: train,
+    trains: withAdapterOverrides(train, request.set),
     frozenBits,
     context: request.context ?? usual,
   });

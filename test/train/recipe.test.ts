@@ -1,0 +1,129 @@
+/** The laws of `set`, on a model that is deep enough for every preset. */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { presets, rows } from '@murmuration/recipe';
+import { planTraining, train } from '@murmuration/run';
+import { savedIn } from '../../packages/run/src/train/start-peer.ts';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { words } from './datasets.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
+
+const job = { ...peerOptions, model: 'model', data: ['chats.jsonl'], context: 64 };
+const privacy = { epsilon: 8, delta: 1e-6, unit: 'conversation' };
+
+async function writeInputs(t, layers = 12) {
+  enterFolder(t);
+  const sentences = Array.from({ length: 160 }, (_, at) =>
+    Array.from({ length: 9 }, (_, word) => words[(at * word + (at >> word)) % words.length]).join(' '),
+  );
+  const chats = sentences.map((prompt, at) => JSON.stringify({ prompt, completion: words[at % 5] }));
+  writeFileSync('chats.jsonl', chats.join('\n'));
+  writeFileSync('notes.txt', `${sentences.slice(0, 12).join('.\n\n')}.`);
+  await writeTinyChatModel('model', words.join(' '), { width: 8, layers });
+}
+
+const valuesOf = ({ recipe }) =>
+  Object.fromEntries(Object.entries(recipe).map(([key, { value }]) => [key, value]));
+const settingsOf = ({ run: { nonce: _, initial: __, recipe: ___, protocol: ____, ...run } }) => run;
+
+/** These change which other keys apply. */
+const switches = { 'optimizer.kind': 'sgd', 'schedule.kind': 'constant', 'stopping.early': false };
+
+function otherThan(key, value) {
+  const others = [!value, 'q_proj', value / 2, value + 1];
+  return others.find((other) => other !== value && rows.get(key).schema.safeParse(other).success);
+}
+
+/** Each item is in another four of eight subsets, so it appears without any other item, which it might change. */
+const masks = [...Array(256).keys()].filter((mask) => mask.toString(2).replaceAll('0', '') === '1111');
+
+for (const [preset, choice] of Object.entries({
+  'no-memorize': { memorize: false },
+  memorize: { memorize: true },
+  passages: { memorize: true, data: ['notes.txt'] },
+  private: { privacy },
+}))
+  test(`set changes one value and no other, with the preset ${preset}`, async (t) => {
+    await writeInputs(t);
+    const planWith = (set) => planTraining({ ...job, ...choice, set });
+    const usual = await planWith({});
+    const values = valuesOf(usual);
+    assert.ok(Object.values(usual.recipe).some(({ origin }) => origin === `preset ${preset}`));
+    if (preset === 'memorize') assert.ok(values['replay.every'] > 1);
+    assert.deepEqual([usual.run.protocol, usual.run.recipe], [7, undefined]);
+    const named = await planWith(values);
+    assert.deepEqual([valuesOf(named), settingsOf(named)], [values, settingsOf(usual)]);
+
+    const keys = Object.keys(values).filter((key) => !(key in switches) && key !== 'loss.studyMaterial');
+    for (let subset = 0; subset < 8; subset++) {
+      const chosen = keys.filter((_, index) => (masks[index] >> subset) & 1);
+      const set = Object.fromEntries(chosen.map((key) => [key, otherThan(key, values[key])]));
+      const plan = await planWith(set);
+      const changed = valuesOf(plan);
+      if (set['adapter.targets']) {
+        assert.match(changed['adapter.targets'], /^([^,]*q_proj[^,]*,?){12}$/);
+        changed['adapter.targets'] = 'q_proj';
+      }
+      assert.deepEqual(changed, { ...values, ...set });
+      assert.deepEqual(
+        keys.filter((key) => plan.recipe[key].origin === 'set'),
+        chosen,
+      );
+      assert.ok(Object.keys(plan.run.recipe ?? {}).every((key) => rows.get(key).scope !== 'owner'));
+    }
+    const { 'optimizer.momentum': momentum, ...switched } = valuesOf(await planWith(switches));
+    assert.equal(momentum, 0.9);
+    assert.deepEqual({ ...values, ...switched }, { ...values, ...switches });
+  });
+
+test('a plan names the origin of each value, and refuses what the run cannot use', async (t) => {
+  await writeInputs(t, 1);
+  const { recipe } = await planTraining({
+    ...job,
+    memorize: false,
+    clip: 2,
+    train: { kind: 'lora', rank: 2 },
+  });
+  assert.deepEqual(
+    ['optimizer.clipNorm', 'adapter.rank', 'adapter.alpha', 'merge.k', 'tags.share'].map(
+      (key) => recipe[key].origin,
+    ),
+    ['flag', 'flag', 'planner', 'planner', 'preset tags'],
+  );
+  for (const [request, message] of [
+    [{ set: { 'tags.size': 1 } }, /no key "tags.size"/],
+    [{ set: { 'optimizer.momentum': 0.5 } }, /does not use optimizer.momentum/],
+    [{ set: { 'stopping.early': true }, strangers: true }, /does not use stopping.early/],
+    [{ set: { 'adapter.rank': 4 }, model: undefined }, /no LoRA adapters/],
+  ])
+    await assert.rejects(planTraining({ ...job, ...request }), message);
+});
+
+test('a peer trains with every ingredient off, and keeps its overrides until they are unset', async (t) => {
+  await writeInputs(t, 1);
+  const request = { ...job, memorize: false, rounds: 2, serves: false };
+  const keys = Object.keys((await planTraining(request)).recipe);
+  const set = Object.fromEntries(
+    keys.map((key) => [key, rows.get(key).off]).filter(([, off]) => off !== undefined),
+  );
+  async function eventsWith(set) {
+    const events = [];
+    await (await train({ ...request, set, onEvent: (event) => events.push(event) })).peer.finished;
+    return Object.groupBy(events, ({ kind }) => kind);
+  }
+  const first = await eventsWith(set);
+  assert.equal(first.certified.length, 2);
+  assert.equal(first['recipe-warning'].length, 5);
+  assert.equal((await eventsWith({ 'loss.deduplicate': 'default' }))['recipe-warning'].length, 4);
+  await eventsWith(Object.fromEntries(keys.map((key) => [key, 'default'])));
+  assert.ok(!('set' in savedIn('peer')));
+});
+
+test('the manual explains every key and preset', () => {
+  const page = readFileSync(new URL('../../docs/guides/recipe.md', import.meta.url), 'utf8');
+  assert.deepEqual(
+    [...rows.keys(), ...Object.keys(presets)].filter((name) => !page.includes(`\`${name}\``)),
+    [],
+  );
+});
