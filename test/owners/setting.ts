@@ -76,6 +76,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
     run: {
       ...models[task],
       ...(!has('mixed') && { rounds: has('fast') ? 100_000 : 40 }),
+      ...(sequence.seed % 7 === 5 && { seed: sequence.seed }),
       grace: 2,
       steps: 1,
       batch: 4,

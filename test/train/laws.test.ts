@@ -17,6 +17,7 @@ const together = [
   {
     name: 'other',
     rounds: 77,
+    seed: 0,
     steps: 7,
     overlap: 7,
     batch: 7,

@@ -26,6 +26,7 @@ export {
 } from './pixel-range.ts';
 export { problemOfOrder, problemOfPlan } from './plan-checks.ts';
 export { genesisHeightOf, originOf, skippedRoundsOf } from './run-lineage.ts';
+export { peerSeedsOf, splitSeedOf, weightsSeedOf } from './run-seeds.ts';
 export { cid as cidSchema, peerId as peerIdSchema } from './schemas.ts';
 export {
   type AnalysisPlan,

@@ -14,6 +14,7 @@ import {
 /** What decides about the format of a run. */
 type FormatSettings = {
   readonly [Key in
+    | 'seed'
     | 'spares'
     | 'privacy'
     | 'scores'
@@ -56,7 +57,7 @@ const isLaterTable = (data: FormatSettings['data']): boolean =>
 /** The format that a run is founded with: that of the newest thing in its settings. */
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
   if ('pixelRange' in Object(settings.data) || 'ordered' in Object(settings.study)) return scalesVersion;
-  if (settings.recipe) return scalesVersion;
+  if (settings.recipe || settings.seed !== undefined) return scalesVersion;
   if (settings.study) return studyVersion;
   if (settings.fineTuning || settings.aggregation?.weights === 'samples') return fineTuningVersion;
   const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;

@@ -7,7 +7,7 @@ type Follower = Pick<RunConfig, 'follows'>;
 /** The height of the genesis block. No ledger entry has it. */
 export const genesisHeightOf = ({ follows }: Follower): number => follows?.height ?? 0;
 
-/** The id of the chain's first run. It names the network, and seeds the validation split. */
+/** The id of the chain's first run. It names the network. */
 export const originOf = ({ run, runId }: { readonly run: Follower; readonly runId: Cid }): Cid =>
   run.follows?.origin ?? runId;
 

@@ -160,6 +160,11 @@ export const runConfigSchema = z.strictObject({
   ]),
   /** 128 random bits in hex: two runs with the same settings are still two runs. */
   nonce: z.string().regex(/^[0-9a-f]{32}$/, 'expected 32 hex digits'),
+  /**
+   * Takes the place of the run's id, and of its first founder's, in the seeds of training. Amendments may reorder
+   * `founders`. No rule reads it.
+   */
+  seed: z.strictObject({ value: z.uint32(), founder: peerId }).exactOptional(),
   name: z.string().min(1).max(64),
   model: z.strictObject({
     /** The forward graph: an ONNX model without weights, as a blob. */

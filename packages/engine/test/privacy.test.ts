@@ -290,3 +290,19 @@ test('rows of arrays train with noise, all at once or one by one where the graph
 });
 
 test('a private host merges a private volunteer’s delta', (test) => checkPool(test, () => privacyIn(test)));
+
+test("a run's seed fixes neither the lots nor the noise", async (test) => {
+  async function stepWith(randomness?: typeof secretRandomness) {
+    const { init, arrays } = privateArrays(test, 900);
+    const run = { ...arrays.run, seed: { value: 0, founder: peer(1) } };
+    const engine = await startEngineHere(test, { ...arrays, run }, init, undefined, randomness);
+    await engine.open(genesis);
+    await engine.train({ steps: 8, round: 0 });
+    return (await engine.encode({ base: genesis, baseHeight: 0 })).blob;
+  }
+  const [drawLot, addNoise] = [() => [0, 1], () => undefined];
+  const fixed = { ...secretRandomness, drawLot, addNoise };
+  assert.equal(await stepWith(fixed), await stepWith(fixed));
+  for (const secret of [undefined, { ...secretRandomness, drawLot }, { ...secretRandomness, addNoise }])
+    assert.notEqual(await stepWith(secret), await stepWith(secret));
+});

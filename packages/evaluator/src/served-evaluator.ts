@@ -1,5 +1,5 @@
 import { textSettingsOf } from '@murmuration/base';
-import { replacingFields } from '@murmuration/base/internal';
+import { peerSeedsOf, replacingFields } from '@murmuration/base/internal';
 import { type EvaluationRequest, shareFiles } from '@murmuration/datasets';
 import { copyVector, currentLocal, type Head, nameOfVector, valuesAt } from '@murmuration/parameters';
 import type { RunModel, TrainerParts, TrainingState } from '@murmuration/training';
@@ -9,7 +9,6 @@ import {
   type OpenedRun,
   type TrainingInit,
 } from '@murmuration/training';
-import { samplerSeedOf } from '@murmuration/training/internal';
 import { DeltaScores } from './delta-scores.ts';
 import type { Evaluator } from './evaluator.ts';
 import type { GenerationOptions } from './generation.ts';
@@ -128,7 +127,7 @@ export function serveEvaluator(
       examples: (text) =>
         own.examples?.(
           { ...requestOf(text), batch: 1, bytesMax: undefined },
-          { seed: samplerSeedOf(init), position: state().trainer?.position ?? 0 },
+          { seed: peerSeedsOf(init).samples, position: state().trainer?.position ?? 0 },
         ),
       initial: () => firstParameters(init, runModel),
       withCommon: (use) => using('common', use),

@@ -16,7 +16,7 @@ import {
   sizeDefaults,
   type TokenizerFile,
 } from '@murmuration/base';
-import { usualStudyOf, withColumnsReading } from '@murmuration/base/internal';
+import { usualStudyOf, weightsSeedOf, withColumnsReading } from '@murmuration/base/internal';
 import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
 import { type GptConfig, gpt, type Model, parametersOf, writeModel } from '@murmuration/onnx';
 import { type Overrides, withOverrides } from '@murmuration/recipe';
@@ -91,6 +91,8 @@ export interface RunOptions {
   readonly name: string;
   /** 32 hex digits, fresh for every run. */
   readonly nonce: string;
+  /** Fixes the validation split, the order of samples, dropout, and initial weights that `model` does not contain. */
+  readonly seed?: number;
   readonly founders: readonly PeerId[];
   /** Offline recovery keys, with which the remaining founders can reopen the run. */
   readonly spares?: readonly PeerId[];
@@ -179,7 +181,7 @@ type AnyRunOptions = Omit<RunOptions, 'model'> & { readonly model: RunModel | Un
 export function createRun(
   options: Omit<RunOptions, 'model'> & { readonly model: RunModel | UnstoredRunModel },
 ): CreatedRun {
-  const weights = weightsOf(options.model, options.nonce);
+  const weights = weightsOf(options.model, weightsSeedOf(options, options.nonce));
   const loaded = new Map<Cid, Uint8Array>();
   function load(source: BlobSource): Cid {
     const blob = loadSource(source);
@@ -203,7 +205,7 @@ export interface RunDraft extends CreatedRun {
 
 /** As `createRun`, for a model of any size. Bad settings are refused before any weight is read. */
 export function draftRun(options: RunOptions): RunDraft {
-  const weights = weightsOf(options.model, options.nonce);
+  const weights = weightsOf(options.model, weightsSeedOf(options, options.nonce));
   const { initial, isSeeded, frozen } = weights;
   const placeholder = nameBlob(new Uint8Array(), hashBytes).cid;
   const sources = [{ ...initial, isDiscarded: isSeeded }, ...(frozen ? [frozen] : [])];
@@ -260,6 +262,7 @@ function runAround(
   const study = options.study ?? (isStudy && usualStudyOf(data as SettingsOf<'table'>));
   const planned = {
     nonce,
+    ...(options.seed !== undefined && { seed: { value: options.seed, founder: founders[0] } }),
     name: options.name,
     model: { graph: graphId, bytes: graph.length, ...(frozen ? { frozen } : {}) },
     data,
@@ -267,7 +270,7 @@ function runAround(
     initial: {
       tensors: names[0],
       parameters,
-      ...(weights.isSeeded ? { seed: nonce } : origin),
+      ...(weights.isSeeded ? { seed: weightsSeedOf(options, nonce) } : origin),
     },
     inner,
     round: {

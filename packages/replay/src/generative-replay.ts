@@ -5,7 +5,7 @@
  */
 import { classesOf } from '@murmuration/autodiff';
 import { createRandom } from '@murmuration/base';
-import { originOf } from '@murmuration/base/internal';
+import { peerSeedsOf } from '@murmuration/base/internal';
 import type { Checkpoint } from '@murmuration/checkpoints';
 import type { RunData } from '@murmuration/datasets';
 import type { Head } from '@murmuration/parameters';
@@ -64,15 +64,16 @@ export class GenerativeReplay implements DrawnSamples {
     const { tokenizer, runModel, data } = opened;
     const ignored = classesOf(runModel.model)?.ignore;
     const context = data.sampleShapes?.tokens?.[0] as number;
-    const tags = new Tags(tokenizer, originOf(init), ignored !== undefined);
+    const tags = new Tags(tokenizer, (self) => peerSeedsOf({ ...init, self }).samples, ignored !== undefined);
+    const { draws: seed } = peerSeedsOf(init);
     this.#init = init;
     this.#opened = opened;
     this.#components = components;
     this.#buffers = loadBuffers(init);
     const stops = tags.frame ? stopTokensOf(tokenizer, [{ role: 'user', content: 'a' }]) : [];
-    const random = createRandom(`${init.self}/draws ${this.#draws}`);
+    const random = createRandom(`${seed}/draws ${this.#draws}`);
     this.#drawer = { tokenizer, tags, stops, context, random };
-    this.data = withGenerativeReplay(data, this, { ...init, ...this.#drawer, ignored });
+    this.data = withGenerativeReplay(data, this, { ...init, ...this.#drawer, ignored, seed });
   }
 
   note(

@@ -41,6 +41,7 @@ export interface DrawnSamples {
 
 interface ReplayedTextInit {
   readonly self: string;
+  readonly seed: string;
   readonly memorize?: boolean | undefined;
   readonly tokenizer: Tokenizer;
   readonly tags: Tags;
@@ -98,7 +99,7 @@ function sourceOf(
   /** Tokens that may be replayed, and those that have not yet displaced any. */
   let [credit, debt] = [0, 0];
   const kind = new Novelty();
-  const random = createRandom(`${self}/replay ${own.position}`);
+  const random = createRandom(`${init.seed}/replay ${own.position}`);
 
   const sizeOf = ({ length }: Uint32Array): number => Math.max(1, length - (tags.frame?.head.length ?? 0));
 

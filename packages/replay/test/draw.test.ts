@@ -21,7 +21,7 @@ async function drawn(logitsAt, bodies = []) {
   const read = async (rows) =>
     rows.map((_, row) => Object.assign(new Float32Array(6).fill(-50), logitsAt(steps, row)));
   const model = { context: 512, begin: () => ({ read }) };
-  const tags = new Tags(tokenizer, 'run', true);
+  const tags = new Tags(tokenizer, (peer) => `run/${peer}`, true);
   const drawer = { model, tokenizer, tags, stops: [end], context: 512, random: createRandom('draw') };
   const work = drawBodies(drawer, { peer: 'gone', form: 'chat', bodies });
   for (; ; steps++) {

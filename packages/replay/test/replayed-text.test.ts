@@ -15,7 +15,7 @@ const promptOf = (text: string, system = 'Be kind') => [
   assistant,
 ];
 const tokenizer = { ...byteTokenizer, generationPrompt: ([{ content }]) => promptOf(content) };
-const tags = new Tags(tokenizer, 'run', true);
+const tags = new Tags(tokenizer, (peer) => `run/${peer}`, true);
 const body = [...bytes('drawn'), end, ...unpredicted([assistant]), ...bytes('kept')];
 
 /** The predicted text of each row of 40 steps of 8 samples, without the check of a tag and the cue. */
@@ -33,7 +33,7 @@ async function learned({ ask = (at) => `q${at}`, memorize, allowsTag = true, sha
     prepare: async () => share,
     pick: () => ({ peer: 'gone', form: 'chat', next: () => body }),
   };
-  const init = { self: 'self', memorize, tokenizer, tags, context, ignored: -100 };
+  const init = { self: 'self', seed: 'self', memorize, tokenizer, tags, context, ignored: -100 };
   const mixed = withGenerativeReplay({ source, report: { training: { tokens: 1e5 } } }, drawn, init).source(
     {},
   );
@@ -91,7 +91,11 @@ test('a cue is the rarest word that a prompt shares with the learned part of its
   const words = [' my', ' top', ' Failed', 'Top', 'limits', ' Oslo'];
   const decode = (tokens) => tokens.map((token) => words[token]).join('');
   const sample = [user, 0, 1, 2, 5, end, assistant, 3, 4, ...unpredicted([5])];
-  const tagged = new Tags({ ...tokenizer, decode }, 'run', true).tagged(sample, 'peer', () => []);
+  const tagged = new Tags({ ...tokenizer, decode }, (peer) => `run/${peer}`, true).tagged(
+    sample,
+    'peer',
+    () => [],
+  );
   assert.equal(decode(tagged.slice(tags.of('peer', 'chat').length, tagged.indexOf(end))), 'Top');
 });
 

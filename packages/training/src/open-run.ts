@@ -1,6 +1,6 @@
 import { classesOf } from '@murmuration/autodiff';
 import { classNamesOf, dataSettingsOf, EngineError, problemOfClassMap } from '@murmuration/base';
-import { originOf, problemOfPatterns, taskTraitsOf } from '@murmuration/base/internal';
+import { problemOfPatterns, splitSeedOf, taskTraitsOf } from '@murmuration/base/internal';
 import { contextIn } from '@murmuration/checkpoints';
 import {
   openRunTokenizer,
@@ -49,7 +49,7 @@ export async function openRun(
       ...dataSettingsOf(init),
       trainedOn: init.trainedOn,
       inherited: init.inherited,
-      splitSeed: originOf(init),
+      splitSeed: splitSeedOf(init),
       batch: run.batch,
       inputs: runModel.inputs,
       rules: valueRulesOf(runModel),

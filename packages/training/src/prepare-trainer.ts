@@ -1,4 +1,5 @@
 import { EngineError, MiB } from '@murmuration/base';
+import { peerSeedsOf } from '@murmuration/base/internal';
 import { sizeInputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
 import type { Head, ShardRunner } from '@murmuration/parameters';
@@ -112,7 +113,7 @@ export async function prepareTrainer(
   tell: (trouble: TrainingTrouble) => void,
   randomness?: PrivateRandomness,
 ): Promise<PreparedTrainer> {
-  const { run, runId, self, threads, privacy } = init;
+  const { run, threads, privacy } = init;
   const { declarations, layout, inputs } = runModel;
   const { sampleShapes } = data;
   const recipe = recipeIn(init, { runModel, data });
@@ -159,7 +160,7 @@ export async function prepareTrainer(
       optimizer,
       warmupSteps,
       threads,
-      noiseSeed: `${runId}/${self}/noise`,
+      noiseSeed: `${peerSeedsOf(init).steps}/noise`,
       checkpointActivations: stepParts.checkpointActivations,
       stepBytesMax,
       device: init.device,

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { classesOf } from '@murmuration/autodiff';
 import { assert, type Cid, EngineError, runDigest } from '@murmuration/base';
-import { originOf, taskTraitsOf } from '@murmuration/base/internal';
+import { peerSeedsOf, taskTraitsOf } from '@murmuration/base/internal';
 import type { RunData, SampleSource } from '@murmuration/datasets';
 import {
   adoptStatistics,
@@ -69,9 +69,6 @@ export interface TrainingState {
   readonly moments: CommonMoments | undefined;
 }
 
-/** Decides the order of a peer's training samples. */
-export const samplerSeedOf = (init: TrainerParts['init']): string => `${originOf(init)}/${init.self}`;
-
 const nothingUnsent = { stepsSinceEncode: 0, lossSum: 0, moreTokens: 0 } as const;
 
 /** `LocalTrainer` in the engine's process. Whoever holds it makes the state durable after `encode`. */
@@ -97,7 +94,7 @@ export class ServedTrainer {
     this.#firstPosition = position;
     if (!learner && !trainer) return;
     assert(!init.run.sites || parts.summed, 'a site steps only by sums');
-    this.#source = lots ?? data.source({ seed: samplerSeedOf(init), position });
+    this.#source = lots ?? data.source({ seed: peerSeedsOf(init).samples, position });
     this.#training = this.#source && this.#trainingOn(this.#source);
     if (this.#training) this.#startUnder(protection?.terms);
   }

@@ -12,7 +12,7 @@ export interface RunOptionsInit {
   readonly without: readonly string[];
 }
 
-/** Adds `--dry-run`, `--min-peers`, `--replay` and the options of `init` that a peer lacks. */
+/** Adds `--dry-run`, `--min-peers`, `--replay`, `--seed` and the options of `init` that a peer lacks. */
 export function addRunOptions(command: Command, { listed, without }: RunOptionsInit): void {
   command.addOption(
     new Option(
@@ -20,10 +20,10 @@ export function addRunOptions(command: Command, { listed, without }: RunOptionsI
       'print the plan and exit without creating a run; the model is downloaded',
     ).helpGroup(runGroup),
   );
-  for (const name of ['minPeers', 'replay'] as const)
+  for (const name of ['minPeers', 'replay', 'seed'] as const)
     command.addOption(settingOption(name).helpGroup(runGroup));
   const peer = withPeerOptions(new Command());
-  const taken = new Set([...peer.options.map((option) => option.attributeName()), ...without]);
+  const taken = new Set([...peer.options.map((option) => option.attributeName()), 'seed', ...without]);
   const options = initOptions().filter((option) => !taken.has(option.attributeName()));
   for (const option of options) {
     const description = listed[option.attributeName()];

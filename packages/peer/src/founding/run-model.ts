@@ -6,7 +6,7 @@ import type { Model } from '@murmuration/onnx';
 export interface RunModel {
   /** A training model: its parameters and frozen weights are inputs. */
   readonly graph: Model;
-  /** θ₀; drawn from the run's nonce by the graph's declarations if absent. */
+  /** θ₀; drawn from the run's seed or nonce by the graph's declarations if absent. */
   readonly parameters?: Float32Array;
   /** Whether `parameters` are a random initialization. Such a run has format 6. */
   readonly isRandom?: boolean;

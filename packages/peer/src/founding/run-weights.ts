@@ -7,7 +7,7 @@ import type { RunModel, UnstoredRunModel } from './run-model.ts';
 
 export interface RunWeights {
   readonly initial: BlobSource;
-  /** Whether θ₀ is drawn from the run's nonce. It is then named, but not stored. */
+  /** Whether θ₀ is drawn from a seed. It is then named, but not stored. */
   readonly isSeeded: boolean;
   readonly frozen?: (BlobSource & { readonly values: number }) | undefined;
 }
@@ -34,13 +34,13 @@ function frozenSource({ graph, frozen: given, onDisk }: RunModel | UnstoredRunMo
 }
 
 /** Reads and draws nothing yet. */
-export function weightsOf(model: RunModel | UnstoredRunModel, nonce: string): RunWeights {
+export function weightsOf(model: RunModel | UnstoredRunModel, seed: string): RunWeights {
   const declarations = parametersOf(model.graph);
   const { length } = createLayout(declarations);
   const { parameters, onDisk } = model;
   const initial = parameters
     ? sourceOf(vectorBytes(parameters))
-    : vectorSource(length, onDisk?.parameters ?? (() => initialPieces(declarations, nonce)));
+    : vectorSource(length, onDisk?.parameters ?? (() => initialPieces(declarations, seed)));
   return { initial, isSeeded: !parameters && !onDisk?.parameters, frozen: frozenSource(model) };
 }
 

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cid, dataSettingsOf, type RunConfig, second } from '@murmuration/base';
-import { fineTunesText } from '@murmuration/base/internal';
+import { fineTunesText, splitSeedOf } from '@murmuration/base/internal';
 import { checkTexts } from '@murmuration/datasets';
 import { noValidation } from '@murmuration/datasets/internal';
 import { removeTree } from '@murmuration/files';
@@ -98,7 +98,9 @@ async function checkData(
   const bytesMax = config.privacy ? undefined : previewBytesMax;
   const report = await checkTexts(
     { ...files, tokenizer: tokenizerIn(store, data), bytesMax },
-    fineTunesText(run) ? { runId, data, graph: undefined } : undefined,
+    fineTunesText(run)
+      ? { runId, splitSeed: splitSeedOf({ run, runId }), data, graph: undefined }
+      : undefined,
   );
   return report.warnings ?? [];
 }

@@ -177,6 +177,7 @@ export const leavingKinds = {
     fields: {
       unrelated: [
         'protocol nonce name batch quorum founders spares invitationSignatures lateHeights snapshotEvery rounds sites partOf fineTuning.replay',
+        within('seed', 'value founder'),
         within('model', 'graph bytes frozen.tensors frozen.values frozen.bytes'),
         within('data', 'kind context tokenizer reading patient pixelRange pixelRange.min pixelRange.max'),
         within('data.tokenizer', 'file bytes vocabulary begin end chat'),

@@ -17,7 +17,7 @@ export interface SettingChange {
 const derived = /^(protocol|follows|delta\.blobBytesMax|trusted\.minPeers)\b/;
 /** Data directories and checkpoints depend on these. */
 const fixed =
-  /^(model|data|batch|initial|sites|study|partOf|snapshotEvery|inner\.optimizer\.kind|delta\.(shift|moments|statistics|localFrom))\b/;
+  /^(model|data|batch|seed|initial|sites|study|partOf|snapshotEvery|inner\.optimizer\.kind|delta\.(shift|moments|statistics|localFrom))\b/;
 /** Any other setting needs consent, also one that is added later. */
 const automatic =
   /^(inner|outer|round|rounds|pools\.(roundMs|anonymousShare)|trusted\.alwaysOn|delta\.(k|kMin|bits|feedback|ahead))\b/;

@@ -58,20 +58,20 @@ export function exchangeIn(
 export class Tags {
   readonly frame: Frame | undefined;
   readonly #tokenizer: Tokenizer;
-  readonly #origin: string;
+  readonly #seedOf: (peer: string) => string;
   readonly #begin: Tokens;
 
-  /** `origin`: the first run of a chain of amendments. Without a loss mask, conversations are plain text. */
-  constructor(tokenizer: Tokenizer, origin: string, hasLossMask: boolean) {
+  /** Without a loss mask, conversations are plain text. */
+  constructor(tokenizer: Tokenizer, seedOf: (peer: string) => string, hasLossMask: boolean) {
     this.frame = hasLossMask ? frameOf(tokenizer) : undefined;
     this.#tokenizer = tokenizer;
-    this.#origin = origin;
+    this.#seedOf = seedOf;
     this.#begin = hasLossMask && tokenizer.begin !== undefined ? [tokenizer.begin] : [];
   }
 
   /** All that precedes a body. Only its check is predicted. Peers of all versions must derive the same. */
   of(peer: string, form: Form): Tokens {
-    const random = createRandom(`${this.#origin}/${peer}/tag/${form}`);
+    const random = createRandom(`${this.#seedOf(peer)}/tag/${form}`);
     const tag: number[] = [];
     while (tag.length < tagLength.name + tagLength.check) {
       const token = random.below(this.#tokenizer.vocabulary);

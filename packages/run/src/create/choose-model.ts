@@ -1,5 +1,6 @@
+import { weightsSeedOf } from '@murmuration/base/internal';
 import { isCheckpoint } from '@murmuration/checkpoints';
-import { pathModel, textModel } from '@murmuration/peer';
+import { freshNonce, pathModel, textModel } from '@murmuration/peer';
 import { readTokenizer } from '@murmuration/training';
 import { badOption, RunError } from '../errors.ts';
 import { type MadeVocabulary, makeVocabulary } from '../prepare/make-vocabulary.ts';
@@ -86,9 +87,10 @@ export async function chooseModel(request: Request): Promise<ChosenModel> {
   if (partShare && (width / heads) % 2 !== 0)
     throw badOption(`--parts needs heads of an even size, but --width ÷ --heads is ${width / heads}.`);
   const { tokenizer, costs } = await chooseTokenizer(options);
+  const seed = weightsSeedOf(request, freshNonce());
   const sizes = { context, width, layers, heads, tokenizer };
   return {
-    model: partShare ? pathModel({ ...sizes, partShare }) : textModel(sizes),
+    model: partShare ? pathModel({ ...sizes, partShare, seed }) : textModel(sizes),
     tied: [],
     batch,
     accumulate,

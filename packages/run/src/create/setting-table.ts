@@ -84,6 +84,12 @@ const common = {
     stored: ['rounds'],
     amendable: true,
   },
+  seed: {
+    schema: z.uint32().optional(),
+    argument: ['<number>', 0, 2 ** 32 - 1],
+    help: 'seed of the initial weights, validation split and sample order; never of keys or DP noise (default: random)',
+    stored: ['seed'],
+  },
   address: {
     schema: texts.optional(),
     argument: ['<multiaddr>'],

@@ -1,6 +1,7 @@
 /** A run that fine-tunes a text encoder as a classifier. */
 import type { FrozenBits, Trainable } from '@murmuration/autodiff';
 import { createLayout, type SettingsOf } from '@murmuration/base';
+import { weightsSeedOf } from '@murmuration/base/internal';
 import { classifierGraphOf, classifierOf, openCheckpoint } from '@murmuration/checkpoints';
 import { initializeParameters, parametersOf } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/peer';
@@ -20,6 +21,8 @@ export interface EncoderOptions {
   readonly frozenBits: FrozenBits;
   /** The truncation length in tokens, capped at the model's limit. */
   readonly context: number;
+  /** Of the new head and the adapters; random by default. */
+  readonly seed?: number | undefined;
 }
 
 /** A trainable text classifier built from a pretrained encoder. */
@@ -48,7 +51,7 @@ export async function classifierFromEncoder(options: EncoderOptions): Promise<En
   const { freshNonce, nameTokenizer } = await import('@murmuration/peer');
   const { specialTokensMetadata } = await import('@murmuration/tokenizer');
   const { path, classes, frozenBits } = options;
-  const seed = freshNonce();
+  const seed = weightsSeedOf(options, freshNonce());
   const classifier = classifierOf(openCheckpoint(path), classes, seed);
   const { tokenizer, head, keepsOutput, config } = classifier;
   if (!tokenizer || tokenizer.vocabulary > Number(config.vocab_size))

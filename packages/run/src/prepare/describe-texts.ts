@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
 import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
-import { originOf, patternsOf, replacingFields } from '@murmuration/base/internal';
+import { patternsOf, replacingFields, splitSeedOf } from '@murmuration/base/internal';
 import type { CheckedRun, ReadingProgress, TextsReport, TextTaker } from '@murmuration/datasets';
 import { readStore } from '@murmuration/store/internal';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
@@ -100,7 +100,7 @@ async function readerOf(directory: string, given: TextsOptions): Promise<Reader>
     return {
       inherits: isInherited ? trainedFilesIn(join(directory, 'engine', 'texts')) : undefined,
       tokenizer: run.partOf ? withLearnedPrompts(tokenizer) : tokenizer,
-      run: { runId: originOf({ run, runId }), data, graph },
+      run: { runId, splitSeed: splitSeedOf({ run, runId }), data, graph },
       lapses: problem ? [problem] : leftOutWarnings(store, { ...chosen, ...settledPatterns(chosen, saved) }),
       settings: { ...dataSettingsOf(columns), ...patternsOf(given, saved), exclude },
       weights: run.model.frozen?.values,

@@ -4,6 +4,7 @@
  * DP-SGD it is added after the noise, and reads no private data.
  */
 
+import { peerSeedsOf } from '@murmuration/base/internal';
 import { encoderOf, inputsOfSamples } from '@murmuration/datasets';
 import type { Recipe } from '@murmuration/recipe';
 import { replaySample } from '@murmuration/recipe/ingredients';
@@ -28,13 +29,13 @@ interface ReplayParts extends LearnerInit {
 
 /** The general samples of a peer's step. */
 export const replayedAt = (
-  { runId, self }: Pick<TrainingInit, 'runId' | 'self'>,
+  init: Pick<TrainingInit, 'run' | 'runId' | 'self'>,
   encoding: Parameters<typeof encoderOf>[0],
   step: number,
   samples: number,
 ): readonly Uint32Array[] =>
   Array.from({ length: samples }, (_, row) =>
-    replaySample(encoderOf(encoding), `${runId}/${self}/replay`, step * samples + row),
+    replaySample(encoderOf(encoding), `${peerSeedsOf(init).steps}/replay`, step * samples + row),
   );
 
 /** The middle step of a period: the first one would not see what the round's own steps have changed. */

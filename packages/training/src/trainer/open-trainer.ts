@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { classesOf } from '@murmuration/autodiff';
 import { labelSmoothingOf } from '@murmuration/autodiff/internal';
 import { computeDefaults, EngineError } from '@murmuration/base';
-import { taskTraitsOf } from '@murmuration/base/internal';
+import { peerSeedsOf, taskTraitsOf } from '@murmuration/base/internal';
 import { configIn, isEncoderGraph } from '@murmuration/checkpoints';
 import { createInput, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
 import { diskError, removeTree, writeShares } from '@murmuration/files';
@@ -170,7 +170,7 @@ async function openIn(
   given: OpenTrainerInit,
 ): Promise<OpenedTrainer> {
   const { init, runModel, data, tell } = given;
-  const { run, runId, self } = init;
+  const { run } = init;
   const { length } = runModel.layout;
   const bytes = length * bytesPerValue;
   const moments = momentsOf(join(folder, 'moments'), given);
@@ -197,7 +197,7 @@ async function openIn(
   const message: RunMessage = {
     ...model,
     run,
-    seed: `${runId}/${self}`,
+    seed: peerSeedsOf(init).steps,
     dailyWrites: Math.ceil(writeShares.trainer * (init.dailyWrites ?? computeDefaults.dailyWrites)),
     parameters: parametersIn(files.parameters, runModel),
     trained: files.trained,

@@ -12,6 +12,8 @@ import { readingOf } from './text-samples.ts';
 
 export interface CheckedRun {
   readonly runId: Cid;
+  /** Of the validation split; `runId` by default. */
+  readonly splitSeed?: string;
   readonly data: SettingsOf<'text'>;
   /** Absent where the peer has not fetched it yet. */
   readonly graph: Uint8Array | undefined;
@@ -27,7 +29,7 @@ export async function checkTexts(
   const ignored = (model && classesOf(model)?.ignore) ?? padding;
   const reading = readingOf({
     memorize: files.memorize,
-    splitSeed: run?.runId ?? '',
+    splitSeed: run?.splitSeed ?? run?.runId ?? '',
     ignored,
     modelContext: model && contextIn(model),
   });

@@ -84,6 +84,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
     trains: withAdapterOverrides(train, request.set),
     frozenBits,
     context: request.context ?? usual,
+    seed: request.seed,
   });
   if (made.context < (request.context ?? 0))
     throw badOption(

@@ -1,5 +1,6 @@
 import { prepareTraining } from '@murmuration/autodiff';
 import { createRandom } from '@murmuration/base';
+import { weightsSeedOf } from '@murmuration/base/internal';
 import { cnn } from '@murmuration/onnx';
 import { freshNonce } from '@murmuration/peer';
 import type { Request } from '../../create/request.ts';
@@ -37,7 +38,8 @@ async function prepare(request: Request): Promise<PreparedTask> {
         'Pass a folder of images, name the label column of a table with --label, or name an ONNX model for arrays.',
     );
   const classes = [...(await settleClasses(request.classes, found?.names, found, request))];
-  const { model: graph, parameters } = prepareTraining(cnn(classes.length, createRandom(freshNonce())), {
+  const random = createRandom(weightsSeedOf(request, freshNonce()));
+  const { model: graph, parameters } = prepareTraining(cnn(classes.length, random), {
     loss: { kind: 'cross-entropy' },
     trains: { kind: 'all' },
   });

@@ -1,5 +1,6 @@
 import { prepareTraining } from '@murmuration/autodiff';
 import { createRandom, type SettingsOf } from '@murmuration/base';
+import { weightsSeedOf } from '@murmuration/base/internal';
 import type { TableSchema } from '@murmuration/datasets';
 import { tableHeadOf, tableNetwork } from '@murmuration/onnx/internal';
 import { freshNonce } from '@murmuration/peer';
@@ -40,7 +41,7 @@ export async function prepareTable(
     );
   const { architecture, description, recipe } = tableRecipe(request, data);
   const { noun, loss } = tableHeadOf(data);
-  const network = tableNetwork(data, architecture, createRandom(freshNonce()));
+  const network = tableNetwork(data, architecture, createRandom(weightsSeedOf(request, freshNonce())));
   const { model: graph, parameters } = prepareTraining(network, {
     loss: { kind: loss },
     trains: { kind: 'all' },
