@@ -19,9 +19,10 @@ const fixtures = [
   { k: 1, bits: 1 as const },
   { k: 64, bits: 4 as const },
   { k: 64, bits: 8 as const },
+  { k: 4_096, bits: 1 as const },
 ].map((settings) => {
   const bytes = encodeDelta(vector, header, settings);
-  const { delta } = decodeDelta(bytes, { parameters: vector.length });
+  const { delta } = decodeDelta(bytes, { parameters: vector.length, kMax: settings.k });
   const words = new Uint8Array(delta.indices.byteLength * 2);
   words.set(new Uint8Array(delta.indices.buffer));
   words.set(new Uint8Array(delta.values.buffer), delta.indices.byteLength);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { parseRunConfig } from '@murmuration/base';
 import { amend } from '@murmuration/run';
 import { settingTable } from '@murmuration/run/internal';
 import { openStore } from '@murmuration/store';
@@ -102,4 +103,16 @@ test('a review names the round in which privacy budgets end, if the amendment ad
   saveStatus(store, { privacy: { roundsLeft: 40 } }, {});
   store.close();
   assert.equal((await review({ steps: 8 })).budgetEnd, 6);
+});
+
+test('k above 1,024 needs format 9, and the review names the peers that lack it', async (t) => {
+  const { directory, review, run } = await prepare(t, table);
+  const dense = amendedSettings(run, { k: 4_096 }, []);
+  assert.deepEqual([amendedSettings(run, { k: 1_024 }, []).protocol, dense.protocol], [7, 9]);
+  assert.throws(() => parseRunConfig({ ...dense, protocol: 7 }), /protocol/);
+  const met = [{ peer: run.founders[0], version: '0.7.0' }];
+  const store = openStore({ directory });
+  saveStatus(store, {}, { met });
+  store.close();
+  assert.deepEqual((await review({ k: 4_096 })).outdated, met);
 });

@@ -46,3 +46,4 @@ export {
 } from './table-codes.ts';
 export { fineTunesText, type TaskKind, type TaskTraits, taskKindOf, taskTraitsOf } from './task-kind.ts';
 export { undoMax } from './undo-limit.ts';
+export { scalesVersion } from './version.ts';

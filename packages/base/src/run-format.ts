@@ -39,6 +39,8 @@ type FormatSettings = {
 
 /** The largest number that settings before format 6 can have. */
 const earlierCountMax = 2 ** 31;
+/** The largest k before format 9. */
+const earlierKMax = 1_024;
 
 /** Whether a run has a blob or a count that earlier formats cannot carry. */
 function isLarge({ model, initial, delta }: FormatSettings): boolean {
@@ -58,6 +60,7 @@ const isLaterTable = (data: FormatSettings['data']): boolean =>
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
   if ('pixelRange' in Object(settings.data) || 'ordered' in Object(settings.study)) return scalesVersion;
   if (settings.recipe || settings.seed !== undefined) return scalesVersion;
+  if ((settings.delta?.k ?? 0) > earlierKMax) return scalesVersion;
   if (settings.study) return studyVersion;
   if (settings.fineTuning || settings.aggregation?.weights === 'samples') return fineTuningVersion;
   const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;

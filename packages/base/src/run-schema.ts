@@ -227,8 +227,8 @@ export const runConfigSchema = z.strictObject({
      * Most values that a delta may say of a chunk, and what a peer sends whose uplink carries it; a slower one sends
      * fewer, but never less than `kMin`.
      */
-    k: z.int().min(1).max(1_024),
-    kMin: z.int().min(1).max(1_024),
+    k: z.int().min(1).max(4_096),
+    kMin: z.int().min(1).max(4_096),
     /** Of each value, in every delta of the run. */
     bits: z.literal([1, 2, 4, 8]),
     /** β of error feedback: u = β·e + D, e is what the deltas so far have not said. */

@@ -1,10 +1,10 @@
 /** Reads and validates what `chunk-writer.ts` wrote. */
 import type { BitReader } from './bits.ts';
-import { chunkCountMax, chunkLength, type ValueBits } from './defaults.ts';
+import { chunkLength, shardLength, type ValueBits } from './defaults.ts';
 import { DeltaError } from './errors.ts';
 import { chunkCount, countBits, type DeltaSettings, deltaBytesMax } from './header.ts';
 import { riceReciprocal } from './indices.ts';
-import { riceKernel, riceLayout, sentMax } from './kernels/rice.ts';
+import { riceKernel, riceLayout } from './kernels/rice.ts';
 import { levelWeights, type Scales, scaleBitsMax, scaleOf } from './levels.ts';
 import type { SparseDelta } from './sparse-delta.ts';
 
@@ -67,12 +67,12 @@ function createChunkReader(): ChunkReader {
   const { at, end } = riceLayout;
   const { functions, buffer } = riceKernel(end);
   const { reverse, readIndices, readSigns } = functions;
-  const reciprocals = new Uint32Array(buffer, at.reciprocals, chunkCountMax + 1);
-  for (let count = 1; count <= chunkCountMax; count++) reciprocals[count] = riceReciprocal(count);
+  const reciprocals = new Uint32Array(buffer, at.reciprocals, chunkLength + 1);
+  for (let count = 1; count <= chunkLength; count++) reciprocals[count] = riceReciprocal(count);
   const fault = new Int32Array(buffer, at.fault, 2);
   const bytes = new Uint8Array(buffer, at.bytes);
-  const indices = new Uint32Array(buffer, at.indices, sentMax);
-  const values = new Float32Array(buffer, at.values, sentMax);
+  const indices = new Uint32Array(buffer, at.indices, shardLength);
+  const values = new Float32Array(buffer, at.values, shardLength);
 
   function outOfRange(reader: BitReader, length: number): never {
     const [index, cursor] = fault;

@@ -8,7 +8,7 @@
  * first and the last level are used in each chunk, or all magnitudes are equal and have the first.
  */
 import { type BitWriter, fieldBitsMax } from './bits.ts';
-import { chunkCountMax, type ValueBits } from './defaults.ts';
+import { chunkLength, type ValueBits } from './defaults.ts';
 import { chunkCount, countBits, type DeltaSettings } from './header.ts';
 import { writeIndices } from './indices.ts';
 import { createQuantizer } from './levels.ts';
@@ -21,9 +21,9 @@ function writeCount(writer: BitWriter, count: number, countMax: number): void {
 
 /** Made on first use, and kept: each thread has its own. */
 let selector: Selector | undefined;
-const magnitudes = new Float32Array(chunkCountMax);
+const magnitudes = new Float32Array(chunkLength);
 const magnitudeWords = new Int32Array(magnitudes.buffer);
-const codes = new Uint8Array(chunkCountMax);
+const codes = new Uint8Array(chunkLength);
 
 /** Writes the signs of `count` values, given by their bits, each with its level in `codes`. */
 function writeValues(writer: BitWriter, bits: ValueBits, words: Int32Array, count: number): void {

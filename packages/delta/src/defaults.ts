@@ -6,7 +6,7 @@ export const chunkLength = 4_096;
 /** Values per shard: 256 chunks, 4 MiB as float32. The unit of work and of memory; not part of the wire format. */
 export const shardLength: number = 2 ** 20;
 
-/** Most values that a chunk may send; above a quarter of the chunk a bitmap would be the better code. */
+/** The largest k before run format 9, and the largest that a reader accepts without `kMax`. */
 export const chunkCountMax = 1_024;
 
 /** Bits of a sent value: its sign, and the number of its level in the rest. */

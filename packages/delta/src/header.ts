@@ -18,7 +18,7 @@ export interface DeltaHeader {
 
 /** How densely and how finely a vector is said. */
 export interface DeltaSettings {
-  /** Values sent per chunk of 4,096, in [1, 1024]; a shorter last chunk sends ⌈k · length / 4096⌉. */
+  /** Values sent per chunk of 4,096, in [1, 4096]; a shorter last chunk sends ⌈k · length / 4096⌉. */
   readonly k: number;
   /**
    * 1: sign × the mean magnitude of what the chunk sends. 2: sign × one of two fitted magnitudes. 4, 8: sign × one of 8
@@ -72,11 +72,11 @@ const chunkBitsMax = (length: number, { k, bits }: DeltaSettings): number => {
 /** Throws `DeltaError` `bad-settings` unless k and bits are what the format and the limits allow. */
 export function checkSettings(
   settings: { readonly k: number; readonly bits: number },
-  limits: Pick<DeltaLimits, 'kMin' | 'kMax' | 'bits'> = {},
+  limits: Pick<DeltaLimits, 'kMin' | 'kMax' | 'bits'> = { kMax: chunkLength },
 ): void {
   const { k, bits } = settings;
   const kMin = Math.max(limits.kMin ?? 1, 1);
-  const kMax = Math.min(limits.kMax ?? chunkCountMax, chunkCountMax);
+  const kMax = Math.min(limits.kMax ?? chunkCountMax, chunkLength);
   const allowed: readonly number[] = limits.bits ? [limits.bits] : valueBits;
   if (!Number.isInteger(k) || k < kMin || k > kMax || !allowed.includes(bits))
     throw new DeltaError(

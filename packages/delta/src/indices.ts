@@ -43,8 +43,10 @@ export function writeIndices(writer: BitWriter, indices: Int32Array, count: numb
 
 /** An upper bound of the bits that `writeIndices` needs for up to `count` of `length` positions, whatever they are. */
 export function indexBitsMax(count: number, length: number): number {
+  if (length === 1) return 0;
   const free = length - count;
-  if (free === 0) return 0;
   const parameter = riceParameter(free, count);
+  // In a dense chunk, fewer positions can take more bits.
+  if (parameter === 0) return length + (length >>> 3) + 1;
   return count * (parameter + 1) + (free >>> parameter) + (count >>> 3) + 1;
 }

@@ -8,6 +8,7 @@ import {
   decodeDelta,
   encodeDelta,
   type SparseDelta,
+  shardLength,
   subtractDelta,
   valueBits,
 } from '../src/index.ts';
@@ -48,6 +49,29 @@ test('decodeDelta accepts only what encodeDelta writes: decoding and encoding ag
     }),
     { numRuns: 300 },
   );
+});
+
+test('a dense delta has every nonzero value and one encoding, and only a reader with kMax accepts it', () => {
+  const anyK = fc.oneof(fc.integer({ min: 1_025, max: chunkLength }), fc.constant(chunkLength));
+  fc.assert(
+    fc.property(anyVector, anyK, fc.constantFrom(...valueBits), (vector, k, bits) => {
+      const [bytes, parameters] = [encodeDelta(vector, header, { k, bits }), vector.length];
+      const decoded = densify(decodeDelta(bytes, { parameters, kMax: k }).delta);
+      assert.deepEqual(encodeDelta(decoded, header, { k, bits }), bytes);
+      if (k === chunkLength)
+        assert.ok(decoded.every((value, at) => Math.sign(value) === Math.sign(vector[at])));
+      assert.throws(() => decodeDelta(bytes, { parameters }), { code: 'bad-settings' });
+    }),
+  );
+});
+
+test('a dense delta fills whole shards, also with a zero at the end of each chunk', () => {
+  const vector = heavyTailed(shardLength + chunkLength, createRandom('dense'));
+  const limits = { parameters: vector.length, kMax: chunkLength };
+  for (const values of [vector, vector.map((value, at) => ((at + 1) % chunkLength ? value : 0))]) {
+    const { delta } = decodeDelta(encodeDelta(values, header, { k: chunkLength, bits: 8 }), limits);
+    assert.ok(squares(densify(delta).map((value, at) => value - values[at])) < 1e-3 * squares(values));
+  }
 });
 
 test('encodeDelta is deterministic, wherever the vector lies in memory', () => {
@@ -171,7 +195,7 @@ test('encodeDelta refuses vectors and settings that have no encoding', () => {
     vector[4_999] = value;
     throws(() => encodeDelta(vector, header, settings), 'not-finite');
   }
-  for (const k of [0, -1, 1.5, 1_025, Number.NaN])
+  for (const k of [0, -1, 1.5, 4_097, Number.NaN])
     throws(() => encodeDelta(one, header, { k, bits: 1 }), 'bad-settings');
   throws(() => encodeDelta(one, header, { k: 64, bits: 3 as 2 }), 'bad-settings');
   throws(() => encodeDelta(one, { ...header, base: new Uint8Array(31) }, settings), 'wrong-header');

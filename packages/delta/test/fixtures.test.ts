@@ -22,7 +22,11 @@ for (const expected of fixtures)
   test(`format version 1 is for ever: ${expected.file}`, () => {
     const bytes = new Uint8Array(readFileSync(new URL(expected.file, folder)));
     const vector = fixtureVector();
-    const { delta, settings } = decodeDelta(bytes, { parameters: vector.length, expected: header });
+    const { delta, settings } = decodeDelta(bytes, {
+      parameters: vector.length,
+      expected: header,
+      kMax: expected.k,
+    });
     assert.deepEqual(settings, { k: expected.k, bits: expected.bits });
     assert.equal(delta.indices.length, expected.count);
     assert.equal(deltaNorm(delta), expected.norm);

@@ -50,7 +50,7 @@ test('readIndices returns one gap of any size, before and among neighbouring pos
 });
 
 test('riceReciprocal gives riceParameter for all numbers that a chunk can have', () => {
-  for (let count = 1; count <= 1_024; count++)
+  for (let count = 1; count <= 4_096; count++)
     for (let free = 0; free + count <= 4_096; free++) {
       const quotient = Math.floor(((2 * free + count) * riceReciprocal(count)) / 2 ** 32);
       if (32 - Math.clz32(quotient) !== riceParameter(free, count))
@@ -85,8 +85,8 @@ test('writeIndices stays within 5 % of log2 C(4096, k) for random positions and 
 test('indexBitsMax bounds the worst positions, found by going through all costs', () => {
   const parameterOf = (free: number, count: number): number =>
     32 - Math.clz32(Math.trunc(((2 * free + count) * 13) / (54 * count)));
-  const short = Array.from({ length: 40 }, (_, i) => [i + 1, Math.ceil((i + 1) / 4)] as const);
-  for (const [length, countMax] of [[4_096, 70], [1_500, 300], [300, 75], ...short] as const) {
+  const short = Array.from({ length: 40 }, (_, i) => [i + 1, i + 1] as const);
+  for (const [length, countMax] of [[4_096, 70], [1_500, 300], [300, 300], ...short] as const) {
     let worst = new Float64Array(length + 1);
     let worstSoFar = 0;
     for (let count = 1; count <= countMax; count++) {

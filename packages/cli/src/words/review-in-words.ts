@@ -18,7 +18,7 @@ export const reviewInWords = (review: AmendmentPlan): string =>
     `Amendment after round ${review.round - 1}:`,
     ...changesInWords(review),
     `discards ${review.lost ? lossInWords(review.lost) : "none of this peer's rounds"}`,
-    ...(review.outdated ? ['applies the rules of this version; peers before 0.7.0 must update'] : []),
+    ...(review.outdated ? ['applies the rules of this version; older peers may have to update'] : []),
     ...(review.budgetEnd ? [`Warning: ${budgetInWords(review)}`] : []),
     ...(review.warning ? [`Warning: ${review.warning}`] : []),
   ].join('\n  ');

@@ -3,7 +3,7 @@
  * little-endian load returns the next bits, most significant first. A cursor counts bits from the shard's first byte.
  */
 import type { Code, WasmFunction } from '@murmuration/base/wasm-code';
-import { chunkCountMax, chunkLength, shardLength } from '../defaults.ts';
+import { chunkLength, shardLength } from '../defaults.ts';
 import { deltaBytesMax } from '../header.ts';
 import {
   advance,
@@ -22,21 +22,19 @@ import {
 } from './instructions.ts';
 import { keepKernel, layOut } from './kernel-memory.ts';
 
-/** Values that a shard sends at most. */
-export const sentMax: number = (shardLength / chunkLength) * chunkCountMax;
 /** A chunk that runs past the end of the bytes is refused after it is read: less than this past it. */
 const overrunBytes = chunkLength;
-const shardBytesMax = deltaBytesMax(shardLength, { k: chunkCountMax, bits: 8 });
+const shardBytesMax = deltaBytesMax(shardLength, { k: chunkLength, bits: 8 });
 
 export const riceLayout = layOut({
   /** `riceReciprocal` by count. */
-  reciprocals: 4 * (chunkCountMax + 1),
+  reciprocals: 4 * (chunkLength + 1),
   /** After a gap that is too long: the index, and the cursor. */
   fault: 8,
   reversed: overrunBytes + shardBytesMax,
   bytes: shardBytesMax + 16,
-  indices: 4 * sentMax,
-  values: 4 * (sentMax + 16),
+  indices: 4 * shardLength,
+  values: 4 * (shardLength + 16),
 });
 const { at } = riceLayout;
 

@@ -16,7 +16,7 @@ export interface AmendmentPlan {
   readonly lost?: { readonly from: number; readonly to: number };
   /** Of a roll-back: peers that have not confirmed this peer's round as the newest, so that more may be lost. */
   readonly unconfirmed?: readonly PeerId[];
-  /** Present if peers before 0.7.0 can be in the run, which cannot follow: those that were last connected. */
+  /** Present if the run needs a newer format: the last connected peers that cannot follow. */
   readonly outdated?: readonly { readonly peer: PeerId; readonly version: string }[];
   /** About the round in which privacy budgets are spent, if the amendment adds steps that they do not cover. */
   readonly budgetEnd?: number;

@@ -271,14 +271,14 @@ const localTraining = {
 const compression = {
   k: {
     schema: count.default(runDefaults.k),
-    argument: ['<count>', 1, 1_024],
+    argument: ['<count>', 1, 4_096],
     help: 'top-k sparsification: values sent per chunk of 4,096',
     stored: ['delta.k'],
     amendable: true,
   },
   kMin: {
     schema: count.optional(),
-    argument: ['<count>', 1, 1_024],
+    argument: ['<count>', 1, 4_096],
     help: `smallest k for a peer with a slow uplink, at most --k (default: ${runDefaults.kMin})`,
     stored: ['delta.kMin'],
   },
