@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { downloadModel } from '@murmuration/hub';
 import { whyNoNamespaces } from './harness/lan/lan.ts';
+import { assertFriendsLearned } from './installed/friends-quiz.ts';
 import { createUserWithPackage } from './installed/installation.ts';
 import { followTutorial } from './installed/tutorial.ts';
 import type { User } from './installed/user.ts';
@@ -45,10 +46,11 @@ describe('the tutorial', { skip: whyNoNamespaces() ?? torchPython.skip }, () => 
   });
 
   for (const page of rowsOf(import.meta.url, rows))
-    test(`${page} runs from top to bottom`, { timeout: 1_200_000 }, async ({ signal }) => {
+    test(`${page} runs from top to bottom`, { timeout: 3_000_000 }, async ({ signal }) => {
       const cwd = join(home, page.replace('.md', ''));
       mkdirSync(cwd);
       const shell = ['ip', 'netns', 'exec', namespace, 'bash'];
       await followTutorial(`docs/tutorials/${page}`, { shell, cwd, env: user.env, signal });
+      if (page === 'fine-tune-with-friends.md') await assertFriendsLearned(user, cwd);
     });
 });
