@@ -10,11 +10,14 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const timeoutMs = 60_000;
+/** It only ends a hang. */
+const timeoutMs = 5 * 60_000;
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 /** Inside `node_modules`, so that packages are found and git ignores what an example leaves. */
 const cache = join(root, 'node_modules', '.cache');
 mkdirSync(cache, { recursive: true });
+// Each example would otherwise strip and compile the same modules.
+process.env.NODE_COMPILE_CACHE ??= join(cache, 'murmuration', 'compiled');
 
 /** The pages that may contain examples, relative to the root. */
 function pages(): string[] {

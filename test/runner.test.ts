@@ -117,7 +117,7 @@ test('jobsOf puts the longest first, and lets only quick files of one package sh
   const seconds = {
     'packages/a/1': 2,
     'packages/a/2': 3,
-    'packages/a/3': 90,
+    'packages/a/3': 180,
     'packages/a/4.slow.test.ts': 4,
     'packages/b/1': 1,
   };

@@ -36,7 +36,7 @@ export async function testsIn(root: string, file: string): Promise<string[]> {
 }
 
 /** Enough to pay for loading a package, and little enough that the cores finish together. */
-const [jobFilesMax, jobSecondsMax] = [24, 60];
+const [jobFilesMax, jobSecondsMax] = [24, 120];
 
 /** Tests that share a process, longest first. Quick files of one package do; a slow file or a row has its own. */
 export function jobsOf(tests: readonly string[], measured: (test: string) => number | undefined): string[][] {
