@@ -7,6 +7,7 @@ import { exitOf, isKind, lineOf, murmur } from '../packages/cli/test/murmur-proc
 import { createPeer } from '../packages/peer/src/index.ts';
 import { collectEvents, createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
 import { formatRunLink } from '../packages/run/src/index.ts';
+import { bounded } from './bounded.ts';
 
 /**
  * Makes onnxruntime unresolvable for `import` and `require`, also in child processes. Each process logs that it has
@@ -27,7 +28,7 @@ const withoutRuntime = (log: string): string =>
     });`)}`;
 
 test('an observer follows a run to its end without onnxruntime, which its first evaluation loads', {
-  timeout: 240_000,
+  timeout: bounded.timeout,
 }, async (t) => {
   const run = await createTinyRun({ founders: 2, rounds: 3, quorum: 'byzantine' });
   t.after(() => run.remove());

@@ -19,9 +19,8 @@ import {
   verify,
 } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
+import { bounded } from './bounded.ts';
 import { backupFile, privateRun, strangers, unpack } from './releases/2af499b/stores.ts';
-
-const bounded = { timeout: 120_000 };
 
 interface Left {
   readonly round: number;

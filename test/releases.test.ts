@@ -12,8 +12,8 @@ import { createPeer, type Peer } from '../packages/peer/src/index.ts';
 import { loopback } from '../packages/peer/test/tiny-run.ts';
 import { type LedgerRound, readLedgerEntry } from '../packages/protocol/src/index.ts';
 import { openStore } from '../packages/store/src/index.ts';
+import { bounded } from './bounded.ts';
 
-const bounded = { timeout: 120_000 };
 const releases = join(import.meta.dirname, 'releases');
 
 /** What a release itself said of the folders that it left. */

@@ -5,12 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { reconcile } from '../scripts/surface/record.ts';
+import { bounded } from './bounded.ts';
 
 test('the public surface equals its record', () => {
   const script = join(import.meta.dirname, '../scripts/surface.ts');
   const { status, stderr } = spawnSync(process.execPath, ['--conditions=murmuration-source', script], {
     encoding: 'utf8',
-    timeout: 280_000,
+    timeout: bounded.timeout,
   });
   assert.ok(status === 0, stderr);
 });

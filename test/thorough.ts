@@ -1,5 +1,5 @@
 /**
- * What `npm test` leaves to `npm run test:all`: whole files named `*.slow.test.ts`, and of long series of cases all but
+ * What both tiers of `npm test` leave to `npm run test:all`: whole files named `*.slow.test.ts`, and of long series of cases all but
  * a sample, and single slow tests.
  */
 import { test } from 'node:test';

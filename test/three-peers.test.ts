@@ -10,6 +10,7 @@ import { murmur } from '../packages/cli/test/murmur-process.ts';
 import { createRun, freshNonce, type PeerEvent, storeRun, textModel } from '../packages/peer/src/index.ts';
 import { formatRunLink, parseRunLink } from '../packages/run/src/index.ts';
 import { openStore } from '../packages/store/src/index.ts';
+import { bounded } from './bounded.ts';
 
 const names = ['first', 'second', 'third'] as const;
 const rounds = 16;
@@ -50,6 +51,8 @@ describe('three peers as processes on loopback', () => {
   const options = (name: string): string[] => [
     ...['--store', join(directory, name), '--data', join(directory, `${name}.txt`)],
     ...['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns', '--threads', '1'],
+    // Otherwise the first may exit before a slow machine has restarted the second.
+    '--no-until-end',
   ];
   const note = (name: string, event: PeerEvent): void => {
     if (event.kind === 'certified') certified.set(name, Math.max(certified.get(name) ?? 0, event.round));
@@ -79,7 +82,7 @@ describe('three peers as processes on loopback', () => {
   };
 
   test('certify every round whatever their clocks say, one joining late, one killed and restarted, and end with equal roots', {
-    timeout: 240_000,
+    timeout: bounded.timeout,
   }, async () => {
     for (const name of names) writeFileSync(join(directory, `${name}.txt`), textOf(name));
     const stores = names.map((name) => openStore({ directory: join(directory, name) }));

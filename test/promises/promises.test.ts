@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { settingsOf } from '@murmuration/run';
+import { bounded } from '../bounded.ts';
 import { rowsOf } from '../rows.ts';
 import { torchPython } from '../torch-python.ts';
 import { secret } from '../train/datasets.ts';
@@ -132,7 +133,7 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
 
 for (const row of rowsOf(import.meta.url, rows)) {
   const [privacy, name] = row.split(' ');
-  test(row, { skip: torchPython.skip, timeout: 600_000 }, (t) =>
+  test(row, { skip: torchPython.skip, timeout: bounded.timeout }, (t) =>
     checkPromises(t, name, privacy === 'private'),
   );
 }

@@ -7,10 +7,9 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { type Cid, cidOf, decodeRunConfig, type RunConfig, thisRelease } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
+import { bounded } from '../../../test/bounded.ts';
 import { slowTest } from '../../../test/thorough.ts';
 import { exitOf, isKind, lineOf, murmur, runMurmur, startMurmur } from './murmur-process.ts';
-
-const bounded = { timeout: 240_000 };
 
 async function settingsOf(directory: string): Promise<RunConfig> {
   const store = openStore({ directory, readOnly: true });

@@ -7,12 +7,13 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { cidOf } from '@murmuration/base';
 import { createPeer, type Peer } from '@murmuration/peer';
+import { bounded } from '../../../test/bounded.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-bootstrap-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
 test('createPeer goes on to dial the link’s addresses after a restart, though nobody has answered yet', {
-  timeout: 60_000,
+  timeout: bounded.timeout,
 }, async (t) => {
   const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   t.after(() => server.close());
@@ -39,7 +40,7 @@ test('createPeer goes on to dial the link’s addresses after a restart, though 
 });
 
 test('createPeer listens on the port of the last time, or on another one where that is taken', {
-  timeout: 60_000,
+  timeout: bounded.timeout,
 }, async (t) => {
   const data = join(folder, 'more.txt');
   writeFileSync(data, 'some text\n');

@@ -2,7 +2,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
+import { createRandom } from '../../base/src/random.ts';
 
+const random = createRandom('idle');
 const socket = connect(process.env.MURMURATION_TRAINER as string);
 const say = (message: object): void => void socket.write(`${JSON.stringify(message)}\n`);
 
@@ -18,7 +20,7 @@ for await (const line of createInterface(socket)) {
   if (kind !== 'train') continue;
   const { id, steps, learningRate, changed } = order;
   if (changed) parameters = new Float32Array(new Uint8Array(readFileSync(files.given)).buffer);
-  parameters = parameters.map((value) => value + steps * learningRate * (Math.random() - 0.5));
+  parameters = parameters.map((value) => value + steps * learningRate * (random.unit() - 0.5));
   writeFileSync(files.trained, parameters, { flag: 'r+' });
   say({ kind: 'trained', id, steps, loss: 1, tokens: 256 * steps });
 }

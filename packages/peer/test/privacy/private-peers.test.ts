@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
+import { bounded } from '../../../../test/bounded.ts';
 import { until } from '../../../../test/until.ts';
 import { createPeer, type PeerEvent, savedConfig } from '../../src/index.ts';
 import { createStage } from '../stage.ts';
@@ -16,8 +17,6 @@ function keepLedgerIn(t: TestContext, directory: string): string {
   t.after(() => delete process.env.MURMUR_PRIVACY_LEDGER);
   return ledger;
 }
-
-const bounded = { timeout: 90_000 };
 
 test('a promise is kept in mind before anything is learned by it', async (t) => {
   const run = await createTinyRun();

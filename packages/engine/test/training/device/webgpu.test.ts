@@ -7,20 +7,18 @@ import { spawn } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { childOptions } from '@murmuration/training';
-import { isThorough } from '../../../../../test/thorough.ts';
+import { bounded } from '../../../../../test/bounded.ts';
 import { swiftshader } from './swiftshader.ts';
-
-const timeoutMs = isThorough ? 480_000 : 240_000;
 
 test('WebGPU on SwiftShader computes what the CPU computes', {
   skip: swiftshader ? false : 'no SwiftShader here: node scripts/swiftshader.ts fetches it',
-  timeout: timeoutMs + 10_000,
+  timeout: bounded.timeout + 10_000,
 }, async () => {
   const suite = fileURLToPath(new URL('./webgpu-suite.ts', import.meta.url));
   const child = spawn(process.execPath, [...childOptions(process.execArgv), '--test-reporter=tap', suite], {
     env: { ...process.env, ...swiftshader, NODE_TEST_CONTEXT: undefined },
     stdio: ['ignore', 'pipe', 'pipe'],
-    timeout: timeoutMs,
+    timeout: bounded.timeout,
     killSignal: 'SIGKILL',
   });
   let output = '';
