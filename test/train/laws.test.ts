@@ -1,4 +1,5 @@
 /** Two laws for every setting and task: a setting changes the plan or draws a message, and naming a default changes nothing. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
@@ -7,6 +8,8 @@ import { planTraining } from '@murmuration/run';
 import { flagOf, settingTable } from '@murmuration/run/internal';
 import { ignoredSettings } from '../../packages/run/src/train/plan-warnings.ts';
 import { sampleOf } from '../thorough.ts';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { words } from './datasets.ts';
 import { type Kind, kinds, writeInputs } from './kinds.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -147,7 +150,11 @@ async function writeShortInputs(folder: string, kind: Kind) {
         ? content.split('\n', path.endsWith('.csv') ? 100 : 12).join('\n')
         : content,
     ]);
-  await writeInputs(folder, { ...kind, data: () => Object.fromEntries(files) });
+  // The preset for differential privacy needs twelve layers.
+  const deep = kind === kinds['fine-tune'] && {
+    writeModel: () => writeTinyChatModel('model', words.join(' '), { layers: 12 }),
+  };
+  await writeInputs(folder, { ...kind, ...deep, data: () => Object.fromEntries(files) });
 }
 
 test('every setting has a value here', () => {
@@ -209,6 +216,7 @@ for (const [task, kind] of sampleOf(Object.entries(kinds), 4)) {
     ];
     for (const founder of founders) {
       const usual = await planOf({ ...job, ...founder });
+      if (task === 'fine-tune' && founder.privacy) assert.ok(usual.plan.recipe['privacy.rateFactor']);
       const chosen = chosenIn(usual.plan);
       for (const named of founder === founders[0] ? separating(chosen) : [chosen]) {
         const { run, notices } = await planOf({ ...job, ...founder, ...Object.fromEntries(named) });

@@ -32,6 +32,9 @@ test('a private founder gets adapters on the late MLPs, unless it has settings o
   for (const own of [{ learningRate: 1e-3 }, { train: { kind: 'lora', rank: 4 } }, { strangers: true }])
     assert.deepEqual(await chosenFor({ privacy, ...own }), [false, undefined, 100]);
   assert.deepEqual(await chosenFor({ rounds: 9 }), [false, undefined, 9]);
+  const warnings = [];
+  await chosenFor({ privacy, optimizer: 'sgd', onProgress: ({ message }) => warnings.push(message) });
+  assert.match(warnings.join(), /--optimizer replaces the whole recipe.*--set/);
   for (const count of [499, 500]) {
     const chats = Array.from({ length: count }, (_, at) =>
       JSON.stringify({ prompt: `wren ${at}`, completion: 'heron' }),

@@ -31,6 +31,7 @@ export interface Recipe extends Partial<RunSettings> {
     readonly outerStep?: number;
   };
   readonly fineTuning?: NonNullable<RunConfigInput['fineTuning']>;
+  readonly isMadeForPrivacy?: true;
   readonly warmupRounds?: number;
   readonly decaySamples?: number;
   readonly trusted?: NonNullable<RunConfigInput['trusted']>;

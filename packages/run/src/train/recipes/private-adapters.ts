@@ -3,26 +3,33 @@
  * same answer agree most. Attention and the last layer have sharp directions, in which noise does the most harm.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { learningRate, privateAdapters } from '@murmuration/recipe/presets';
+import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
-import type { RunSettings } from '../../create/settings.ts';
+import { flagOf, type Recipe } from '../../create/settings.ts';
 import type { ModelSize } from './fine-tuning-plan.ts';
 
-type Settings = Pick<RunSettings, 'train' | 'batch' | 'accumulate' | 'learningRate' | 'schedule' | 'rounds'>;
-
-/** These settings work only together, so a founder who sets the adapters or their optimizer gets none of them. */
-export function privateAdaptersOf(request: Request, { mlps = [], width }: ModelSize): Settings | undefined {
-  const { privacy, askPrivacy, sites, strangers, pool, train, optimizer } = request;
+/** These settings work only together, so a founder who chooses other adapters or another optimizer gets none of them. */
+export function privateAdaptersOf(request: Request, { mlps = [], width }: ModelSize): Recipe | undefined {
+  const { privacy, askPrivacy, sites, strangers, pool } = request;
   const { layersMin, fromDepth, rank, scale, lot, rate, rounds } = privateAdapters;
-  const isSet = train ?? optimizer ?? request.learningRate;
-  if (!(privacy || askPrivacy?.asked) || isSet || sites || strangers || pool || mlps.length < layersMin)
+  if (!(privacy || askPrivacy?.asked) || sites || strangers || pool || mlps.length < layersMin)
     return undefined;
   const targets = mlps.slice(Math.floor(fromDepth * mlps.length), -1).flat();
-  return {
-    ...lot,
+  const tuned = {
     train: { kind: 'lora', rank, alpha: scale * rank, targets },
+    optimizer: 'adamw',
     learningRate: Number((rate * Math.min(1, learningRate.width / width)).toPrecision(2)),
-    schedule: 'wsd',
-    rounds,
-  };
+  } as const;
+  const [other] =
+    Object.entries(tuned).find(([key, value]) => !isDeepStrictEqual(Object(request)[key] ?? value, value)) ??
+    [];
+  if (!other) return { ...lot, ...tuned, schedule: 'wsd', rounds, isMadeForPrivacy: true };
+  notify(
+    request,
+    `Warning: ${flagOf(other)} replaces the whole recipe for differential privacy, whose values work only together. ` +
+      'To change just one of them, use --set.',
+  );
+  return undefined;
 }

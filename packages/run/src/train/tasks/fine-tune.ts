@@ -7,7 +7,6 @@ import { resolveModelOptions, trainingUse } from '../../create/resolve-model.ts'
 import { knownOf } from '../../create/training-request.ts';
 import { chosenRecipe } from '../recipes/chosen-recipe.ts';
 import { sizeOf } from '../recipes/fine-tuning.ts';
-import { privateAdaptersOf } from '../recipes/private-adapters.ts';
 import type { PreparedTask, Task } from './task.ts';
 
 async function prepare(request: Request & { readonly model: string }): Promise<PreparedTask> {
@@ -15,11 +14,10 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
   const use = trainingUse({ train: { kind: 'lora', rank: rank.usual }, frozenBits: 4, ...request });
   const resolved = await resolveModelOptions(request, use, request);
   const { model: path, tokenizer = path } = resolved;
-  const size = sizeOf(path);
-  const { recipe, facts } = await chosenRecipe(request, size, tokenizer);
+  const { recipe, facts } = await chosenRecipe(request, sizeOf(path), tokenizer);
   const { model } = await chooseModel(await knownOf(path, { ...resolved, ...recipe }));
   return {
-    model: privateAdaptersOf(request, size) ? { ...model, graph: withPrivateTuning(model.graph) } : model,
+    model: recipe.isMadeForPrivacy ? { ...model, graph: withPrivateTuning(model.graph) } : model,
     recipe,
     fixed: { model: path, samples: 'text' },
     facts: { model: modelNameOf(path), ...facts },
