@@ -20,9 +20,9 @@ import { withPixelRange } from './pixel-range.ts';
 import { beginStep } from './progress.ts';
 import type { Request } from './request.ts';
 import { openScheduleOf, scheduleOf } from './schedule.ts';
-import { type Recipe, type RunSettings, withDefaults, withStored } from './settings.ts';
+import { type RunSettings, type TaskSettings, withDefaults, withStored } from './settings.ts';
 
-function innerOf(options: RunSettings & Recipe & Pick<Request, 'pool'>): Partial<InnerSettings> {
+function innerOf(options: RunSettings & TaskSettings & Pick<Request, 'pool'>): Partial<InnerSettings> {
   const { adamw = options.train?.kind === 'lora' ? adapterOptimizer : optimizers.adamw, warmupRounds } =
     options;
   const optimizer = { ...optimizers, adamw }[options.optimizer];
@@ -38,7 +38,7 @@ type Stored = Pick<RunConfig, 'name' | 'round' | 'delta' | 'aggregation' | 'inne
 
 /** Writes nothing. Throws `RunError` for a model that this machine cannot hold, and for bad class weights or evaluation sets. */
 export async function foundOptions(
-  chosen: Request & Recipe,
+  chosen: Request & TaskSettings,
   model: RunModel,
   trunk?: Trunk,
 ): Promise<FoundOptions> {

@@ -1,7 +1,7 @@
 /** A run with early stopping has no last round to decay to: its `rounds` are only a limit. */
 import { runDefaults } from '@murmuration/base';
 import type { InnerSettings } from '@murmuration/recipe/presets';
-import type { Recipe, RunSettings } from './settings.ts';
+import type { RunSettings, TaskSettings } from './settings.ts';
 
 type Schedule = InnerSettings['schedule'];
 
@@ -20,7 +20,7 @@ export function scheduleOf({
 }
 
 /** With early stopping, any decay is the recipe's. */
-export const openScheduleOf = ({ schedule, openEnded }: Recipe): Schedule =>
+export const openScheduleOf = ({ schedule, openEnded }: TaskSettings): Schedule =>
   schedule === 'constant' || !openEnded ? { kind: 'constant' } : openEnded;
 
 export const needsLastRound = (kind: string, instead: string): string =>

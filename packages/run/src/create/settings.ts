@@ -22,7 +22,7 @@ export type RunSettings = Defined<z.output<typeof settingsSchema>>;
 export type NamedWeights = Exclude<RunSettings['classWeights'], 'balanced' | undefined>;
 
 /** Settings that a task chooses. Those declared here have no flag. */
-export interface Recipe extends Partial<RunSettings> {
+export interface TaskSettings extends Partial<RunSettings> {
   readonly adamw?: InnerSettings['optimizer'];
   readonly delta?: {
     readonly feedback: number;
@@ -44,7 +44,10 @@ const settingDefaults = settingsSchema.parse({}) as RunSettings;
 export const flagOf = (key: string): string => `--${key.replace(/[A-Z]/g, '-$&').toLowerCase()}`;
 
 /** Fills in the defaults that suit what was chosen: LoRA, untrusted peers, a large model. */
-export function withDefaults<Chosen extends Recipe>(chosen: Chosen, sizes?: RunSizes): Chosen & RunSettings {
+export function withDefaults<Chosen extends TaskSettings>(
+  chosen: Chosen,
+  sizes?: RunSizes,
+): Chosen & RunSettings {
   const large = sizes && sizeDefaults(sizes);
   const { optimizer = settingDefaults.optimizer } = chosen;
   return {

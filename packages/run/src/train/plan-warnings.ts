@@ -2,7 +2,7 @@
 import { runDefaults } from '@murmuration/base';
 import type { Request } from '../create/request.ts';
 import { needsLastRound } from '../create/schedule.ts';
-import { flagOf, type Recipe } from '../create/settings.ts';
+import { flagOf, type TaskSettings } from '../create/settings.ts';
 import type { TaskName } from './tasks/tasks.ts';
 
 const ofGraphs = ['samples', 'loss', 'mode', 'tokens', 'targets', 'tying'] as const;
@@ -23,7 +23,7 @@ export const ignoredSettings: Readonly<Record<TaskName, readonly (keyof Request)
 export function* planWarnings(
   task: TaskName,
   request: Request,
-  { trusted, rounds }: Recipe,
+  { trusted, rounds }: TaskSettings,
 ): Generator<string> {
   const ignored = ignoredSettings[task]
     .filter((name) => (request[name] ?? true) !== true)

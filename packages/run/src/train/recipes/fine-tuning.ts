@@ -12,6 +12,7 @@ import {
   errorFeedback,
   passages,
   privateExamplesMin,
+  privateLot,
   replayWeight,
   round,
   studiedConversations,
@@ -28,14 +29,14 @@ import { roleIn } from '../../create/machine-check.ts';
 import { isPrivateRun, whyPrivate } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
-import { type Recipe, withDefaults } from '../../create/settings.ts';
+import { type TaskSettings, withDefaults } from '../../create/settings.ts';
 import { badOption } from '../../errors.ts';
 import { measureTexts } from '../../prepare/measure-texts.ts';
 import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
 import { type ModelSize, type Plan, planRun } from './fine-tuning-plan.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { privateAdaptersOf } from './private-adapters.ts';
-import { privateLot, termsOf } from './terms.ts';
+import { termsOf } from './terms.ts';
 
 export function sizeOf(path: string): ModelSize {
   if (!isCheckpoint(path))
@@ -57,7 +58,7 @@ export async function fineTuningRecipe(
   request: Request,
   model: ModelSize,
   tokenizer: Tokenizer | string,
-): Promise<{ readonly recipe: Recipe & Plan['settings']; readonly facts: Omit<PlanFacts, 'model'> }> {
+): Promise<{ readonly recipe: TaskSettings & Plan['settings']; readonly facts: Omit<PlanFacts, 'model'> }> {
   const paths = request.data && settledDataPaths(request.data);
   // All peers see the settings, so with differential privacy they must not follow from the data.
   const followsData = paths !== undefined && !(await whyPrivate(request));

@@ -7,11 +7,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { learningRate, privateAdapters } from '@murmuration/recipe/presets';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
-import { flagOf, type Recipe } from '../../create/settings.ts';
+import { flagOf, type TaskSettings } from '../../create/settings.ts';
 import type { ModelSize } from './fine-tuning-plan.ts';
 
 /** These settings work only together, so a founder who chooses other adapters or another optimizer gets none of them. */
-export function privateAdaptersOf(request: Request, { mlps = [], width }: ModelSize): Recipe | undefined {
+export function privateAdaptersOf(
+  request: Request,
+  { mlps = [], width }: ModelSize,
+): TaskSettings | undefined {
   const { privacy, askPrivacy, sites, strangers, pool } = request;
   const { layersMin, fromDepth, rank, scale, lot, rate, rounds } = privateAdapters;
   if (!(privacy || askPrivacy?.asked) || sites || strangers || pool || mlps.length < layersMin)

@@ -1,13 +1,8 @@
+import { privateRounds } from '@murmuration/recipe/presets';
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import { roundsMax } from '../../create/schedule.ts';
-import type { Recipe } from '../../create/settings.ts';
-
-/** The length of a run with differential privacy: noise is calibrated to it, and it must not depend on the data. */
-const privateRounds = 100;
-
-/** A step's noise is the same for any number of units, so lots are large: 64 units. */
-export const privateLot = { batch: 8, accumulate: 8 } as const;
+import type { TaskSettings } from '../../create/settings.ts';
 
 /** Guests get a seat after their first round, and lose it after missing so many. */
 const seats = { earnedAfter: 1, silentAfter: 8 } as const;
@@ -16,7 +11,7 @@ const seats = { earnedAfter: 1, silentAfter: 8 } as const;
 const overlapSteps = 0;
 
 /** Who takes part and for how long: friends with the link, until the run converges, unless the founder says otherwise. */
-export function termsOf(request: Request): Recipe {
+export function termsOf(request: Request): TaskSettings {
   const { strangers, quorum, sites, minPeers = sites?.length, rounds } = request;
   const isTrusted = !strangers && quorum !== 'byzantine';
   const isPrivate = isPrivateRun(request);

@@ -1,5 +1,6 @@
 import { dataSettingsOf } from '@murmuration/base';
 import { findTextColumn } from '@murmuration/datasets';
+import { encoderDefaults, encoderPresets } from '@murmuration/recipe/presets';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, isPrivateRun, privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
@@ -7,25 +8,9 @@ import { resolveModel, trainingUse } from '../../create/resolve-model.ts';
 import { withAdapterOverrides } from '../../create/training-request.ts';
 import { badOption } from '../../errors.ts';
 import { classifierFromEncoder } from '../../prepare/classifier-from-encoder.ts';
-import { type SupervisedRecipes, supervisedRecipe } from '../recipes/supervised.ts';
+import { supervisedRecipe } from '../recipes/supervised.ts';
 import { checkTable, schemaOf } from '../recipes/table-schema.ts';
 import type { PreparedTask, Task } from './task.ts';
-
-const recipes: SupervisedRecipes = {
-  usual: { batch: 32, learningRate: 1e-3, k: 1_024, bits: 4 },
-  private: { batch: 8, accumulate: 8, learningRate: 2e-3 },
-};
-
-const encoderDefaults = {
-  train: { kind: 'lora', rank: 8 },
-  /** The name of the text column in a run that is created without data. */
-  column: 'text',
-  context: 256,
-  /** With differential privacy every row is computed at full length. */
-  privateContext: 128,
-  /** For pretrained weights themselves: the largest rate that Devlin et al. (2019) recommend for BERT. */
-  fullLearningRate: 5e-5,
-} as const;
 
 async function classesAndPatientOf(
   request: Request,
@@ -93,7 +78,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
   const rate = train.kind !== 'lora' && { learningRate: encoderDefaults.fullLearningRate };
   return {
     model: made.model,
-    recipe: { ...supervisedRecipe(recipes, request), ...rate, train },
+    recipe: { ...supervisedRecipe(encoderPresets, request), ...rate, train },
     fixed: { model: path, samples: 'text' },
     facts: { model: modelName, train, head: made.keepsOutput ? 'kept' : 'new', ...split },
   };

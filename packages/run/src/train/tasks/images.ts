@@ -3,26 +3,12 @@ import { createRandom } from '@murmuration/base';
 import { weightsSeedOf } from '@murmuration/base/internal';
 import { cnn } from '@murmuration/onnx';
 import { freshNonce } from '@murmuration/peer';
+import { imagePresets } from '@murmuration/recipe/presets';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 import { folderOf, imagesIn, settleClasses } from '../recipes/image-classes.ts';
-import { type SupervisedRecipes, supervisedRecipe } from '../recipes/supervised.ts';
+import { supervisedRecipe } from '../recipes/supervised.ts';
 import type { PreparedTask, Task } from './task.ts';
-
-/** Summed gradients have no error feedback to act as momentum. */
-const adamw = { kind: 'adamw', beta1: 0.9, beta2: 0.99, epsilon: 1e-8 } as const;
-
-const recipes: SupervisedRecipes = {
-  usual: { name: 'image classifier', batch: 64, learningRate: 3e-3, k: 512, bits: 2 },
-  private: { accumulate: 4, learningRate: 6e-3, rounds: 200 },
-  masked: {
-    steps: 4,
-    learningRate: 4e-3,
-    openEnded: { kind: 'cosine', floor: 0.03, floorRound: 240 },
-    adamw,
-  },
-  maskedPrivate: { learningRate: 0.02, adamw },
-};
 
 function matches(request: Request): boolean {
   const [path] = request.data ?? [];
@@ -45,7 +31,7 @@ async function prepare(request: Request): Promise<PreparedTask> {
   });
   return {
     model: { graph, parameters, isRandom: true, data: { kind: 'arrays', classes } },
-    recipe: supervisedRecipe(recipes, request),
+    recipe: supervisedRecipe(imagePresets, request),
     facts: { model: 'CNN on 32 × 32 pixels' },
   };
 }

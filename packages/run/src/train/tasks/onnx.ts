@@ -2,20 +2,16 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { modelNameOf } from '@murmuration/checkpoints';
 import { type ImageClasses, readClassNames } from '@murmuration/datasets';
+import { onnxPresets } from '@murmuration/recipe/presets';
 import { nameFlag } from '../../create/choose-model.ts';
 import type { Request } from '../../create/request.ts';
-import type { Recipe } from '../../create/settings.ts';
+import type { TaskSettings } from '../../create/settings.ts';
 import { trainingRequest } from '../../create/training-request.ts';
 import { badOption } from '../../errors.ts';
 import { type FileModel, modelFromFile } from '../../prepare/model-from-file.ts';
 import { folderOf, imagesIn, settleClasses } from '../recipes/image-classes.ts';
-import { type SupervisedRecipes, supervisedRecipe } from '../recipes/supervised.ts';
+import { supervisedRecipe } from '../recipes/supervised.ts';
 import type { PreparedTask, Task } from './task.ts';
-
-const recipes: SupervisedRecipes = {
-  usual: { batch: 32, steps: 2, learningRate: 2e-4, k: 256, bits: 2 },
-  private: { batch: 16, accumulate: 16, steps: 1, learningRate: 1e-3 },
-};
 
 /** Integer labels that the model has outputs for keep its head, since other peers may have the remaining classes. */
 function namesFor(count: number, found: readonly string[] | undefined): readonly string[] {
@@ -25,10 +21,10 @@ function namesFor(count: number, found: readonly string[] | undefined): readonly
 }
 
 /** A graph that was exported with a fixed batch size reaches the recipe's by gradient accumulation. */
-function stepFor({ model: { graph } }: FileModel, request: Request): Recipe {
+function stepFor({ model: { graph } }: FileModel, request: Request): TaskSettings {
   const batch = graph.graph.inputs.find(({ name }) => name === 'targets')?.shape?.[0];
   if (typeof batch !== 'number') return {};
-  const { batch: wanted = 1, accumulate = 1 } = supervisedRecipe(recipes, request);
+  const { batch: wanted = 1, accumulate = 1 } = supervisedRecipe(onnxPresets, request);
   return { batch, accumulate: request.accumulate ?? Math.ceil((wanted * accumulate) / batch) };
 }
 
@@ -74,7 +70,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
   const chosen = classes ? await modelFromFile({ ...options, classes, replacesHead }).catch(nameFlag) : plain;
   return {
     model: chosen.model,
-    recipe: supervisedRecipe(recipes, request),
+    recipe: supervisedRecipe(onnxPresets, request),
     fixed: stepFor(chosen, request),
     facts: { model: modelNameOf(file), train: options.trains, head: replacesHead ? 'new' : 'kept' },
   };

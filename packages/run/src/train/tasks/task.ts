@@ -1,7 +1,7 @@
 import type { RunModel } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import type { Request } from '../../create/request.ts';
-import type { Recipe } from '../../create/settings.ts';
+import type { TaskSettings } from '../../create/settings.ts';
 import type { FoundedRun, FoundOptions } from '../../govern/found.ts';
 import type { PlanFacts } from '../recipes/plan-facts.ts';
 
@@ -18,9 +18,9 @@ export interface Task {
 export interface PreparedTask {
   readonly model: RunModel;
   /** The request overrides these settings. */
-  readonly recipe: Recipe;
+  readonly recipe: TaskSettings;
   /** These override the request, because the model decides them: a fixed batch size, or the path of its file. */
-  readonly fixed?: Recipe;
+  readonly fixed?: TaskSettings;
   readonly facts: PlanFacts;
   readonly trunk?: Trunk;
   /** Replaces `foundWith`. */
