@@ -92,7 +92,8 @@ export class Owner {
     const exclude = this.options.exclude && [...this.options.exclude, data.diary];
     const options = { ...this.options, ...request, data: [data.path], exclude };
     if (this !== group.owners[0]) return (await joinRun(group.link as string, options)).peer;
-    const { link, peer } = await train({ ...group.setting.run, ...options });
+    const set = options.set && { ...group.setting.run.set, ...options.set };
+    const { link, peer } = await train({ ...group.setting.run, ...options, set });
     group.link = link;
     return peer;
   }

@@ -68,6 +68,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
       ...(!has('study') && !has('mixed') && { replay: 0 }),
     },
   };
+  const hasOverrides = sequence.seed % 19 === 7;
   const privacy = {
     privacy: { epsilon: 8, delta: 1e-6, unit: isTable ? 'row' : 'document' },
     privacyUnits: isTable ? 150 : 12,
@@ -77,6 +78,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
       ...models[task],
       ...(!has('mixed') && { rounds: has('fast') ? 100_000 : 40 }),
       ...(sequence.seed % 7 === 5 && { seed: sequence.seed }),
+      ...(hasOverrides && { set: { 'schedule.warmupSteps': 3 } }),
       grace: 2,
       steps: 1,
       batch: 4,
@@ -86,6 +88,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
     peer: {
       ...peerOptions,
       device: 'cpu',
+      ...(hasOverrides && { set: { 'loss.goldfishEvery': 3 } }),
       ...(!isTable && { exclude: ['draft.*'], field: 'redacted' }),
       ...(has('privacy') && !has('mixed') && privacy),
       ...(has('plan') && { plan }),

@@ -1,6 +1,8 @@
 /** Checks the safety invariants of one owner, by its peer's events, its engines' calls, its files and its dials. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { type PeerId, second } from '@murmuration/base';
 import { createEngine, type EngineInit } from '@murmuration/engine';
 import type { SiteEngine } from '@murmuration/engine/internal';
@@ -214,6 +216,12 @@ export class Witness {
         if (isProtected)
           this.#check('noise', Boolean(init.privacy), 'trains on protected data without noise');
         if (this.declines) this.#check('choice', init.memorize === false, 'trains without its --no-memorize');
+        const { run, peer: own } = this.#owner.group.setting;
+        this.#check(
+          'choice',
+          isDeepStrictEqual([init.run.recipe, init.set], [run.set, own.set]),
+          'trains without an override of --set',
+        );
         for (const peer of this.withdrawn)
           this.#check(
             'withdrawal',
