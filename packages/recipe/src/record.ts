@@ -4,7 +4,7 @@ import * as z from 'zod';
 export type Value = number | boolean | string;
 
 /** By key, such as `tags.share`. */
-export type Overrides = Readonly<Record<string, Value>>;
+export type Overrides = Readonly<Record<string, number | boolean | string>>;
 
 /**
  * Who may change a value. `run`: the founder, for all peers. `peer`: the founder, and each owner for its own peer.
