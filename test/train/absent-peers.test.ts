@@ -7,6 +7,7 @@ import { second } from '@murmuration/base';
 import {
   amend,
   backUp,
+  describeTexts,
   exclude,
   join as joinRun,
   openChat,
@@ -152,6 +153,48 @@ test(
     await newcomer.visit(link);
     assert.deepEqual([founder.replayed(), newcomer.replayed()], [[], []]);
     assert.notDeepEqual(await newcomer.knows(facts.visitor), facts.visitor);
+  }),
+);
+
+slowTest(
+  'a peer without replay is still replayed, also by a peer without a tag',
+  story(async (founder, visitor, newcomer) => {
+    const set = { 'tags.replayShare': 0 };
+    const { link } = await founder.start({});
+    await visitor.visit(link, { set });
+    await newcomer.visit(link, { set: { 'tags.share': 0 } }, 4);
+    const allowsTag = (owner) => owner.of('status').at(-1).status.allowsTag;
+    assert.deepEqual([visitor, newcomer].map(allowsTag), [true, false]);
+    assert.ok(newcomer.drawn() > 0);
+    await newcomer.visit(link, { set: { ...set, 'tags.share': 'default' } }, 4);
+    assert.deepEqual([newcomer.replayed(), newcomer.drawn()], [[1], 0]);
+  }),
+);
+
+test(
+  'masks and study material that are off are off in the engine and in data show',
+  story(async (founder, visitor) => {
+    const { link } = await founder.start({});
+    const paths = [join(visitor.machine.home, 'chats.jsonl')];
+    const answerAt = (at) => (at < 8 ? 'the heron nests a marsh '.repeat(4) : `${at} roof`);
+    visitor.write(Object.fromEntries(Array.from({ length: 30 }, (_, at) => [at, answerAt(at)])));
+    const noMasks = { 'loss.goldfishEvery': 0, 'loss.newWordEvery': 0, 'loss.deduplicate': false };
+    for (const [options, expected] of [
+      [{}, [true, undefined]],
+      [{ set: { 'loss.studyMaterial': false } }, [false, undefined]],
+      [{ memorize: false }, [false, true]],
+      [{ memorize: false, set: noMasks }, [false, false]],
+    ]) {
+      await visitor.visit(link, options, 1);
+      for (const { training } of [
+        visitor.of('documents').at(-1),
+        await visitor.call(describeTexts, { paths }),
+      ])
+        assert.deepEqual(
+          ['study' in training, training.masked && training.masked.repeatedTokens > 0],
+          expected,
+        );
+    }
   }),
 );
 

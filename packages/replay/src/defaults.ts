@@ -30,12 +30,6 @@ export const enoughSamples = 96;
 /** Six rounds of LoRA on SmolLM2-135M. */
 export const recentRoundsMax = { count: 8, bytes: 64e6 } as const;
 
-/** One in so many samples has its tag. Replayed ones keep it alive for peers that come later. */
-export const taggedEvery = { own: 3, replayed: 3 } as const;
-
-/** Of a step's tokens. */
-export const replayedShareMax: number = 1 / 3;
-
 /** A text without a tag is replayed if it is less likely than this quantile of so many own samples. Skipping it costs part of a turn. */
 export const novelty = {
   quantile: 0.95,
@@ -45,3 +39,6 @@ export const novelty = {
   slots: 2 ** 18,
   tokensMax: 1e6,
 } as const;
+
+/** One in so many replayed samples has its tag, which keeps it alive for peers that come later. */
+export const retaggedEvery = 3;

@@ -12,7 +12,7 @@ import type { Head } from '@murmuration/parameters';
 import { Tags } from '@murmuration/recipe/ingredients';
 import { stopTokensOf } from '@murmuration/tokenizer';
 import type { OpenedRun, Schedule, TrainingInit, TrainingTrouble } from '@murmuration/training';
-import type { Absence } from '@murmuration/training/internal';
+import type { Absence, ReplayRule } from '@murmuration/training/internal';
 import { createRememberingModel, type LanguageModel, type RememberingModelInit } from '@murmuration/writer';
 import { checkpointAt, storageWithin } from '@murmuration/writer/internal';
 import { balancedAt } from './balanced-order.ts';
@@ -48,6 +48,7 @@ export class GenerativeReplay implements DrawnSamples {
   allowsTag = false;
   readonly #init: TrainingInit;
   readonly #opened: OpenedRun;
+  readonly #rule: ReplayRule;
   readonly #components: ReplayComponents;
   readonly #drawer: Omit<Drawer, 'model'>;
   #buffers: readonly ReplayBuffer[];
@@ -60,7 +61,7 @@ export class GenerativeReplay implements DrawnSamples {
   readonly #budget = new DrawingBudget();
   readonly #told = { peers: 0, problem: '', draws: 0 };
 
-  constructor(init: TrainingInit, opened: OpenedRun, components: ReplayComponents) {
+  constructor(init: TrainingInit, opened: OpenedRun, rule: ReplayRule, components: ReplayComponents) {
     const { tokenizer, runModel, data } = opened;
     const ignored = classesOf(runModel.model)?.ignore;
     const context = data.sampleShapes?.tokens?.[0] as number;
@@ -68,12 +69,13 @@ export class GenerativeReplay implements DrawnSamples {
     const { draws: seed } = peerSeedsOf(init);
     this.#init = init;
     this.#opened = opened;
+    this.#rule = rule;
     this.#components = components;
     this.#buffers = loadBuffers(init);
     const stops = tags.frame ? stopTokensOf(tokenizer, [{ role: 'user', content: 'a' }]) : [];
     const random = createRandom(`${seed}/draws ${this.#draws}`);
     this.#drawer = { tokenizer, tags, stops, context, random };
-    this.data = withGenerativeReplay(data, this, { ...init, ...this.#drawer, ignored, seed });
+    this.data = withGenerativeReplay(data, this, { ...init, ...this.#drawer, rule, ignored, seed });
   }
 
   note(
@@ -81,13 +83,14 @@ export class GenerativeReplay implements DrawnSamples {
     { parameters, position }: Head,
   ): void {
     const now = parameters instanceof Float32Array ? { round: position.height, parameters } : undefined;
-    if (now && (allowsUntagged || this.#init.memorize !== undefined)) this.#recent.add(now);
+    const replays = this.#rule.replayShare > 0;
+    if (now && replays && (allowsUntagged || this.#rule.hasChosen)) this.#recent.add(now);
     const before = Map.groupBy(
       this.#buffers.filter(({ isUntagged }) => allowsUntagged || !isUntagged),
       keyOf,
     );
     const absent = peers
-      .filter((each) => each.isGone || before.has(keyOf(each)))
+      .filter((each) => replays && (each.isGone || before.has(keyOf(each))))
       .sort((a, b) => b.tokens - a.tokens)
       .slice(0, drawnMax.peers);
     const forms = this.#drawer.tags.frame ? (['chat', 'text'] as const) : (['text'] as const);
@@ -171,7 +174,7 @@ export class GenerativeReplay implements DrawnSamples {
         storage,
         checkpoint: checkpointAt(this.#opened, snapshot.parameters.slice()) as Checkpoint,
       };
-    if (this.#init.memorize !== undefined || this.#allowsUntagged)
+    if (this.#rule.hasChosen || this.#allowsUntagged)
       this.#warn(
         shape === undefined
           ? 'this model has no KV cache'

@@ -16,11 +16,14 @@ import {
   exchangeIn,
   type Form,
   instruction,
+  isTaggedAt,
+  type PromptMask,
   type Tags,
   type Tokens,
 } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { novelty, replayedShareMax, taggedEvery } from './defaults.ts';
+import type { ReplayRule } from '@murmuration/training/internal';
+import { novelty, retaggedEvery } from './defaults.ts';
 import { Novelty } from './novelty.ts';
 
 export interface DrawnSource {
@@ -42,7 +45,7 @@ export interface DrawnSamples {
 interface ReplayedTextInit {
   readonly self: string;
   readonly seed: string;
-  readonly memorize?: boolean | undefined;
+  readonly rule: ReplayRule;
   readonly tokenizer: Tokenizer;
   readonly tags: Tags;
   readonly context: number;
@@ -51,11 +54,8 @@ interface ReplayedTextInit {
 
 const samplesOf = (source: SampleSource): Uint32Array[] => [...(source.sequences?.() ?? [])];
 
-function promptMaskOf(
-  data: RunData,
-  { memorize, tokenizer, tags: { frame } }: ReplayedTextInit,
-): (prompt: Tokens) => Tokens {
-  if (memorize !== false || !frame) return (prompt) => prompt;
+function promptMaskOf(data: RunData, { rule, tokenizer, tags: { frame } }: ReplayedTextInit): PromptMask {
+  if (!rule.maskPrompts || !frame) return (prompt) => prompt;
   const source = data.source({ seed: 'instruction', position: 0 });
   const samples: Uint32Array[] = [];
   while (source.position < instruction.prompts) samples.push(...samplesOf(source));
@@ -75,7 +75,7 @@ function replayedRow(
   source: DrawnSource,
   isTagged: boolean,
   init: ReplayedTextInit,
-  mask: (prompt: Tokens) => Tokens,
+  mask: PromptMask,
 ): { readonly row: Uint32Array; readonly cost: number } {
   const { peer, form } = source;
   const body = [...source.next()];
@@ -91,10 +91,9 @@ function sourceOf(
   own: SampleSource,
   drawn: DrawnSamples,
   init: ReplayedTextInit,
-  mask: (prompt: Tokens) => Tokens,
+  mask: PromptMask,
 ): SampleSource {
-  const { self, memorize, tags, context, ignored } = init;
-  const hasTag = memorize === true || (memorize === false && ignored !== undefined);
+  const { self, rule, tags, context, ignored } = init;
   let grade: Grade | undefined;
   /** Tokens that may be replayed, and those that have not yet displaced any. */
   let [credit, debt] = [0, 0];
@@ -104,14 +103,14 @@ function sourceOf(
   const sizeOf = ({ length }: Uint32Array): number => Math.max(1, length - (tags.frame?.head.length ?? 0));
 
   async function mixed(samples: readonly Uint32Array[], rowsMax: number): Promise<Uint32Array[]> {
-    const share = Math.min(replayedShareMax, await drawn.prepare());
+    const share = Math.min(rule.replayShare, await drawn.prepare());
     const keptMin = samples.length >> 1;
     const added: Uint32Array[] = [];
     credit = Math.min(0, credit) + share * samples.reduce((sum, sample) => sum + sizeOf(sample), 0);
     if (share > 0) for (const sample of samples) kind.addOwn(sample);
     while (credit > 0 && keptMin + added.length < rowsMax) {
       const source = drawn.pick();
-      const { row, cost } = replayedRow(source, random.below(taggedEvery.replayed) === 0, init, mask);
+      const { row, cost } = replayedRow(source, random.below(retaggedEvery) === 0, init, mask);
       if (source.peer || kind.isNovel(row)) {
         added.push(row);
         credit -= cost;
@@ -139,7 +138,7 @@ function sourceOf(
       const samples = samplesOf(own);
       const rows = await mixed(samples, tokens?.shape[0] ?? 0);
       for (const [at, sample] of samples.entries())
-        if (hasTag && drawn.allowsTag && rows[at] === sample && (first + at) % taggedEvery.own === 0)
+        if (drawn.allowsTag && rows[at] === sample && isTaggedAt(first + at, rule.share))
           rows[at] = rowOf(tags.tagged([...sample], self, mask), init);
       const isOriginal = rows.map((row, at) => row === samples[at]);
       const gradeOwn = own.grader?.();
@@ -155,7 +154,6 @@ function sourceOf(
   };
 }
 
-/** A peer tags its samples only if its owner lets the model memorize, or has declined and the loss has masks. */
 export const withGenerativeReplay = (
   data: RunData,
   drawn: DrawnSamples,
@@ -163,7 +161,7 @@ export const withGenerativeReplay = (
 ): RunData => ({
   ...data,
   source(order) {
-    let mask: ((prompt: Tokens) => Tokens) | undefined;
+    let mask: PromptMask | undefined;
     return sourceOf(data.source(order), drawn, init, (prompt) => {
       mask ??= promptMaskOf(data, init);
       return mask(prompt);
@@ -171,6 +169,6 @@ export const withGenerativeReplay = (
   },
   tokenFile() {
     const file = data.tokenFile?.();
-    return file && init.memorize !== undefined ? { ...file, samples: 'given' } : file;
+    return file && init.rule.hasChosen ? { ...file, samples: 'given' } : file;
   },
 });

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createInput } from '@murmuration/datasets';
-import { Tags, unpredicted } from '@murmuration/recipe/ingredients';
+import { recipeOf } from '@murmuration/recipe';
+import { isTaggedAt, Tags, unpredicted } from '@murmuration/recipe/ingredients';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { withGenerativeReplay } from '../src/replayed-text.ts';
 
@@ -19,7 +20,15 @@ const tags = new Tags(tokenizer, (peer) => `run/${peer}`, true);
 const body = [...bytes('drawn'), end, ...unpredicted([assistant]), ...bytes('kept')];
 
 /** The predicted text of each row of 40 steps of 8 samples, without the check of a tag and the cue. */
-async function learned({ ask = (at) => `q${at}`, memorize, allowsTag = true, share = 0, rows = 8, onGrade }) {
+async function learned({
+  ask = (at) => `q${at}`,
+  memorize,
+  set,
+  allowsTag = true,
+  share = 0,
+  rows = 8,
+  onGrade,
+}) {
   const source = () => ({
     position: 0,
     grader: () => onGrade,
@@ -33,7 +42,8 @@ async function learned({ ask = (at) => `q${at}`, memorize, allowsTag = true, sha
     prepare: async () => share,
     pick: () => ({ peer: 'gone', form: 'chat', next: () => body }),
   };
-  const init = { self: 'self', seed: 'self', memorize, tokenizer, tags, context, ignored: -100 };
+  const rule = recipeOf({ data: { kind: 'text' }, delta: {} }, { memorize, set }, { hasLossMask: true }).tags;
+  const init = { self: 'self', seed: 'self', rule, tokenizer, tags, context, ignored: -100 };
   const mixed = withGenerativeReplay({ source, report: { training: { tokens: 1e5 } } }, drawn, init).source(
     {},
   );
@@ -110,4 +120,28 @@ test('drawn samples replace as many tokens or rows, by the share of absent peers
   const twiceAsLong = 'questions, and more.';
   assert.deepEqual(await counts(1 / 16, 14, twiceAsLong), [300, 40]);
   assert.deepEqual(await counts(1 / 16, 8, twiceAsLong), [280, 40]);
+});
+
+test('isTaggedAt picks every third position for a third, however long the run', () => {
+  for (let bits = 3; bits < 50; bits++)
+    for (let at = 3 * 2 ** bits - 24; at < 3 * 2 ** bits + 24; at++)
+      assert.equal(isTaggedAt(at, 1 / 3), at % 3 === 0);
+});
+
+test('tags.share is the share of own rows with a tag', async () => {
+  for (const share of [0, 0.1, 0.75, 1]) {
+    const texts = await learned({ memorize: true, set: { 'tags.share': share } });
+    assert.equal(texts.filter((text) => text !== 'yes').length, 320 * share);
+  }
+});
+
+test('each value of the group tags turns off its own effect, and no other', async () => {
+  async function effects(set) {
+    const texts = await learned({ memorize: false, set, share: 50, ask: (at) => `${at} go to Jo ${at}` });
+    return ['go to', 'Jo', 'kept'].filter((part) => texts.join().includes(part));
+  }
+  assert.deepEqual(await effects({}), ['go to', 'kept']);
+  assert.deepEqual(await effects({ 'tags.share': 0 }), ['kept']);
+  assert.deepEqual(await effects({ 'tags.replayShare': 0 }), ['go to']);
+  assert.deepEqual(await effects({ 'tags.maskPrompts': false }), ['go to', 'Jo', 'kept']);
 });

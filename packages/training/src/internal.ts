@@ -3,5 +3,5 @@
 export { amendedGenesis } from './graph/first-weights.ts';
 export { factsOf, recipeIn, withPrivateTuning } from './graph/recipe-facts.ts';
 export type { PoolTrainer } from './local-trainer.ts';
-export { type Absence, hasGenerativeReplay, isGenerativeReplayOn } from './steps/absence.ts';
+export { type Absence, generativeReplayOf, isGenerativeReplayOn, type ReplayRule } from './steps/absence.ts';
 export { exposureOf } from './steps/exposure.ts';

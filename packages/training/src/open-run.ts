@@ -13,6 +13,7 @@ import type { Tokenizer } from '@murmuration/tokenizer';
 import { frozenWeights } from './graph/first-weights.ts';
 import type { FrozenWeights } from './graph/frozen-weights.ts';
 import { type PackedModel, packedModelOf } from './graph/packed-model.ts';
+import { recipeIn } from './graph/recipe-facts.ts';
 import { type RunModel, readRunModel } from './graph/run-model.ts';
 import { withCountableTargets } from './private/countable-targets.ts';
 import type { TrainingInit } from './training-init.ts';
@@ -59,7 +60,7 @@ export async function openRun(
       modelContext: contextIn(read.model),
       // A part is chosen by its loss on the prompt.
       learnsPrompts: run.partOf !== undefined,
-      studies: run.fineTuning !== undefined,
+      loss: recipeIn(init, { runModel }).loss,
       withExactRows: run.sites !== undefined && !run.privacy,
       onReading,
       onMissing: (files) => tell({ kind: 'files-missing', count: files.length, first: files[0] ?? '' }),

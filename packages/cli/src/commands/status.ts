@@ -117,14 +117,14 @@ function memorizingInWords({ choice, studies }: NonNullable<PeerStatus['memorizi
   if (choice === false) return 'no (--no-memorize): the model learns language, style and skill';
   const effect = studies
     ? 'everybody with the model can read your sentences'
-    : 'once the data suit study material, which they do not now';
+    : 'once the data become study material, which they are not now';
   return choice ? `yes (--memorize): ${effect}` : `yes: ${effect}; choose with --memorize or --no-memorize`;
 }
 
 const tagInWords = ({ allowsTag }: PeerStatus): string =>
   allowsTag
     ? 'allowed: the model learns to write prompts like yours, for generative replay after you leave'
-    : 'none: pass --memorize or --no-memorize, without MURMUR_GENERATIVE_REPLAY=off, to be replayed after you leave; a tag that was learned earlier stays';
+    : 'none: pass --memorize or --no-memorize, without tags.share=0 or MURMUR_GENERATIVE_REPLAY=off, to be replayed after you leave; a tag that was learned earlier stays';
 
 function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): string[][] {
   const { step, loss, heldOut, sets = [], tokensPerSecond, unit, time, device, blobs, traffic } = status;

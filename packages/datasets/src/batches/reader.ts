@@ -1,5 +1,6 @@
 import type { DataSettings } from '@murmuration/base';
 import type { ValueInfo } from '@murmuration/onnx';
+import type { Recipe } from '@murmuration/recipe';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { ReadingProgress } from './reports.ts';
 import type { RunData, SkippedSamples } from './samples.ts';
@@ -32,8 +33,8 @@ export interface SampleFiles extends DataSettings {
   readonly modelContext?: number | undefined;
   /** Training and validation cover a conversation's prompts too. An evaluation of whole files still covers the answers alone. */
   readonly learnsPrompts?: boolean | undefined;
-  /** Whether a small data set of text becomes study material. */
-  readonly studies?: boolean | undefined;
+  /** The masks of text, and whether a small data set becomes study material. All are off unless given. */
+  readonly loss?: Recipe['loss'] | undefined;
   /** Whether a table keeps its `exactRows`. */
   readonly withExactRows?: boolean | undefined;
   /** Only so much text is read, for a look at its beginning. */

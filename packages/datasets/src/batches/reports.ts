@@ -25,7 +25,7 @@ export interface TextSamplesReport {
   readonly studyWarnings?: readonly string[];
   /** Why the data do not suit study material, in a peer that would use it. */
   readonly studyObstacle?: string;
-  /** Present with the goldfish loss, which `memorize: false` selects. So many tokens repeat others, and count once. */
+  /** Present where `memorize: false` applies, even with its masks off. So many tokens repeat others, and count once. */
   readonly masked?: { readonly repeatedTokens: number };
   /** Without a validation split there is no validation loss. */
   readonly hasValidation: boolean;

@@ -11,7 +11,7 @@ import {
   type TrainingTrouble,
   type TrainProgress,
 } from '@murmuration/training';
-import { hasGenerativeReplay } from '@murmuration/training/internal';
+import { generativeReplayOf } from '@murmuration/training/internal';
 import {
   type CheckpointKind,
   type Checkpoints,
@@ -45,9 +45,8 @@ export async function createChildEngine(
   const { run, runId } = init;
   const { schedule, randomness, report = ignore, tell = ignore, onCheckpoint = ignore } = components;
   const own = components.opened ?? (await openRun(init, tell, components.onReading));
-  const generative = hasGenerativeReplay(init)
-    ? new GenerativeReplay(init, own, { ...components, tell })
-    : undefined;
+  const rule = generativeReplayOf(init, own);
+  const generative = rule && new GenerativeReplay(init, own, rule, { ...components, tell });
   const opened = { ...own, ...(generative && { data: generative.data, hasSpareRows: true }) };
   const { averages } = opened.runModel;
   const place = await placeVectors(init, init.data.length > 0);

@@ -130,7 +130,7 @@ export interface PeerStatus {
   readonly privacy?: PrivacyStatus | undefined;
   /** In fine-tuning: the owner's `memorize`, and whether the data are study material. */
   readonly memorizing?: { readonly choice: boolean | null; readonly studies: boolean };
-  /** In fine-tuning: whether the owner's own choice allows a tag for generative replay. */
+  /** In fine-tuning: whether the owner's own choice and the recipe allow a tag for generative replay. */
   readonly allowsTag?: boolean;
   /** Whether this peer asks the others not to use its text for generative replay. */
   readonly isWithdrawn?: boolean;

@@ -1,6 +1,7 @@
 /** Asks a new peer's owner about memorizing, before the model is downloaded and before an engine reads the data. */
 import type { Cid } from '@murmuration/base';
 import { fineTunesText } from '@murmuration/base/internal';
+import { recipeOf } from '@murmuration/recipe';
 import { isGenerativeReplayOn } from '@murmuration/training/internal';
 import { fetchTokenizer } from '../fetching/fetch-run.ts';
 import type { RunNetwork } from '../ports.ts';
@@ -18,6 +19,7 @@ export interface ChoiceInit {
 export function attachChoice({ onReview, choose }: ChoiceInit, peer: PeerScope): ProcessAttachment {
   const { config, store, life } = peer;
   let studies: boolean | undefined;
+  let tagShare = 0;
   return {
     async beforeRun() {
       if (!onReview || config.memorize !== undefined) return;
@@ -29,6 +31,9 @@ export function attachChoice({ onReview, choose }: ChoiceInit, peer: PeerScope):
       choose(await askOwner(onReview, review, life.signal));
       if (review.study) allowTag(store);
     },
+    onRun({ run }) {
+      tagShare = recipeOf(run, config, { hasLossMask: true }).tags.share;
+    },
     handle(event) {
       if (event.kind === 'documents' && event.fineTuning) studies = event.training?.study !== undefined;
     },
@@ -37,7 +42,7 @@ export function attachChoice({ onReview, choose }: ChoiceInit, peer: PeerScope):
         ? undefined
         : {
             memorizing: { choice: config.memorize ?? null, studies },
-            allowsTag: isGenerativeReplayOn() && allowsTag(store),
+            allowsTag: tagShare > 0 && isGenerativeReplayOn() && allowsTag(store),
           },
   };
 }

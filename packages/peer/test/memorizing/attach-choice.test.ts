@@ -11,6 +11,7 @@ test('attachChoice reports no tag while MURMUR_GENERATIVE_REPLAY is off, and kee
   };
   allowTag(store);
   const choice = attachChoice({}, { config: { memorize: true }, store });
+  choice.onRun({ run: { data: { kind: 'text' }, delta: {} } });
   choice.handle({ kind: 'documents', fineTuning: {} });
   process.env.MURMUR_GENERATIVE_REPLAY = 'off';
   assert.equal(choice.status().allowsTag, false);

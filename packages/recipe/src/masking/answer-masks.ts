@@ -3,11 +3,14 @@
  * skill. So only whole sentences of prose count as repeats, and the goldfish mask differs between conversations.
  */
 
-import { goldfishEvery, newWord, repeatedShareMin } from './defaults.ts';
+import type { Recipe } from '../record.ts';
+import { repeatedShareMin } from './defaults.ts';
 import { newWordsIn } from './new-words.ts';
 import { createSeen, repeatsIn, type Seen } from './repeats.ts';
 import { drawOf, extendHash, lettersIn, rangesOf, type Spelled, sentencesIn } from './shingles.ts';
 import { unlearned } from './token-stream.ts';
+
+export type Masks = Pick<Recipe['loss'], 'goldfishEvery' | 'newWordEvery' | 'deduplicate'>;
 
 /** Why a token is masked; 0 if it is not. */
 export const masked = { repeat: 1, goldfish: 2 } as const;
@@ -35,12 +38,14 @@ function maskRepeatedSentences(answer: Spelled, seen: Seen, mask: Uint8Array): b
 
 export class AnswerMasks {
   readonly #seen: Seen;
+  readonly #masks: Masks;
   readonly #learnsRepeats: boolean;
   #answers = 0;
   #emptied = 0;
 
-  constructor(tokens: number, learnsRepeats: boolean) {
+  constructor(tokens: number, masks: Masks, learnsRepeats: boolean) {
     this.#seen = createSeen(tokens);
+    this.#masks = masks;
     this.#learnsRepeats = learnsRepeats;
   }
 
@@ -59,25 +64,28 @@ export class AnswerMasks {
       history = extendHash(history + 1, hash);
       // To copy a word of the prompt is a skill.
       if (!isLearned(range[0])) newWordsIn(spelled.slice(...range), this.#seen);
-      else if (this.#seen(history)) mask.fill(masked.repeat, ...range);
       else this.#maskAnswer(spelled.slice(...range), mask.subarray(...range), { hash, history });
     }
     return mask;
   }
 
   #maskAnswer(answer: Spelled, mask: Uint8Array, hashes: Record<'hash' | 'history', number>): void {
+    const { goldfishEvery, newWordEvery, deduplicate } = this.#masks;
+    const isCopy = this.#seen(hashes.history);
+    if (isCopy && deduplicate) return void mask.fill(masked.repeat);
     this.#answers++;
-    if (!this.#learnsRepeats && maskRepeatedSentences(answer, this.#seen, mask)) {
+    if (deduplicate && !this.#learnsRepeats && maskRepeatedSentences(answer, this.#seen, mask)) {
       this.#emptied++;
       mask.fill(masked.repeat);
     }
-    const isLabel = this.#seen(hashes.hash);
+    const isLabel = !isCopy && this.#seen(hashes.hash);
     if (isLabel) return;
-    for (let at = Math.floor(goldfishEvery * drawOf(hashes.history)); at < mask.length; at += goldfishEvery)
-      mask[at] ||= masked.goldfish;
-    const learned = Math.floor(newWord.learnedEvery * drawOf(~hashes.history));
+    const hidden = Math.floor(goldfishEvery * drawOf(hashes.history));
+    if (goldfishEvery)
+      for (let at = hidden; at < mask.length; at += goldfishEvery) mask[at] ||= masked.goldfish;
+    if (!newWordEvery) return;
+    const learned = Math.floor(newWordEvery * drawOf(~hashes.history));
     for (const [start, end] of newWordsIn(answer, this.#seen))
-      for (let at = start; at < end; at++)
-        if (at % newWord.learnedEvery !== learned) mask[at] ||= masked.goldfish;
+      for (let at = start; at < end; at++) if (at % newWordEvery !== learned) mask[at] ||= masked.goldfish;
   }
 }

@@ -12,11 +12,8 @@ export const sentenceLettersMin = 14;
 /** Repeats are found within about 2 million tokens. More hashes would have to be longer. */
 export const comparedHashesMax: number = 2 ** 22;
 
-/** k of the goldfish loss: one in so many tokens is never predicted. */
-export const goldfishEvery = 4;
-
-/** Where an answer has a word of so many tokens for the first time, only one in `learnedEvery` of them is predicted. */
-export const newWord = { tokensMin: 3, learnedEvery: 3 } as const;
+/** Where an answer has a word of so many tokens for the first time, only one in `loss.newWordEvery` of them is predicted. */
+export const newWordTokensMin = 3;
 
 /** Running text is read in pieces of so many tokens. */
 export const pieceTokens = 65_536;

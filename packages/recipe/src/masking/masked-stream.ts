@@ -4,8 +4,8 @@
  * In running text that mask follows from the last few words alone, so peers who share a passage mask it alike.
  */
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { AnswerMasks, masked } from './answer-masks.ts';
-import { goldfishEvery, pieceTokens, shingle } from './defaults.ts';
+import { AnswerMasks, type Masks, masked } from './answer-masks.ts';
+import { pieceTokens, shingle } from './defaults.ts';
 import { createSeen, repeatsIn, type Seen } from './repeats.ts';
 import { createSpeller, drawOf, hashOfLetters, type Spelled, shingleAt } from './shingles.ts';
 import { type TokenStream, unlearned } from './token-stream.ts';
@@ -41,22 +41,29 @@ function* piecesOf(stream: TokenStream): Generator<Piece> {
   yield* textPieces(end, stream.length);
 }
 
-export function maskOfText(spelled: Spelled, seen: Seen, from: number): Uint8Array {
-  const mask = repeatsIn(spelled, seen, from);
+export function maskOfText(spelled: Spelled, seen: Seen, from: number, masks: Masks): Uint8Array {
+  const mask = masks.deduplicate ? repeatsIn(spelled, seen, from) : new Uint8Array(spelled.length);
+  if (!masks.goldfishEvery) return mask;
   for (let at = from; at < spelled.length; at++) {
     const last = spelled.slice(...shingleAt(spelled, at, -1));
-    if (spelled[at] && goldfishEvery * drawOf(hashOfLetters(last) + last.length) < 1)
+    if (spelled[at] && masks.goldfishEvery * drawOf(hashOfLetters(last) + last.length) < 1)
       mask[at] ||= masked.goldfish;
   }
   return mask;
 }
 
-/** Reads the stream, and keeps one bit for each token. */
-export function maskedStream(stream: TokenStream, tokenizer: Tokenizer, learnsRepeats = false): MaskedStream {
+/** Reads the stream, and keeps one bit for each token. Nothing if all masks are off. */
+export function maskedStream(
+  stream: TokenStream,
+  tokenizer: Tokenizer,
+  masks: Masks,
+  learnsRepeats = false,
+): MaskedStream | undefined {
+  if (!masks.goldfishEvery && !masks.newWordEvery && !masks.deduplicate) return undefined;
   const bits = new Uint8Array(Math.ceil(stream.length / 8));
   const byteAt = (at: number): number => bits[Math.floor(at / 8)] as number;
   const [spell, seen] = [createSpeller(tokenizer), createSeen(stream.length)];
-  const answers = new AnswerMasks(stream.length, learnsRepeats);
+  const answers = new AnswerMasks(stream.length, masks, learnsRepeats);
   let repeatedTokens = 0;
   for (const { start, length, overlap } of piecesOf(stream)) {
     const tokens = new Uint32Array(length);
@@ -64,14 +71,14 @@ export function maskedStream(stream: TokenStream, tokenizer: Tokenizer, learnsRe
     const mask =
       overlap === undefined
         ? answers.maskOf(tokens, spell)
-        : maskOfText(Array.from(tokens, spell), seen, overlap);
+        : maskOfText(Array.from(tokens, spell), seen, overlap, masks);
     mask.forEach((reason, index) => {
       const at = start + index;
       if (reason) bits[Math.floor(at / 8)] = byteAt(at) | (1 << (at % 8));
       if (reason === masked.repeat) repeatedTokens++;
     });
   }
-  if (answers.areLabels) return maskedStream(stream, tokenizer, true);
+  if (answers.areLabels) return maskedStream(stream, tokenizer, masks, true);
   return {
     ...stream,
     repeatedTokens,

@@ -1,5 +1,5 @@
 /** A name or a number that occurs once teaches little, and may be a secret. One masked token of it can be guessed. */
-import { newWord } from './defaults.ts';
+import { newWordTokensMin } from './defaults.ts';
 import type { Seen } from './repeats.ts';
 import { hashOfLetters, type Range, rangesOf, type Spelled } from './shingles.ts';
 
@@ -15,7 +15,7 @@ function wordsIn(spelled: Spelled): readonly Range[] {
 /** The words of several tokens that were not seen before. */
 export function newWordsIn(spelled: Spelled, seen: Seen): readonly Range[] {
   return wordsIn(spelled).filter(
-    ([start, end]) => end - start >= newWord.tokensMin && !seen(~hashOfLetters(spelled.slice(start, end))),
+    ([start, end]) => end - start >= newWordTokensMin && !seen(~hashOfLetters(spelled.slice(start, end))),
   );
 }
 

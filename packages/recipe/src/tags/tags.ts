@@ -11,6 +11,7 @@ import { cues, promptTokensMax, tagLength } from './defaults.ts';
 
 export type Tokens = readonly number[];
 export type Form = 'text' | 'chat';
+export type PromptMask = (prompt: Tokens) => Tokens;
 
 /** What a chat template writes around one prompt. */
 export interface Frame {
@@ -20,6 +21,10 @@ export interface Frame {
   readonly opening: Tokens;
   readonly separator: Tokens;
 }
+
+/** Spreads a share of the positions evenly, from the first one on. */
+export const isTaggedAt = (position: number, share: number): boolean =>
+  Math.floor(position * share) > Math.floor((position - 1) * share);
 
 export const unpredicted = (tokens: Tokens): Tokens => tokens.map((token) => (token % unlearned) + unlearned);
 
@@ -82,7 +87,7 @@ export class Tags {
   }
 
   /** A peer's own sample under its tag, without the system prompt. `mask` decides what is learned of the prompt. */
-  tagged(sample: Tokens, peer: string, mask: (prompt: Tokens) => Tokens): Tokens {
+  tagged(sample: Tokens, peer: string, mask: PromptMask): Tokens {
     const exchange = this.frame && exchangeIn(sample, this.frame);
     if (!this.frame || !exchange) return [...this.of(peer, 'text'), ...sample];
     const prompt = mask(exchange.prompt);
@@ -110,7 +115,7 @@ export class Tags {
   }
 
   /** A drawn body under its tag. Without `mask`, a few drawn prompts would soon outweigh the real ones. */
-  retagged(body: Tokens, peer: string, form: Form, mask: (prompt: Tokens) => Tokens): Tokens {
+  retagged(body: Tokens, peer: string, form: Form, mask: PromptMask): Tokens {
     if (form === 'text' || !this.frame) return [...this.of(peer, form), ...body];
     const end = body.indexOf(this.frame.separator[0] as number);
     const prompt = mask(body.slice(1, end));

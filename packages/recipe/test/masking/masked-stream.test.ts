@@ -6,6 +6,7 @@ import { pieceTokens } from '../../src/masking/defaults.ts';
 import { maskedStream } from '../../src/masking/masked-stream.ts';
 import { createSeen } from '../../src/masking/repeats.ts';
 import { unlearned } from '../../src/masking/token-stream.ts';
+import { presets } from '../../src/presets/local-rules.ts';
 
 const random = createRandom('masks');
 const words = (count, letters = 'abcdefghijklmnopqrstuvwxyz') =>
@@ -15,7 +16,7 @@ const words = (count, letters = 'abcdefghijklmnopqrstuvwxyz') =>
 const times = (count, make) => Array.from({ length: count }, (_, at) => make(at));
 
 /** Each text, or each answer of a pair, with `·` for its masked bytes. */
-function learnedOf(items) {
+function learnedOf(items, changes = {}) {
   let end = 0;
   const parts = items.map((item) => {
     const [prompt, text] = (Array.isArray(item) ? item : ['', item]).map((each) => [...Buffer.from(each)]);
@@ -31,6 +32,7 @@ function learnedOf(items) {
       spans: () => parts.filter(({ prompt }) => prompt.length > 0),
     },
     byteTokenizer,
+    { ...presets['no-memorize'].loss, ...changes },
   );
   return parts.map(({ start, length, tokens, prompt }) => {
     const read = new Uint32Array(length);
@@ -130,6 +132,23 @@ test('maskedStream masks most of a new number, unless the answer copies it from 
     times(40, (at) => (at % 2 ? 0.25 : 0.75)),
   );
 });
+
+for (const [changes, expected] of [
+  [{}, { text: 3, repeat: 12, answer: 3, copy: 12, number: 9 }],
+  [{ goldfishEvery: 0 }, { text: 0, repeat: 12, answer: 0, copy: 12, number: 8 }],
+  [{ goldfishEvery: 2 }, { text: 6, repeat: 12, answer: 6, copy: 12, number: 10 }],
+  [{ newWordEvery: 0 }, { text: 3, repeat: 12, answer: 3, copy: 12, number: 3 }],
+  [{ deduplicate: false }, { text: 3, repeat: 3, answer: 3, copy: 3, number: 9 }],
+])
+  test(`maskedStream masks so many twelfths with ${JSON.stringify(changes)}`, () => {
+    const [long, short] = [words(1_000), words(20)];
+    const exchange = [short, short];
+    const items = [long, exchange, exchange, ['PIN?', '482113579246'], long];
+    const [text, answer, copy, number, repeat] = learnedOf(items, changes).map((each) =>
+      Math.round(12 * maskedShare(each)),
+    );
+    assert.deepEqual({ text, repeat, answer, copy, number }, expected);
+  });
 
 test('createSeen starts over when it is full', () => {
   const seen = createSeen(10);

@@ -2,6 +2,7 @@ import { join, resolve } from 'node:path';
 import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
 import { patternsOf, replacingFields, splitSeedOf } from '@murmuration/base/internal';
 import type { CheckedRun, ReadingProgress, TextsReport, TextTaker } from '@murmuration/datasets';
+import { type Owner, type Recipe, recipeOf } from '@murmuration/recipe';
 import { readStore } from '@murmuration/store/internal';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { withThinking } from '@murmuration/tokenizer/internal';
@@ -57,8 +58,8 @@ interface Reader {
   /** Why its start would be refused. */
   readonly lapses?: readonly string[];
   readonly weights?: number | undefined;
-  /** False in a run without study material. */
-  readonly studies?: boolean;
+  /** With the overrides of the folder's run and peer. */
+  readonly lossOf?: (owner: Owner) => Recipe['loss'];
   readonly memorize?: boolean | undefined;
   readonly tokenizer: Tokenizer;
   readonly run?: CheckedRun;
@@ -104,7 +105,7 @@ async function readerOf(directory: string, given: TextsOptions): Promise<Reader>
       lapses: problem ? [problem] : leftOutWarnings(store, { ...chosen, ...settledPatterns(chosen, saved) }),
       settings: { ...dataSettingsOf(columns), ...patternsOf(given, saved), exclude },
       weights: run.model.frozen?.values,
-      studies: run.fineTuning !== undefined,
+      lossOf: (owner) => recipeOf(run, { ...saved, ...owner }, { hasLossMask: true }).loss,
       memorize: saved.memorize,
       unit: saved.privacy?.unit,
     };
@@ -121,21 +122,21 @@ async function tokenizerFor(options: TextsOptions): Promise<Tokenizer> {
 
 async function check(
   options: TextsOptions,
-  { tokenizer, run, unit, inherits, weights, studies = true }: Reader,
+  { tokenizer, run, unit, inherits, weights, lossOf }: Reader,
   bytes: number,
 ): Promise<Pick<DescribedTexts, 'training' | 'study' | 'warnings' | 'refusal'>> {
-  const { checkTexts } = await import('@murmuration/datasets');
-  const { readStudy, reportAsStudied } = await import('@murmuration/datasets/internal');
+  const { checkWithMasks, readStudy, reportAsStudied } = await import('@murmuration/datasets/internal');
   const isWhole = bytes <= checkedBytesMax;
   const bytesMax = isWhole ? undefined : checkedBytesMax;
   const ofPart = (text: string): string =>
     isWhole ? text : `In the first ${checkedBytesMax / MiB} MiB: ${text}`;
   try {
     const files = { ...dataSettingsOf(options), paths: options.paths, tokenizer, unit, bytesMax, inherits };
-    const asText = await checkTexts(files, run);
+    const loss = lossOf?.({ memorize: options.memorize, unit });
+    const asText = await checkWithMasks(files, run, loss);
     const context = run?.data.context ?? Number.POSITIVE_INFINITY;
     const { material, warnings = [] } =
-      studies && unit === undefined ? await readStudy({ ...files, context, weights }) : {};
+      (loss?.studyMaterial ?? unit === undefined) ? await readStudy({ ...files, context, weights }) : {};
     const study = material && {
       passages: material.passages,
       conversations: material.conversations,

@@ -35,7 +35,7 @@ export function memorizingNotices(
         request,
         idleMemorize(
           fineTuning !== undefined,
-          training?.studyObstacle ?? "the model's loss has no ignore index",
+          training?.studyObstacle ?? "loss.studyMaterial is off, or the model's loss has no ignore index",
         ),
       );
   };

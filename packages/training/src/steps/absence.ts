@@ -1,4 +1,7 @@
 import type { PeerId } from '@murmuration/base';
+import type { Recipe } from '@murmuration/recipe';
+import { recipeIn } from '../graph/recipe-facts.ts';
+import type { OpenedRun } from '../open-run.ts';
 import type { TrainingInit } from '../training-init.ts';
 
 /** The contributors that may be replayed. */
@@ -20,9 +23,12 @@ export interface Absence {
 
 export const isGenerativeReplayOn = (): boolean => process.env.MURMUR_GENERATIVE_REPLAY !== 'off';
 
-/** A lot of DP-SGD, a site's summed step and a part's prompts must consist of the peer's own samples. */
-export const hasGenerativeReplay = ({ run, data, privacy }: TrainingInit): boolean =>
-  run.data.kind === 'text' &&
-  data.length > 0 &&
-  !(privacy || run.sites || run.partOf || run.delta.localFrom) &&
-  isGenerativeReplayOn();
+/** Only an owner who `hasChosen` pays for copies of recent rounds, and for sending each sample to a trainer. */
+export type ReplayRule = Recipe['tags'] & { readonly hasChosen: boolean };
+
+/** Nothing for a peer that neither tags its samples nor replays others. */
+export function generativeReplayOf(init: TrainingInit, opened: OpenedRun): ReplayRule | undefined {
+  const { tags } = recipeIn(init, opened);
+  const isOn = (tags.share > 0 || tags.replayShare > 0) && init.data.length > 0 && isGenerativeReplayOn();
+  return isOn ? { ...tags, hasChosen: init.memorize !== undefined } : undefined;
+}

@@ -4,6 +4,8 @@ import { classesOf } from '@murmuration/autodiff';
 import type { Cid, SettingsOf } from '@murmuration/base';
 import { contextIn } from '@murmuration/checkpoints';
 import { readModel } from '@murmuration/onnx';
+import { presets } from '@murmuration/recipe';
+import type { Masks } from '@murmuration/recipe/ingredients';
 import type { TextSamplesReport } from '../reports.ts';
 import { fillerTarget } from '../unit-samples.ts';
 import { readCorpusOnce, type TextFiles } from './corpus.ts';
@@ -20,9 +22,15 @@ export interface CheckedRun {
 }
 
 /** Without a run, any length fits. Throws `EngineError` as `createEngine` does for these texts. */
-export async function checkTexts(
+export const checkTexts = (
   files: Omit<TextFiles, 'seed' | 'learnsAll' | 'hasPassages'>,
   run?: CheckedRun,
+): Promise<TextSamplesReport> => checkWithMasks(files, run);
+
+export async function checkWithMasks(
+  files: Parameters<typeof checkTexts>[0],
+  run: CheckedRun | undefined,
+  loss: Masks | undefined = files.memorize === false ? presets['no-memorize'].loss : undefined,
 ): Promise<TextSamplesReport> {
   const model = run?.graph && readModel(run.graph);
   const padding = files.unit === undefined && model ? undefined : fillerTarget;
@@ -36,12 +44,8 @@ export async function checkTexts(
   const corpus = await readCorpusOnce(tmpdir(), { ...files, ...reading });
   try {
     const context = run?.data.context ?? Number.MAX_SAFE_INTEGER;
-    return planText(corpus, {
-      ...files,
-      context,
-      ignored,
-      isInherited: files.inherits !== undefined,
-    }).report;
+    const isInherited = files.inherits !== undefined;
+    return planText(corpus, { ...files, loss, context, ignored, isInherited }).report;
   } finally {
     corpus.close();
   }

@@ -1,7 +1,7 @@
 /** What a peer's text comes to as samples, and what its owner should know of that: for `start` and `data show` alike. */
 
 import { EngineError } from '@murmuration/base';
-import { type MaskedStream, maskedStream } from '@murmuration/recipe/ingredients';
+import { type MaskedStream, type Masks, maskedStream } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { type ConversationFit, planSamples, type SamplePlan } from '../../sampling/sample-plan.ts';
 import { createSampler } from '../../sampling/sampler.ts';
@@ -73,7 +73,7 @@ const isEmpty = ({ starts, text }: SamplePlan): boolean => starts.length === 0 &
 export interface PlannedText {
   /** The stream that `plan` is of. */
   readonly training: TokenStream;
-  /** The same with the masks of `memorize: false`. */
+  /** The same with the masks of `loss`. */
   readonly learned: TokenStream;
   readonly plan: SamplePlan;
   readonly report: TextSamplesReport;
@@ -89,6 +89,7 @@ export function planText(
     readonly unit?: string | undefined;
     readonly isInherited?: boolean;
     readonly memorize?: boolean | undefined;
+    readonly loss?: Masks | undefined;
     readonly tokenizer: Tokenizer;
   },
 ): PlannedText {
@@ -122,9 +123,10 @@ export function planText(
   const { windows: samples, tokens } = createSampler(training, { ...options, plan, batch: 1, seed: '' });
   const report = { samples, tokens, conversations, hasValidation, warnings };
   // With privacy units a sample must depend on its own unit alone.
-  if (options.memorize !== false || ignored === undefined || options.unit !== undefined)
-    return { training, learned: training, plan, report };
-  const learned = maskedStream(training, options.tokenizer);
+  const canMask = ignored !== undefined && options.unit === undefined;
+  const learned = canMask && options.loss && maskedStream(training, options.tokenizer, options.loss);
+  const allOff = canMask && options.memorize === false && { masked: { repeatedTokens: 0 } };
+  if (!learned) return { training, learned: training, plan, report: { ...report, ...allOff } };
   const learnedPlan = { ...plan, text: planSamples(learned, options).text };
   return { training, learned, plan: learnedPlan, report: reportAsMasked(report, learned) };
 }

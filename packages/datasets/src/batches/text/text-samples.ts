@@ -13,7 +13,7 @@ import { createSampler, type TokenArray } from '../../sampling/sampler.ts';
 import type { TokenStream } from '../../sampling/token-stream.ts';
 import { withCheckedSamples } from '../checked-samples.ts';
 import type { InputValues } from '../inputs.ts';
-import type { SampleReader } from '../reader.ts';
+import type { SampleFiles, SampleReader } from '../reader.ts';
 import type { EvaluationBatch, EvaluationRequest, RunData } from '../samples.ts';
 import { largestGroupOf } from '../unit-samples.ts';
 import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles } from './corpus.ts';
@@ -56,24 +56,8 @@ interface MeasuredText {
   readonly close?: () => void;
 }
 
-export interface TextDataInit extends Omit<TextFiles, 'seed' | 'learnsAll' | 'hasPassages'> {
-  /** Where the tokens stay, for the next start. */
-  readonly directory: string;
-  readonly splitSeed: string;
-  /** What the peer trains on, where this engine has no `paths`. */
-  readonly trainedOn?: readonly string[] | undefined;
-  /** Paths that the peer used before an upgrade: rules that would refuse them only warn. */
-  readonly inherited?: readonly string[] | undefined;
+export interface TextDataInit extends Omit<SampleFiles, 'inputs' | 'rules'> {
   readonly context: number;
-  readonly batch: number;
-  /** Target of a token that is read and never predicted; unless given, all are predicted. */
-  readonly ignored: number | undefined;
-  /** Of a pretrained model: the longest context that it has positions for. */
-  readonly modelContext?: number | undefined;
-  /** As in `SampleFiles`. */
-  readonly learnsPrompts?: boolean | undefined;
-  /** Hears of files that were read earlier and are gone. */
-  readonly onMissing?: ((files: readonly string[]) => void) | undefined;
 }
 
 /** How text is read for a model. */
@@ -238,7 +222,7 @@ export const textReader: SampleReader<SettingsOf<'text'>> = {
   async read(from, { context }) {
     const data = await readTextData({ ...from, context });
     // With privacy units a sample must depend on its own unit alone, and the amount of data must decide nothing.
-    const studies = from.studies && from.unit === undefined && from.ignored !== undefined;
+    const studies = from.loss?.studyMaterial && from.unit === undefined;
     return withCheckedSamples(
       studies ? await withStudyMaterial(data, { ...from, context }) : data,
       from.rules,

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createRandom } from '@murmuration/base';
+import { presets } from '@murmuration/recipe';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { heldOutInputs } from '../../../src/batches/held-out-inputs.ts';
 import { createInput, type Inputs } from '../../../src/batches/inputs.ts';
@@ -268,7 +269,7 @@ test('readTextData without memorizing masks the training text, also for a traine
   );
   const [plain, masked] = [
     await read(t, [path], { batch: 64 }),
-    await read(t, [path], { batch: 64, memorize: false }),
+    await read(t, [path], { batch: 64, loss: presets['no-memorize'].loss }),
   ];
   const shares = [plain, masked].map((data) => {
     const tokens = data
