@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { presets, rows } from '@murmuration/recipe';
-import { planTraining, train } from '@murmuration/run';
+import { backUp, planTraining, restore, train } from '@murmuration/run';
 import { savedIn } from '../../packages/run/src/train/start-peer.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { words } from './datasets.ts';
@@ -116,6 +116,9 @@ test('a peer trains with every ingredient off, and keeps its overrides until the
   assert.equal(first.certified.length, 2);
   assert.equal(first['recipe-warning'].length, 5);
   assert.equal((await eventsWith({ 'loss.deduplicate': 'default' }))['recipe-warning'].length, 4);
+  await backUp({ directory: 'peer', file: 'key.murmur', keyOnly: true });
+  await restore({ directory: 'restored', file: 'key.murmur' });
+  assert.equal(savedIn('restored').set['tags.share'], 0);
   await eventsWith(Object.fromEntries(keys.map((key) => [key, 'default'])));
   assert.ok(!('set' in savedIn('peer')));
 });

@@ -9,13 +9,14 @@ export async function saveChoices(
     memorize,
     exclude,
     columns,
-  }: Pick<PeerConfigInput, 'memorize' | 'exclude'> & { readonly columns?: TextSettings },
+    set,
+  }: Pick<PeerConfigInput, 'memorize' | 'exclude' | 'set'> & { readonly columns?: TextSettings },
 ): Promise<void> {
-  if (memorize === undefined && !exclude && !columns) return;
+  if (memorize === undefined && !exclude && !columns && !set) return;
   const { saveConfig, settledPatterns } = await import('@murmuration/peer/internal');
   const store = openStore({ directory });
   try {
-    saveConfig(store, { memorize, ...textSettingsOf(columns ?? {}), ...settledPatterns({ exclude }) });
+    saveConfig(store, { memorize, set, ...textSettingsOf(columns ?? {}), ...settledPatterns({ exclude }) });
   } finally {
     store.close();
   }

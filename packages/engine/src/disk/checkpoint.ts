@@ -161,12 +161,12 @@ export const copyCheckpoint = (
 export const copyLastDelta = (directory: string, target: string): Promise<string | undefined> =>
   copyNewest(directory, namesOf('last-delta'), target);
 
-/** Those of another engine: they are read, and nothing is written. */
 /** For an engine whose deltas never leave: after a crash it repeats the steps since its checkpoint, and does not skip them. */
 export function forgetLastDelta(directory: string): void {
   for (const name of namesOf('last-delta')) removeFile(join(directory, name));
 }
 
+/** Those of another engine: they are read, and nothing is written. */
 export const foreignCheckpoints = (directory: string, runId: Cid, kind: CheckpointKind): Checkpoints => ({
   load: (inherits) => readCheckpoint(directory, inherits ? undefined : runId, kind),
   save: () => undefined,

@@ -176,7 +176,7 @@ export const leavingKinds = {
     hasLines: false,
     fields: {
       unrelated: [
-        'protocol nonce name batch quorum founders spares invitationSignatures lateHeights snapshotEvery rounds sites partOf fineTuning.replay',
+        'protocol nonce name batch quorum founders spares invitationSignatures lateHeights snapshotEvery rounds sites partOf fineTuning.replay recipe',
         within('seed', 'value founder'),
         within('model', 'graph bytes frozen.tensors frozen.values frozen.bytes'),
         within('data', 'kind context tokenizer reading patient pixelRange pixelRange.min pixelRange.max'),

@@ -118,7 +118,7 @@ async function factsOf(store: Store, keyOnly: boolean): Promise<BackupFacts> {
   const { lastStatus, savedConfig } = await import('@murmuration/peer');
   const { pastChoices } = await import('@murmuration/peer/internal');
   const { runId = null, identity } = store;
-  const { memorize, exclude } = savedConfig(store);
+  const { memorize, exclude, set } = savedConfig(store);
   const columns = textSettingsOf(savedConfig(store));
   return {
     kind: keyOnly ? 'key' : 'whole',
@@ -129,6 +129,7 @@ async function factsOf(store: Store, keyOnly: boolean): Promise<BackupFacts> {
     link: runId && keyOnly ? formatRunWord(await linkOf(store)) : null,
     ...(memorize === false && { memorize }),
     ...(exclude && { exclude }),
+    ...(set && { set }),
     ...(Object.keys(columns).length > 0 && { columns }),
     ...(keyOnly && runId && { choices: pastChoices(store) }),
     madeMs: Date.now(),

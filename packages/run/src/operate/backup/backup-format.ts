@@ -2,7 +2,9 @@
  * A backup is one tar archive: `murmur-backup.json` with the facts below, the files of the peer's folder, and last
  * `seal`, which tells whether all before it is as it was written. Any tar lists and unpacks it.
  */
+
 import type { Cid, PeerId, TextSettings } from '@murmuration/base';
+import type { Overrides } from '@murmuration/recipe';
 
 /** The metadata stored in a backup. */
 export interface BackupFacts {
@@ -21,6 +23,8 @@ export interface BackupFacts {
   readonly exclude?: readonly string[];
   /** The saved columns and speaker, likewise. */
   readonly columns?: TextSettings;
+  /** The saved overrides of the recipe, likewise. */
+  readonly set?: Overrides;
   /** In a `key` backup: the first round of each choice about memorizing, and of a request not to be replayed. */
   readonly choices?: Readonly<Record<string, number>>;
   /** The creation time, in Unix milliseconds. */
