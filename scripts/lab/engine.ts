@@ -1,6 +1,7 @@
 /** A production engine in this process, whose steps repeat exactly. */
 import type { EngineInit, EngineState } from '@murmuration/engine';
-import type { EncodedDelta } from '@murmuration/parameters';
+import type { DeltaReader, EncodedDelta } from '@murmuration/parameters';
+import type { PooledDelta } from '@murmuration/parameters/internal';
 import { loadRuntime, type OpenedRun, openRun, type TrainingTrouble } from '@murmuration/training';
 import type { ServedEngine } from '../../packages/engine/src/child/child-engine.ts';
 import { createChildEngine } from '../../packages/engine/src/child/create-child-engine.ts';
@@ -23,18 +24,29 @@ export interface LabEngine {
 /** Those of the newest engine. The next one shares them if its run has the same. */
 let shared: { readonly name: string; readonly frozen: OpenedRun['frozen'] } | undefined;
 
+type Tell = (trouble: TrainingTrouble) => void;
+
 export async function openEngine(
   init: EngineInit,
-  tell: (trouble: TrainingTrouble) => void,
+  tell: Tell,
   adapt: Adapt = (opened) => opened,
 ): Promise<LabEngine> {
-  const { run, runId, self, privacy } = init;
   await loadRuntime();
   const own = await openRun(init, tell);
-  const name = JSON.stringify(run.model);
+  const name = JSON.stringify(init.run.model);
   if (shared?.name !== name) shared = { name, frozen: own.frozen };
   const opened = { ...own, frozen: shared.frozen };
-  const { tokens = 1, samples = 1 } = own.data.report?.training ?? {};
+  return { init, opened, ...(await startEngine(init, { opened: await adapt(opened, init), tell })) };
+}
+
+/** On a model and data that are open already. */
+export async function startEngine(
+  init: EngineInit,
+  components: { readonly opened: OpenedRun; readonly tell: Tell; readonly reader?: DeltaReader },
+): Promise<Pick<LabEngine, 'engine' | 'state'>> {
+  const { run, runId, self, privacy } = init;
+  const { data } = components.opened;
+  const { tokens = 1, samples = 1 } = data.report?.training ?? {};
   const engine = await createChildEngine(
     {
       ...init,
@@ -42,21 +54,21 @@ export async function openEngine(
       // Too little for any checkpoint.
       dailyWrites: 1,
       // The noise of a count has no seed.
-      privacy: privacy && { ...privacy, declaredUnits: privacy.declaredUnits ?? own.data.units?.()?.count },
+      privacy: privacy && { ...privacy, declaredUnits: privacy.declaredUnits ?? data.units?.()?.count },
     },
     {
       ...workClock((run.batch * tokens) / samples),
-      opened: await adapt(opened, init),
+      ...components,
       randomness: seededRandomness(`${runId} ${self}`),
-      tell,
     },
   );
-  return { init, opened, engine, state: await engine.open(blockAt(0)) };
+  return { engine, state: await engine.open(blockAt(0)) };
 }
 
 /** Encodes a delta without waiting for the disk. */
-export async function encodeAt(engine: ServedEngine, height: number): Promise<EncodedDelta> {
-  const delta = await engine.encode({ base: blockAt(height), baseHeight: height });
+export async function encode(engine: ServedEngine, pool?: readonly PooledDelta[]): Promise<EncodedDelta> {
+  const { block, height } = engine.trainingState().head.position;
+  const delta = await engine.encode({ base: block, baseHeight: height, ...(pool && { pool }) });
   engine.flushed(engine.takeUnflushed() as string);
   return delta;
 }

@@ -15,7 +15,7 @@ import { TestimonyNotes } from '../../packages/peer/src/session/testimony-notes.
 import { hasConverged } from '../../packages/protocol/src/ledger/convergence.ts';
 import { totalOf } from '../../packages/protocol/src/ledger/sample-counts.ts';
 import type { LedgerState } from '../../packages/protocol/src/state.ts';
-import { encodeAt, type LabEngine } from './engine.ts';
+import { encode, type LabEngine } from './engine.ts';
 import { blockAt, type Offer } from './ledger.ts';
 
 type Settings = Pick<Store, 'identity' | 'getSetting' | 'putSetting' | 'lastHeight'>;
@@ -95,7 +95,7 @@ export class LabPeer {
     const roundSteps = this.own.state.privacy?.roundSteps ?? run.round.steps;
     await train(this.#sentStep + roundSteps - this.#step);
     if (this.#step === this.#sentStep) return undefined;
-    const delta = await encodeAt(this.own.engine, height);
+    const delta = await encode(this.own.engine);
     this.#sentStep = this.#step;
     await train(Math.min(roundSteps, run.round.overlapSteps));
     this.#ownText?.noteSteps(delta.steps);

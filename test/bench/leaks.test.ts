@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createRun, textModel } from '@murmuration/peer';
-import { peerOf } from '../../scripts/bench/convergence/plan.ts';
 import { auc } from '../../scripts/bench/leaks/auc.ts';
 import { replay } from '../../scripts/bench/leaks/observed.ts';
 import { reconstruct } from '../../scripts/bench/leaks/reconstruct.ts';
 import { divide, writeRecords } from '../../scripts/bench/leaks/records.ts';
 import { watch } from '../../scripts/bench/leaks/watch.ts';
+import { peerOf } from '../../scripts/lab/ledger.ts';
 
 test('auc counts pairs, and a tie as a half', () => {
   assert.equal(auc([3, 4], [1, 2]), 1);

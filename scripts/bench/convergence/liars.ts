@@ -3,8 +3,9 @@ import { createRandom, digestOfCid, nameBlob, publicKeyOf, runDigest, runIdOf } 
 import { DeltaError, decodeDelta, deltaLimits, deltaNorm, denseOf, encodeDelta } from '@murmuration/delta';
 import { expire } from '../../../packages/parameters/src/parameters.ts';
 import { attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
+import { peerOf } from '../../lab/ledger.ts';
 import type { Offer } from './methods.ts';
-import { peerOf, type TrainingPlan } from './plan.ts';
+import type { TrainingPlan } from './plan.ts';
 import type { World } from './world.ts';
 
 /** The largest second moment that has an encoding. */

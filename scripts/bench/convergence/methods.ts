@@ -3,21 +3,19 @@
 import { type Cid, createRandom, digestOfCid, type RunConfig, runIdOf } from '@murmuration/base';
 import { shardCount } from '@murmuration/delta';
 import type { ScoredDelta } from '@murmuration/parameters';
-import type { Execution, Testimony } from '@murmuration/protocol';
+import type { Execution } from '@murmuration/protocol';
 import { planBlock } from '../../../packages/parameters/src/execution.ts';
 import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
 import { applyBlock, expire, settleBlock } from '../../../packages/parameters/src/parameters.ts';
 import { shardAt } from '../../../packages/parameters/src/shards/sharded.ts';
 import { decodePiece, type Mean, pieceOf } from '../../../packages/parameters/src/shards/sparse.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
-import { nextState } from '../../../packages/protocol/src/ledger/next-state.ts';
-import { type LedgerState, weightContext } from '../../../packages/protocol/src/state.ts';
-import { executionOf } from '../../../packages/protocol/src/weights.ts';
+import { blockAt, decide, type Offer as HonestOffer, peerOf } from '../../lab/ledger.ts';
 import { announcementBytes } from './announcement.ts';
 import { bend, isLiar } from './liars.ts';
-import { peerOf, roundsOf, type TrainingPlan } from './plan.ts';
+import { roundsOf, type TrainingPlan } from './plan.ts';
 import { createScorer, type Scorer } from './scorer.ts';
-import { blockAt, type Trainee, type World } from './world.ts';
+import type { Trainee, World } from './world.ts';
 
 /** What a method has done after some inner steps of each peer. */
 export interface Standing {
@@ -104,16 +102,10 @@ export async function trainAlone(world: World, observe: Observe): Promise<void> 
   }
 }
 
-/** A delta that is neither in a block nor too old. */
-export interface Offer<Author = Trainee> {
-  readonly trainee: Author;
-  readonly delta: EncodedDelta;
-  /** Counts its author's deltas from 0. */
-  readonly sequence: number;
+export interface Offer extends HonestOffer {
+  readonly trainee: Trainee;
   /** What a liar made before it lied. */
   readonly honest?: EncodedDelta;
-  /** What its author says beside it, where the run is open to strangers. */
-  readonly testimony?: Testimony;
 }
 
 /** Whether an offer reaches the block of a height. */
@@ -130,29 +122,6 @@ function createFate({ disturbance, seed }: TrainingPlan): (offer: Offer, height:
   }
 }
 
-/** The execution of the block of a height, as every voter computes it, and the ledger's state after it. */
-export function decide(
-  run: RunConfig,
-  state: LedgerState,
-  offers: readonly Offer<Pick<Trainee, 'index'>>[],
-  height: number,
-): { readonly execution: Execution; readonly state: LedgerState } {
-  const contributions = offers.map(({ trainee, delta, sequence, testimony }) => ({
-    ...delta,
-    ...(testimony && { testimony }),
-    cid: delta.blob,
-    author: peerOf(trainee.index),
-    sequence,
-    blobBytes: delta.bytes.length,
-    testimony,
-  }));
-  contributions.sort((a, b) => (a.cid < b.cid ? -1 : 1));
-  return {
-    execution: executionOf(weightContext(run, state), blockAt(height - 1), height, contributions),
-    state: nextState(run, state, height, contributions, []),
-  };
-}
-
 /** The same mean, which the peers then need not compute one by one. */
 function computed(mean: Mean, length: number): Mean {
   const delta = allOf(shardCount(length)).map((index) => {
@@ -163,7 +132,7 @@ function computed(mean: Mean, length: number): Mean {
   return { inputs: [{ delta, clip: 1, weight: 1 }], kappa: 0 };
 }
 
-/** Makes the block of an execution, and brings every peer there. */
+/** Makes the block of an execution, and brings every peer there. Unlike `apply`, it lets a liar continue from its honest delta. */
 export function makeBlock(
   world: World,
   trainees: readonly Trainee[],
@@ -270,7 +239,7 @@ export async function trainOurs(world: World, observe: Observe): Promise<void> {
       await trainee.train(before, round);
       const { counters, index } = trainee;
       if (counters.stepsSinceEncode >= pace.due) {
-        const delta = trainee.encode();
+        const delta = await trainee.encode();
         const scores = scorers[index]?.take() ?? null;
         const testimony = { text: world.texts[index] as number, scores, results: null };
         made.push({ trainee, delta, sequence: sequences[index] as number, testimony });

@@ -1,14 +1,6 @@
 /** What one training of the benchmark is: a method and everything that decides its result. */
 import { createHash } from 'node:crypto';
-import {
-  exampleRun,
-  formatFor,
-  nameBlob,
-  type PeerId,
-  parseRunConfig,
-  peerIdOf,
-  type RunConfig,
-} from '@murmuration/base';
+import { exampleRun, formatFor, nameBlob, parseRunConfig, type RunConfig } from '@murmuration/base';
 import {
   gpt,
   initializeParameters,
@@ -20,6 +12,7 @@ import { pathModel } from '@murmuration/peer';
 import { sharedOf } from '@murmuration/training';
 import type { AttackName } from '../../../packages/simulator/src/attacks/attacks.ts';
 import { momentCount } from '../../../packages/training/src/optimizers/factored-moments.ts';
+import { peerOf } from '../../lab/ledger.ts';
 
 /** `alone` is each peer by itself, its loss the mean over the peers. The last two need `partShare`. */
 export type Method = 'data-parallel' | 'diloco' | 'ours' | 'alone' | 'trunk-and-parts' | 'frozen-trunk';
@@ -114,9 +107,6 @@ export function nameOf(plan: TrainingPlan): string {
 }
 
 const foundersMax = 64;
-
-/** A peer of the benchmark by its number. */
-export const peerOf = (index: number): PeerId => peerIdOf(new Uint8Array(32).fill(index + 1));
 
 /** What all peers of a training begin with. */
 export interface Setting {

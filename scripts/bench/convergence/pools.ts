@@ -1,8 +1,9 @@
 /** Members that merge the deltas of their volunteers. Without volunteers it is the flat mean. */
 import { handOver, type PooledDelta } from '@murmuration/parameters/internal';
 import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
-import { decide, makeBlock, modelsOf, type Observe, type Offer } from './methods.ts';
-import { type Crowd, peerOf, roundsOf } from './plan.ts';
+import { decide, peerOf } from '../../lab/ledger.ts';
+import { makeBlock, modelsOf, type Observe, type Offer } from './methods.ts';
+import { type Crowd, roundsOf } from './plan.ts';
 import type { Trainee, World } from './world.ts';
 
 /** Each pool gets a mix of the volunteers' languages. */
@@ -30,7 +31,7 @@ export async function trainInPools(world: World, observe: Observe): Promise<void
       const phase = (round + host.index + Math.floor(index / plan.peers)) % period;
       if (phase === 0) await volunteer.train((period * plan.roundSteps) / slowness, round);
       if (phase < period - 1 || volunteer.counters.stepsSinceEncode === 0) continue;
-      const delta = volunteer.encode();
+      const delta = await volunteer.encode();
       handOver(volunteer.head, delta.blob);
       pool.push({ ...delta, author: peerOf(index), isInvited: areInvited });
     }
@@ -46,7 +47,7 @@ export async function trainInPools(world: World, observe: Observe): Promise<void
     for (const trainee of members) {
       await trainee.train(plan.roundSteps, round);
       const pool = await poolOf(trainee, round);
-      const delta = trainee.encode(pool);
+      const delta = await trainee.encode(pool);
       offers.push({
         trainee,
         delta,

@@ -2,12 +2,8 @@
 import type { Cid } from '@murmuration/base';
 import type { ScoredDelta } from '@murmuration/parameters';
 import type { Execution, Scores } from '@murmuration/protocol';
-import type { RunData } from '../../../packages/datasets/src/batches/samples.ts';
-import { DeltaScores as EngineScores } from '../../../packages/evaluator/src/delta-scores.ts';
-import { gradientsOfLearner } from '../../../packages/evaluator/src/held-out-gradient.ts';
 import { DeltaScores } from '../../../packages/peer/src/session/delta-scores.ts';
-import { createSchedule } from '../../../packages/training/src/schedule/schedule.ts';
-import { peerOf } from './plan.ts';
+import { peerOf } from '../../lab/ledger.ts';
 import type { Trainee, World } from './world.ts';
 
 export interface Scorer {
@@ -19,14 +15,10 @@ export interface Scorer {
 
 /** `lie` is what a liar says in place of the effects that it measured. */
 export function createScorer(
-  { data, reader, setting: { run } }: World,
-  { index, head, learner, counters }: Trainee,
+  { reader, setting: { run } }: World,
+  { index, engine }: Trainee,
   lie?: (deltas: readonly ScoredDelta[]) => number[],
 ): Scorer {
-  const schedule = createSchedule();
-  const { inputs, gradient } = learner;
-  const gradients = gradient && gradientsOfLearner({ inputs, gradient }, head);
-  const engine = new EngineScores({ gradients, data: data[index] as RunData, reader, schedule });
   let blobs: ReadonlyMap<Cid, Uint8Array> = new Map();
   let said: Scores | null = null;
   const peer = new DeltaScores(
@@ -34,7 +26,7 @@ export function createScorer(
     {
       engine: {
         async scoreDeltas(deltas, bytes) {
-          const effects = await engine.score(deltas, bytes, counters.microBatches);
+          const effects = await engine.scoreDeltas(deltas, bytes);
           return lie ? lie(deltas) : effects;
         },
       },

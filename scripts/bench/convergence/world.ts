@@ -1,45 +1,23 @@
-/**
- * The peers of one training in one process: each has the production engine's model, samples, optimizer, inner steps and
- * head (θ, θ_local, residual, deltas on their way). Only processes, disks and the network between them are left out.
- */
+/** The texts of one training, and its peers: engines of the laboratory, whose state the methods may change. */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cid, cidOf, runDigest, runIdOf } from '@murmuration/base';
+import { runIdOf } from '@murmuration/base';
+import type { Inputs, RunData, SampleSource } from '@murmuration/datasets';
 import { sha256 } from '@murmuration/files';
+import { DeltaReader, type EncodedDelta } from '@murmuration/parameters';
 import type { PooledDelta } from '@murmuration/parameters/internal';
 import { byteTokenizer } from '@murmuration/tokenizer';
-import { type Inputs, sizeInputs } from '../../../packages/datasets/src/batches/inputs.ts';
-import type { RunData, SampleSource } from '../../../packages/datasets/src/batches/samples.ts';
+import { openRun, type TrainingState, type TrainingTrouble } from '@murmuration/training';
 import { readTextData } from '../../../packages/datasets/src/batches/text/text-samples.ts';
+import type { ServedEngine } from '../../../packages/engine/src/child/child-engine.ts';
 import { createEvaluation } from '../../../packages/evaluator/src/evaluation.ts';
-import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
-import { createHead } from '../../../packages/parameters/src/create-head.ts';
-import { DeltaReader } from '../../../packages/parameters/src/delta-reader.ts';
-import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
-import type { EncodedDelta, TrainingHead } from '../../../packages/parameters/src/parameters.ts';
-import { openFrozenWeights } from '../../../packages/training/src/graph/frozen-weights.ts';
-import {
-  createForwardProgram,
-  createTrainingProgram,
-  type TrainingProgram,
-} from '../../../packages/training/src/graph/program.ts';
-import { type RunModel, readRunModel } from '../../../packages/training/src/graph/run-model.ts';
-import { createOptimizer, type Optimizer } from '../../../packages/training/src/optimizers/optimizer.ts';
-import { TimeCount } from '../../../packages/training/src/schedule/time-use.ts';
-import {
-  type CommonMoments,
-  createCommonMoments,
-} from '../../../packages/training/src/steps/common-moments.ts';
-import { createHostLearner, type Learner } from '../../../packages/training/src/steps/learner.ts';
-import { createTraining } from '../../../packages/training/src/steps/training.ts';
-import {
-  freshCounters,
-  type TrainingCounters,
-} from '../../../packages/training/src/steps/training-context.ts';
-import type { TrainingTrouble } from '../../../packages/training/src/trouble.ts';
-import { peerOf, type Setting, settingOf, type TrainingPlan } from './plan.ts';
+import type { TrainingHead } from '../../../packages/parameters/src/parameters.ts';
+import { createForwardProgram } from '../../../packages/training/src/graph/program.ts';
+import { encode, startEngine } from '../../lab/engine.ts';
+import { peerOf } from '../../lab/ledger.ts';
+import { type Setting, settingOf, type TrainingPlan } from './plan.ts';
 
 const splitSeed = 'split';
 const threads = 1;
@@ -47,17 +25,14 @@ const threads = 1;
 const evaluationBatch = 32;
 
 /** A peer of a training. */
-export interface Trainee {
+export interface Trainee extends TrainingState {
   readonly index: number;
   readonly head: TrainingHead<Float32Array>;
-  readonly optimizer: Optimizer;
-  readonly learner: Learner;
-  readonly counters: TrainingCounters;
-  readonly moments: CommonMoments | undefined;
+  readonly engine: ServedEngine;
   /** Inner steps at a round's learning rate. */
   train(steps: number, round: number): Promise<void>;
   /** Sends a delta of what was trained since the last one. */
-  encode(pool?: readonly PooledDelta[]): EncodedDelta;
+  encode(pool?: readonly PooledDelta[]): Promise<EncodedDelta>;
 }
 
 export interface World {
@@ -81,10 +56,6 @@ export interface World {
   readonly texts: readonly number[];
 }
 
-/** Blocks have made-up names. */
-export const blockAt = (height: number): Cid =>
-  cidOf(new TextEncoder().encode(`block ${height}`), 'dag-cbor');
-
 function inTurn(sources: readonly SampleSource[], change?: (samples: Inputs) => void): SampleSource {
   let position = 0;
   return {
@@ -96,91 +67,6 @@ function inTurn(sources: readonly SampleSource[], change?: (samples: Inputs) => 
       change?.(inputs);
       position++;
     },
-  };
-}
-
-/** Peers take turns with one session: hundreds would not fit into the processor's cache. */
-async function createTraineeOf(
-  { plan, setting, reader }: Pick<World, 'plan' | 'setting' | 'reader'>,
-  runModel: RunModel,
-  data: readonly RunData[],
-) {
-  const { run, theta } = setting;
-  const { declarations, layout, inputs, kept } = runModel;
-  const sizes = sizeInputs(inputs, run.batch, data[0]?.sampleShapes ?? {});
-  const digest = runDigest(runIdOf(run));
-  const shared = { parameters: theta.slice(), gradient: new Float32Array(theta.length) };
-  const session = await createTrainingProgram({
-    runModel,
-    frozen: openFrozenWeights(runModel.model),
-    sizes,
-    noiseSeed: 'noise',
-    checkpointActivations: false,
-    threads,
-    provider: 'cpu',
-    ...shared,
-  });
-  return async (
-    index: number,
-    languages: readonly number[],
-    change?: (samples: Inputs) => void,
-  ): Promise<Trainee> => {
-    const optimizer = createOptimizer({ declarations, layout, inner: run.inner, threads });
-    const { parameters, gradient } = optimizer;
-    const program: TrainingProgram = {
-      inputs: session.inputs,
-      async run(counter) {
-        shared.parameters.set(parameters);
-        const loss = await session.run(counter);
-        gradient.set(shared.gradient);
-        return loss;
-      },
-    };
-    const source = inTurn(
-      languages.flatMap(
-        (language) =>
-          data[language]?.source({ seed: `${plan.seed}/${plan.crowd ? index : language}`, position: 0 }) ??
-          [],
-      ),
-      change,
-    );
-    const counters = freshCounters();
-    const learner = createHostLearner(program, optimizer);
-    const time = new TimeCount(() => performance.now());
-    const training = createTraining({
-      run,
-      learner,
-      source,
-      counters,
-      report: () => undefined,
-      tell: refuse,
-      reset: () => undefined,
-      timeUse: () => time.read(),
-    });
-    const head = createHead(theta.slice(), parameters, blockAt(0), errorFeedbackOf(run));
-    const moments = createCommonMoments(run, optimizer, runModel.moments);
-    return {
-      index,
-      head,
-      optimizer,
-      learner,
-      counters,
-      moments,
-      async train(steps, round) {
-        const job = training.plan({ steps, round });
-        while (!(await job.slice()));
-      },
-      encode: (pool) =>
-        encodeTrained(head, counters, reader, {
-          run,
-          runDigest: digest,
-          self: peerOf(index),
-          kept,
-          k: plan.k,
-          pool,
-          moments,
-        }),
-    };
   };
 }
 
@@ -217,9 +103,15 @@ export async function createWorld(
   heldOutBytes: number,
 ): Promise<World> {
   const setting = settingOf(plan);
-  const { run, graph } = setting;
-  const runModel = readRunModel(graph, run);
-  const reader = new DeltaReader({ run, runId: runIdOf(run) }, { hash: sha256, random: Math.random });
+  const { run, graph, theta } = setting;
+  const directory = temporaryFolder();
+  const weights = { initial: join(directory, 'initial') };
+  writeFileSync(weights.initial, theta);
+  // Generative replay would bypass `fill`, in which liars change their samples.
+  const set = { 'tags.share': 0, 'tags.replayShare': 0 };
+  const init = { run, runId: runIdOf(run), set, graph, weights, threads, niceness: 0 };
+  const opened = await openRun({ ...init, self: peerOf(0), directory, data: [] }, refuse);
+  const reader = new DeltaReader(init, { hash: sha256, random: Math.random });
   const read = (path: string): Promise<RunData> =>
     readTextData({
       ...{ paths: [path], splitSeed, context: plan.context, batch: plan.batch },
@@ -232,12 +124,8 @@ export async function createWorld(
       return bytes > 0 ? read(beginningOf(texts[index] as string, bytes)) : whole;
     }),
   );
-  const program = await createForwardProgram({
-    runModel,
-    frozen: openFrozenWeights(runModel.model),
-    threads,
-    output: 'loss',
-  });
+  const { runModel, frozen } = opened;
+  const program = await createForwardProgram({ runModel, frozen, threads, output: 'loss' });
   const request = {
     data: undefined,
     part: 'held-out',
@@ -255,7 +143,32 @@ export async function createWorld(
     reader,
     data,
     texts: training.map(({ report }) => 2 ** Math.floor(Math.log2(report?.tokens ?? 1))),
-    createTrainee: await createTraineeOf({ plan, setting, reader }, runModel, training),
+    async createTrainee(index, languages, change) {
+      const sources = languages.flatMap(
+        (language) =>
+          training[language]?.source({
+            seed: `${plan.seed}/${plan.crowd ? index : language}`,
+            position: 0,
+          }) ?? [],
+      );
+      const own = { ...(data[languages[0] ?? 0] as RunData), source: () => inTurn(sources, change) };
+      const paths = languages.flatMap((language) => texts[language] ?? []);
+      const { engine } = await startEngine(
+        { ...init, self: peerOf(index), directory: temporaryFolder(), data: paths },
+        { opened: { ...opened, data: own }, reader, tell: refuse },
+      );
+      const state = engine.trainingState();
+      return {
+        ...state,
+        head: state.head as Trainee['head'],
+        index,
+        engine,
+        async train(steps, round) {
+          if (steps > 0) await engine.train({ steps, round });
+        },
+        encode: (pool) => encode(engine, pool),
+      };
+    },
     async lossesOf(parameters) {
       const losses: number[] = [];
       for (const batches of heldOut) {

@@ -3,7 +3,7 @@ import { type CreatedRun, createRun } from '@murmuration/peer';
 import { modelFromFile } from '@murmuration/run';
 import { adapterDeltas, adapterOptimizer, adapterOptions } from '@murmuration/run/internal';
 import { fetchHubModel } from '../../fetch-hub-model.ts';
-import { peerOf } from '../convergence/plan.ts';
+import { peerOf } from '../../lab/ledger.ts';
 
 export async function createAdapterRun(plan: {
   readonly peers: number;

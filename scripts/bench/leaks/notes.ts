@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { type CreatedRun, createRun } from '@murmuration/peer';
 import { demoRun } from '../../../packages/cli/src/demo/found-run.ts';
-import { peerOf } from '../convergence/plan.ts';
+import { peerOf } from '../../lab/ledger.ts';
 import { readDefinitions } from './definitions.ts';
 import { findMembers } from './find-members.ts';
 import type { Finding, SettingInit } from './finding.ts';

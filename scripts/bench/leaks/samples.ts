@@ -8,7 +8,7 @@ import { makeVocabulary } from '@murmuration/run';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { model } from '../../../packages/cli/src/demo/defaults.ts';
 import { demoRun } from '../../../packages/cli/src/demo/found-run.ts';
-import { peerOf } from '../convergence/plan.ts';
+import { peerOf } from '../../lab/ledger.ts';
 import { readDefinitions } from './definitions.ts';
 import type { Finding, SettingInit } from './finding.ts';
 import { type ReadSent, replay } from './observed.ts';

@@ -8,9 +8,7 @@ import type { CreatedRun } from '@murmuration/peer';
 import type { TrainProgress } from '@murmuration/training';
 import { runFiles } from '../../../packages/peer/src/session/run-files.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
-import { decide } from '../convergence/methods.ts';
-import { peerOf } from '../convergence/plan.ts';
-import { blockAt } from '../convergence/world.ts';
+import { blockAt, decide, peerOf } from '../../lab/ledger.ts';
 import type { Observed, ObservedRound } from './observed.ts';
 
 export interface Team {

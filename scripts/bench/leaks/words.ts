@@ -4,7 +4,7 @@ import { createRun, textModel } from '@murmuration/peer';
 import { makeVocabulary } from '@murmuration/run';
 import { model } from '../../../packages/cli/src/demo/defaults.ts';
 import { demoRun } from '../../../packages/cli/src/demo/found-run.ts';
-import { peerOf } from '../convergence/plan.ts';
+import { peerOf } from '../../lab/ledger.ts';
 import { auc } from './auc.ts';
 import { readDefinitions } from './definitions.ts';
 import type { Finding, SettingInit } from './finding.ts';

@@ -5,7 +5,7 @@ import { removeTree } from '@murmuration/files';
 import { createRun } from '@murmuration/peer';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { demoRun } from '../../../packages/cli/src/demo/found-run.ts';
-import { peerOf } from '../convergence/plan.ts';
+import { peerOf } from '../../lab/ledger.ts';
 import { keepDefault, resultsFolder } from '../kept-results.ts';
 import { trainTogether } from '../leaks/train-together.ts';
 import { base } from './defaults.ts';

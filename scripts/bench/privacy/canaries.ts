@@ -5,7 +5,7 @@ import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, int, type ParameterDeclaration, parametersKey } from '@murmuration/onnx';
 import { type CreatedRun, createRun } from '@murmuration/peer';
 import type { Guarantee } from '@murmuration/privacy';
-import { peerOf } from '../convergence/plan.ts';
+import { peerOf } from '../../lab/ledger.ts';
 import { firstState, type Observed, replay } from '../leaks/observed.ts';
 import { trainTogether } from '../leaks/train-together.ts';
 import { epsilonLowerBound, type Guesses } from './audit-bound.ts';

@@ -6,7 +6,7 @@ import type { Guarantee } from '@murmuration/privacy';
 import { modelFromFile } from '@murmuration/run';
 import { adapterDeltas } from '@murmuration/run/internal';
 import { demoRun } from '../../../packages/cli/src/demo/found-run.ts';
-import { peerOf } from '../convergence/plan.ts';
+import { peerOf } from '../../lab/ledger.ts';
 import { writeRecords } from '../leaks/records.ts';
 import { trainTogether } from '../leaks/train-together.ts';
 import { median } from '../median.ts';

@@ -15,7 +15,7 @@ import { createChildEngine } from '../../../packages/engine/src/child/create-chi
 import { runFiles } from '../../../packages/peer/src/session/run-files.ts';
 import { checkedRequest, type TrainRequest } from '../../../packages/run/src/create/request.ts';
 import { planNewRun } from '../../../packages/run/src/train/plan.ts';
-import { blockAt } from '../convergence/world.ts';
+import { blockAt } from '../../lab/ledger.ts';
 
 export interface SiteStudy {
   /** One for each site. */

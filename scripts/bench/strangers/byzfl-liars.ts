@@ -20,8 +20,7 @@ import {
 import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
 import type { LedgerState } from '../../../packages/protocol/src/state.ts';
 import { type AttackName, attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
-import { decide } from '../convergence/methods.ts';
-import { peerOf } from '../convergence/plan.ts';
+import { decide, peerOf } from '../../lab/ledger.ts';
 
 /** The attacks of ByzFL's table. */
 export const lies = ['sign-flip', 'inner-product', 'alie'] as const satisfies readonly AttackName[];

@@ -17,8 +17,7 @@ import { TimeCount } from '../../../packages/training/src/schedule/time-use.ts';
 import { createHostLearner } from '../../../packages/training/src/steps/learner.ts';
 import { createTraining } from '../../../packages/training/src/steps/training.ts';
 import { freshCounters } from '../../../packages/training/src/steps/training-context.ts';
-import { peerOf } from '../convergence/plan.ts';
-import { blockAt } from '../convergence/world.ts';
+import { blockAt, peerOf } from '../../lab/ledger.ts';
 import type { Pictures } from './byzfl-images.ts';
 import { classes, pictureSize } from './byzfl-network.ts';
 

@@ -14,9 +14,7 @@ import { initializeParameters, parametersOf, writeModel } from '@murmuration/onn
 import { planBlock } from '../../../packages/parameters/src/execution.ts';
 import { applyBlock, settleBlock } from '../../../packages/parameters/src/parameters.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
-import { decide } from '../convergence/methods.ts';
-import { peerOf } from '../convergence/plan.ts';
-import { blockAt } from '../convergence/world.ts';
+import { blockAt, decide, peerOf } from '../../lab/ledger.ts';
 import { type Pictures, readPictures, splitPictures } from './byzfl-images.ts';
 import { createLiars, type Lie, lies, type Offered } from './byzfl-liars.ts';
 import { byzflNetwork } from './byzfl-network.ts';

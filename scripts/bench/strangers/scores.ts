@@ -22,8 +22,9 @@ import type { EncodedDelta } from '../../../packages/parameters/src/parameters.t
 import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
 import type { Standing } from '../../../packages/protocol/src/ledger/standings.ts';
 import { attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
-import { decide, makeBlock, type Offer } from '../convergence/methods.ts';
-import { peerOf, roundsOf, type TrainingPlan } from '../convergence/plan.ts';
+import { decide, peerOf } from '../../lab/ledger.ts';
+import { makeBlock, type Offer } from '../convergence/methods.ts';
+import { roundsOf, type TrainingPlan } from '../convergence/plan.ts';
 import { shortened, type Trainings } from '../convergence/results.ts';
 import { createScorer, type Scorer } from '../convergence/scorer.ts';
 import { createWorld, type World } from '../convergence/world.ts';
@@ -214,7 +215,7 @@ export async function playCast(
       const { index } = trainee;
       const plays = partOf(peerOf(index));
       if (trains(plays)) await trainee.train(plan.roundSteps, round);
-      const delta = trains(plays) ? trainee.encode() : ride(index, plays, offers);
+      const delta = trains(plays) ? await trainee.encode() : ride(index, plays, offers);
       const testimony = { text: 1, scores: scorers.get(index)?.take() ?? null, results: null };
       offers.push({ trainee, delta, sequence: round, testimony });
       blobs.set(delta.blob, delta.bytes);

@@ -73,6 +73,8 @@ export type ServedCalls = {
 export interface ServedEngine extends ServedCalls {
   /** Called right before each call. */
   prepare(call: Work): Promise<void> | undefined;
+  /** For experiments in the same process, such as another rule to merge. */
+  trainingState(): TrainingState;
   isCheckpointDue(): boolean;
   /** A failure is thrown by the next `encode` or `settle`. */
   saveIfDue(): void;
@@ -279,6 +281,7 @@ export function serveEngine(parts: Parts): ServedEngine {
         await parts.trainer?.close((bytes) => onProgress({ bytes }));
       }
     },
+    trainingState: required,
     isCheckpointDue,
     saveIfDue() {
       if (isCheckpointDue()) void required().saver.saveInBackground();

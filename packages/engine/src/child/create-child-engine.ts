@@ -26,6 +26,7 @@ interface ChildComponents {
   readonly schedule: Schedule;
   /** In place of `openRun`, so that the engines of one process can share their frozen weights. */
   readonly opened?: OpenedRun;
+  readonly reader?: DeltaReader;
   readonly randomness?: PrivateRandomness | undefined;
   /** The clock of generative replay's time budget, in milliseconds. */
   now?(): number;
@@ -61,7 +62,8 @@ export async function createChildEngine(
     schedule,
     report,
     tell,
-    reader: new DeltaReader({ run, runId, averages }, { hash: sha256, random: Math.random }),
+    reader:
+      components.reader ?? new DeltaReader({ run, runId, averages }, { hash: sha256, random: Math.random }),
     checkpoints: filesOf('checkpoint'),
     lastDeltas: filesOf('last-delta'),
     onCheckpoint,
