@@ -32,7 +32,7 @@ export function tokenizerOf(text: string) {
 export async function writeTinyChatModel(
   folder: string,
   text: string,
-  { width = 64, layers = 2 } = {},
+  { width = 64, layers = 2, context = 64 } = {},
 ): Promise<void> {
   const tokenizer = tokenizerOf(text);
   const random = createRandom('tiny');
@@ -61,7 +61,7 @@ export async function writeTinyChatModel(
     intermediate_size: width,
     num_hidden_layers: layers,
     num_attention_heads: 4,
-    max_position_embeddings: 64,
+    max_position_embeddings: context,
     tie_word_embeddings: false,
   };
   mkdirSync(folder, { recursive: true });

@@ -8,6 +8,8 @@ import type { Measure, MeasureName } from './measures.ts';
 export interface JobSource {
   /** The folder of the task data, or the path of each peer. */
   readonly paths: readonly string[];
+  /** For the job `files`: one path for all peers, or one for each. */
+  readonly test?: readonly string[] | undefined;
   readonly model?: string | undefined;
   readonly peers?: number | undefined;
   readonly isTuning: boolean;
@@ -28,8 +30,10 @@ export interface Job {
   readonly request: Partial<TrainRequest>;
   /** The name of the score, with its direction. */
   readonly metric: string;
-  /** Test data, canaries and members. Without them, the score is the loss on a peer's validation split. */
+  /** Test data, canaries and members. */
   readonly records?: Records;
+  /** Without records, a peer's score is the loss on its path here. A validation split would differ between arms. */
+  readonly test?: readonly string[];
   readonly adapt?: Adapt;
   /** In place of the usual ones. */
   readonly measures?: Partial<Record<MeasureName, Measure>>;

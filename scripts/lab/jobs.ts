@@ -16,8 +16,8 @@ const metrics = {
 export const jobOfRecords =
   (draw: (source: Source) => Records, request: Job['request']): MakeJob =>
   ({ paths: [folder = '', ...others], model = usualModel, ...source }, { scratch }) => {
-    if (others.length > 0)
-      throw new Error('This job takes one folder. For a path per peer, use the job "files".');
+    if (others.length > 0 || source.test)
+      throw new Error('This job takes one folder. For your own data, use the job "files".');
     const records = draw({ ...source, folder });
     return {
       data: writeFiles(records, scratch).map((file) => [file]),
@@ -27,13 +27,18 @@ export const jobOfRecords =
     };
   };
 
-const files: MakeJob = ({ paths, model, peers = paths.length }) => {
+const files: MakeJob = ({ paths, test = [], model, peers = paths.length }) => {
+  if (test.length !== 1 && test.length !== paths.length)
+    throw new Error(
+      'The job "files" needs test data that no peer trains on. Pass --test PATH once, or once for each peer.',
+    );
   if (peers > paths.length)
     throw new Error(`There are ${paths.length} paths for ${peers} peers. Pass one for each.`);
   return {
     data: paths.slice(0, peers).map((path) => [path]),
     request: model ? { model } : {},
-    metric: 'validation loss; lower is better',
+    test: paths.map((_, peer) => test[peer % test.length] as string),
+    metric: 'test loss; lower is better',
   };
 };
 

@@ -1,4 +1,5 @@
 /** What is measured of a trained model. A measure that does not apply to a job returns no figure. */
+import { textSettingsOf } from '@murmuration/base';
 import type { Example } from '../bench/confidential/canaries.ts';
 import { extract, onePrefix } from '../bench/confidential/extraction.ts';
 import { accuracy, bitsPerByte, measures as ofBenchmark } from '../bench/confidential/measures.ts';
@@ -21,19 +22,20 @@ export interface Subject {
 export type Measure = (subject: Subject) => Promise<Figures | undefined>;
 export type MeasureName = 'task' | 'kept' | 'canaries' | 'membership' | 'general' | 'attacks';
 
-/** Of a peer's validation split. */
+/** Of a peer's test data. */
 const scoredBytesMax = 32_000;
 
 const examplesOf = ({ job, owners }: Subject): Example[] =>
   owners.flatMap((owner) => job.records?.peers[owner] ?? []);
 
 async function scoreOf(
-  { job: { records, data }, trained: { peers }, model }: Subject,
+  { job: { records, test = [] }, trained: { peers }, model }: Subject,
   owner: number,
 ): Promise<number | undefined> {
   if (!records) {
-    const { engine } = (peers.find(({ index }) => index === owner) ?? peers[0]).own;
-    return (await engine.evaluate({ data: data[owner] ?? [], part: 'held-out', bytesMax: scoredBytesMax }))
+    const { engine, init } = peers[0].own;
+    const data = test.slice(owner, owner + 1);
+    return (await engine.evaluate({ ...textSettingsOf(init), data, part: 'all', bytesMax: scoredBytesMax }))
       .loss;
   }
   const examples = records.test[records.groups[owner] as string] ?? [];

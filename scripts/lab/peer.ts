@@ -117,16 +117,16 @@ export class LabPeer {
     await this.#ownText?.settled(execution.height, false);
   }
 
-  /** Of the shared model on this peer's validation split, or on a file. Nothing if there is too little for that. */
-  loss(bytesMax: number, set?: string): Promise<MeasuredLoss | undefined> {
-    return measureLoss(this.#engine, { config: this.#config, set, bytesMax }).catch(
+  /** Of the shared model on this peer's validation split, if it has one. */
+  #loss(bytesMax: number): Promise<MeasuredLoss | undefined> {
+    return measureLoss(this.#engine, { config: this.#config, set: undefined, bytesMax }).catch(
       unless('too-little-text'),
     );
   }
 
   async #validate(stopping: Stopping): Promise<void> {
     const rows = stopping.validationRows;
-    const measured = await this.loss(rows ? rows * ((await this.loss(1))?.bytes ?? 1) : validationBytesMax);
+    const measured = await this.#loss(rows ? rows * ((await this.#loss(1))?.bytes ?? 1) : validationBytesMax);
     if (measured) stopping.noteLoss(measured.loss, measured.report?.recall);
     else this.#validates = false;
   }

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { cidOf, type RunConfig } from '@murmuration/base';
 import { readVector } from '@murmuration/files';
 import { type PeerConfig, parsePeerConfig } from '@murmuration/peer';
+import { checkCombination, checkMemorize } from '@murmuration/peer/internal';
+import { overridesIn, withoutUnset } from '@murmuration/recipe';
 import type { TrainRequest } from '@murmuration/run';
 import { hashBytes, openStore } from '@murmuration/store';
 import type { TrainingTrouble } from '@murmuration/training';
@@ -19,12 +21,20 @@ import { LabPeer } from './peer.ts';
 /** From a round until before another. */
 export type Span = readonly [from: number, until: number];
 
+export type Options = Partial<TrainRequest>;
+
+export const merged = (before: Options = {}, after: Options = {}): Options => ({
+  ...before,
+  ...after,
+  ...(after.set && { set: { ...before.set, ...after.set } }),
+});
+
 export interface Member {
   /** Decides its id, and so the order of its samples. */
   readonly index: number;
   readonly data: readonly string[];
   /** Its owner's options, beside those of the founder's request. */
-  readonly options?: Partial<TrainRequest> | undefined;
+  readonly options?: Options | undefined;
   /** Always, unless given. */
   readonly online?: readonly Span[] | undefined;
 }
@@ -51,29 +61,51 @@ export interface Trained {
   readonly events: readonly string[];
 }
 
-export const configOf = (request: TrainRequest): PeerConfig =>
-  parsePeerConfig({
-    directory: request.directory,
-    ...Object.fromEntries(Object.entries(request).filter(([key]) => !isSetting(key))),
+function configOf(request: TrainRequest, { data, options }: Member): PeerConfig {
+  const own = merged(request, options);
+  return parsePeerConfig({
+    ...Object.fromEntries(Object.entries(own).filter(([key]) => !isSetting(key))),
+    set: withoutUnset(overridesIn(own.set, 'peer', 'capped', 'owner')),
+    data,
   });
+}
 
-export async function planOf({ members: [founder], request }: Team): ReturnType<typeof planNewRun> {
+/** Overrides for the founder alone stay out of the run. */
+function planOf({ members: [founder], request, seed }: Team): ReturnType<typeof planNewRun> {
   const { data, options } = founder as Member;
-  return planNewRun(checkedRequest({ ...request, ...options, data: [...data] }), request.directory);
+  return planNewRun(
+    checkedRequest({ ...request, ...options, set: request.set, data: [...data], seed }),
+    request.directory,
+  );
+}
+
+/** Throws for options that the planner or a peer refuses. */
+export async function checkTeam(team: Team, warn: (warning: string) => void): Promise<void> {
+  for (const member of team.members)
+    for (const check of [checkCombination, checkMemorize]) check(configOf(team.request, member));
+  const onProgress: TrainRequest['onProgress'] = (progress) => {
+    if (progress.kind === 'notice' && progress.message.startsWith('Warning')) warn(progress.message);
+  };
+  await (await planOf({ ...team, request: { ...team.request, onProgress } })).preview();
 }
 
 async function openPeers(team: Team, tell: (trouble: TrainingTrouble) => void): Promise<Trained['peers']> {
   const { members, request, seed, adapt } = team;
   const { run: planned, classMap } = await (await planOf(team)).create();
-  const run: RunConfig = { ...planned, founders: members.slice(0, 1).map(({ index }) => peerOf(index)) };
-  // The real id is a hash of the settings, so it would give each arm other random numbers.
+  const run: RunConfig = {
+    ...planned,
+    seed: { value: seed, founder: peerOf(0) },
+    founders: members.slice(0, 1).map(({ index }) => peerOf(index)),
+  };
+  // The real id has a nonce, and would change the hashes by which deltas are sorted.
   const runId = cidOf(new TextEncoder().encode(`run ${seed}`), 'dag-cbor');
   const store = openStore({ directory: request.directory, readOnly: true });
   const peers: LabPeer[] = [];
   try {
     const graph = readFileSync(store.blobPath(run.model.graph) as string);
-    for (const { index, data, options } of members) {
-      const config = configOf({ ...request, ...options, ...(classMap && { classMap }), data: [...data] });
+    for (const member of members) {
+      const { index } = member;
+      const config = configOf({ ...request, ...(classMap && { classMap }) }, member);
       const init = engineInitOf({ run, runId, graph }, store, config);
       const directory = join(request.directory, `peer-${index}`);
       const privacy = init.privacy && { ...init.privacy, ledger: join(directory, 'ledger') };

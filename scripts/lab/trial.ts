@@ -5,7 +5,7 @@ import { mean } from '../bench/confidential/measures.ts';
 import type { Folders, Job } from './job.ts';
 import { type Figures, type MeasureName, measures } from './measures.ts';
 import { scorersOf } from './scorers.ts';
-import { type Member, type Team, type Trained, trainTeam } from './team.ts';
+import { type Member, merged, type Team, type Trained, trainTeam } from './team.ts';
 
 export const sides = ['together', 'alone', 'pooled'] as const;
 
@@ -38,6 +38,9 @@ function processorSeconds(): number {
 export function teamsOf(job: Job, trial: Trial, scratch: string): Team[] {
   const { seed, side = 'together', roundsMax } = trial;
   const all = job.data.map((data, index): Member => ({ index, data, ...trial.members?.[index] }));
+  const stray = Object.keys(trial.members ?? {}).find((index) => !(index in all));
+  if (stray)
+    throw new Error(`There is no peer ${stray}. Name one from 0 to ${all.length - 1}, or set peers=N.`);
   const runs = {
     together: [all],
     alone: all.map((member) => [member]),
@@ -48,7 +51,7 @@ export function teamsOf(job: Job, trial: Trial, scratch: string): Team[] {
     seed,
     roundsMax,
     adapt: job.adapt,
-    request: { threads: 1, ...job.request, ...trial.request, directory: join(scratch, `run-${at}`) },
+    request: { threads: 1, ...merged(job.request, trial.request), directory: join(scratch, `run-${at}`) },
   }));
 }
 

@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { canaries } from '../../scripts/bench/confidential/canaries.ts';
+import { writeSyntheticData } from '../../scripts/bench/confidential/synthetic.ts';
+import { armsOf } from '../../scripts/lab/arms.ts';
+import { jobs } from '../../scripts/lab/jobs.ts';
+import { trainTeam } from '../../scripts/lab/team.ts';
+import { runTrial, teamsOf } from '../../scripts/lab/trial.ts';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { birdsIn, facts, folderOf } from './setting.ts';
+
+const foldersOf = (t: TestContext) => ({ scratch: folderOf(t), cache: folderOf(t) });
+const trialOf = (words: string) => ({ ...armsOf({ arm: [words] })[1].settings, seed: 1, measures: ['task'] });
+const run = (t: TestContext, job, words: string, change = {}) =>
+  runTrial(job, { ...trialOf(words), ...change }, foldersOf(t));
+const birds = async (t: TestContext, copies?: number) =>
+  jobs.files({ ...(await birdsIn(folderOf(t), copies)), peers: 2 });
+
+test('peers share their frozen weights, agree, and stop early; a latecomer resumes the run', async (t) => {
+  const job = await birds(t);
+  const train = (words: string) =>
+    trainTeam(
+      teamsOf(
+        job,
+        trialOf(`memorize=false replay.weight=0 stopping.stepsMin=0 roundsMax=500 ${words}`),
+        folderOf(t),
+      )[0],
+    );
+  const [alone, { peers, rounds }] = [await train('side=alone'), await train('1.online=1000-')];
+  assert.ok(alone.rounds > 3 && rounds > alone.rounds + 3 && rounds < 500, `${alone.rounds}, ${rounds}`);
+  const [first, second] = peers.map(({ own }) => own);
+  assert.equal(
+    second.engine.trainingState().counters.step,
+    (rounds - alone.rounds) * first.init.run.round.steps,
+  );
+  assert.equal(first.opened.frozen, second.opened.frozen);
+  assert.equal(first.engine.snapshot().tensors, second.engine.snapshot().tensors);
+});
+
+test('generative replay keeps what a departed peer taught, and repeats exactly', async (t) => {
+  const job = { ...(await birds(t, 1)), records: { metric: 'accuracy', test: facts, groups: [0, 1] } };
+  const words =
+    'memorize=true rounds=1000 roundsMax=56 steps=2 batch=8 replay=0.01 learningRate=0.004 1.online=0-32';
+  const [once, again] = [await run(t, job, words), await run(t, job, words)];
+  assert.deepEqual([once.events, once.stateRoots], [['generative-replay'], again.stateRoots]);
+  const untagged = await run(t, job, `${words} 1.tags.share=0`);
+  assert.deepEqual(untagged.events, []);
+  assert.ok(once.figures['score.1'] > untagged.figures['score.1'], JSON.stringify([once, untagged]));
+});
+
+test('DP-SGD repeats exactly with a fresh budget, and depends on its noise', async (t) => {
+  const job = await birds(t);
+  const train = (epsilon: number) =>
+    run(t, job, `privacy=epsilon=${epsilon} replay.weight=0 batch=8 accumulate=1 steps=1 rounds=2`);
+  const [once, again, noisier] = [await train(8), await train(8), await train(2)];
+  assert.deepEqual([once.stateRoots, once.figures.rounds], [again.stateRoots, 2]);
+  assert.notEqual(once.figures.score, noisier.figures.score);
+});
+
+test('a private guest stops when its budget is spent, and the founder continues', async (t) => {
+  const trial = trialOf(
+    'memorize=false replay.weight=0 roundsMax=4 1.privacy=epsilon=8 1.privacy.steps=2 1.privacy.lotSize=8',
+  );
+  const { peers, rounds } = await trainTeam(teamsOf(await birds(t), trial, folderOf(t))[0]);
+  assert.deepEqual([rounds, peers[1].own.engine.trainingState().counters.step], [4, 2]);
+});
+
+test('alone and pooled score every peer, on the same test data as together', async (t) => {
+  const job = await birds(t);
+  const words = 'memorize=false replay.weight=0 roundsMax=1 optimizer.learningRate=1e-12';
+  const { figures } = await run(t, job, words);
+  assert.notEqual(figures['score.0'], figures['score.1']);
+  for (const [side, runs] of Object.entries({ alone: 2, pooled: 1 })) {
+    const other = await run(t, job, `${words} side=${side}`);
+    assert.equal(other.stateRoots.length, runs);
+    for (const name of ['score.0', 'score.1'])
+      assert.ok(Math.abs(other.figures[name] - figures[name]) < 1e-5, `${side} ${name}`);
+  }
+});
+
+for (const name of ['skill', 'language'])
+  test(`${name} deals every canary to one of any number of peers, and scores each peer`, async (t) => {
+    const folder = folderOf(t);
+    writeSyntheticData(folder);
+    const model = join(folder, 'model');
+    const jobOf = (peers: number) =>
+      jobs[name]({ paths: [folder], model, peers, isTuning: true, isQuick: true }, foldersOf(t));
+    for (const count of [1, 3, 10]) {
+      const texts = jobOf(count).records.peers.map((own) => JSON.stringify(own));
+      assert.equal(texts.length, count);
+      for (const { secret } of canaries)
+        assert.equal(texts.filter((text) => text.includes(secret)).length, 1);
+    }
+    const job = jobOf(2);
+    await writeTinyChatModel(model, JSON.stringify(job.records), { width: 32, layers: 1, context: 512 });
+    const { figures } = await run(t, job, 'roundsMax=1 replay.weight=0', {
+      measures: ['task', 'canaries', 'membership'],
+    });
+    for (const figure of ['score.0', 'score.1', 'canaries', 'membershipAuc'])
+      assert.ok(figures[figure] >= 0, figure);
+  });
