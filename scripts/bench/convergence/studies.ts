@@ -135,27 +135,9 @@ const ablations: readonly Trial[] = [
     (gain) => ({ shift: { gain, decay: 2 * gain } }),
   ),
   ...variants(
-    ([bits, k]) => `${bits} bits, k ${k}`,
-    [[2, 37]] as const,
-    ([bits, k]) => ({ bits, k }),
-  ),
-  ...variants(
     (rate) => `rate ${rate}`,
     [4.5e-3, 1e-2],
     (learningRate) => ({ learningRate }),
-  ),
-  ...variants(
-    ([beta1, beta2]) => `β₁ ${beta1}, β₂ ${beta2}`,
-    [
-      [0.8, 0.999],
-      [0.9, 0.99],
-    ] as const,
-    ([beta1, beta2]) => ({ optimizer: adamw(1e-8, beta1, beta2) }),
-  ),
-  ...variants(
-    (decay) => `weight decay ${decay}`,
-    [0],
-    (weightDecay) => ({ weightDecay }),
   ),
   ...variants(
     (fragments) => `${fragments} fragments`,
