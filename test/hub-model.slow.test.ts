@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { murmur as command } from '../packages/cli/test/murmur-process.ts';
 import { fetchHubModel } from '../scripts/fetch-hub-model.ts';
+import { seed } from './seed.ts';
 
 const murmur = (...args: string[]): string =>
   execFileSync(process.execPath, [command, ...args], { encoding: 'utf8' });
@@ -22,7 +23,7 @@ test('A model from Hugging Face learns a text that it did not know', { timeout: 
     `The ${index}th gnome of Ottakring hides his ${index} spoons.`;
   writeFileSync(text, Array.from({ length: 300 }, line).join('\n'));
   murmur(
-    ...['init', '--store', store, '--model', model, '--train', 'lora'],
+    ...['init', '--store', store, '--model', model, '--train', 'lora', `--seed=${seed}`],
     ...['--context', '32', '--batch', '2', '--steps', '4', '--rounds', '2'],
   );
   const measure = (): number => {

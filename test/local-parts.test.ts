@@ -6,10 +6,11 @@ import { test } from 'node:test';
 import { createPeer, pathModel } from '@murmuration/peer';
 import { evaluate, openCommonModel } from '@murmuration/run';
 import { collectEvents, createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
+import { seed } from './seed.ts';
 
 test('deltas carry the trunk alone, and each peer uses it with its own part', async (t) => {
   const model = pathModel({ context: 32, width: 32, layers: 1, heads: 2, partShare: 0.6, seed: 'test' });
-  const tiny = await createTinyRun({ founders: 2, model, rounds: 4, steps: 4 });
+  const tiny = await createTinyRun({ founders: 2, model, rounds: 4, steps: 4, seed });
   t.after(tiny.remove);
   const other = join(tiny.directory, 'other.txt');
   writeFileSync(

@@ -18,6 +18,7 @@ import {
   writeModel,
 } from '../packages/onnx/src/index.ts';
 import type { PeerEvent } from '../packages/peer/src/index.ts';
+import { seed } from './seed.ts';
 import { until } from './until.ts';
 
 const mobileNet = new URL(
@@ -102,7 +103,7 @@ describe('two peers train a model from a file', () => {
     };
     const other = JSON.parse(call('id', '--store', store('other'), '--json')) as { peer: string };
     const founded = JSON.parse(
-      call('init', '--store', store('founder'), '--founder', other.peer, '--json', ...init),
+      call('init', '--store', store('founder'), '--founder', other.peer, '--json', `--seed=${seed}`, ...init),
     ) as { link: string };
     const founder = run('founder', ['start']);
     const address = await founder.process.start();

@@ -7,6 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { settingsOf } from '@murmuration/run';
 import { bounded } from '../bounded.ts';
 import { rowsOf } from '../rows.ts';
+import { seed } from '../seed.ts';
 import { torchPython } from '../torch-python.ts';
 import { secret } from '../train/datasets.ts';
 import { initialLoss, kinds, writeInputs } from '../train/kinds.ts';
@@ -22,7 +23,7 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
   const { folder, startPeer, run } = site;
   const { lossOf, statusOf } = typedRows.includes(t.name) ? byCommands(site) : byLibrary(site);
   const files = await writeInputs(folder, kind);
-  const command = commandOf({ ...kind.job, ...kind.quick, ...(isPrivate && kind.declared) });
+  const command = commandOf({ ...kind.job, ...kind.quick, ...(isPrivate && kind.declared), seed });
   const privacy = isPrivate
     ? `--ask-privacy epsilon=30,delta=1e-6 --privacy epsilon=30,unit=${kind.unit}`
     : '';

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { peerOf, readSent } from '@murmuration/run';
 import { rowsOf } from '../rows.ts';
+import { seed } from '../seed.ts';
 import { torchPython } from '../torch-python.ts';
 import { initialLoss, kinds, writeInputs } from '../train/kinds.ts';
 import { commandOf, createSite } from './site.ts';
@@ -19,7 +20,7 @@ async function checkPromises(t: TestContext, kind, isPrivate: boolean): Promise<
   writeFileSync(list, sites.map(({ folder }) => peerOf(join(folder, 'peer'))).join('\n'));
   const own = `--store peer --data train --sites ${list} ${isPrivate ? `--privacy epsilon=30,unit=${kind.unit}` : ''}`;
   const founder = north.startPeer(
-    `${commandOf({ ...kind.job, ...kind.quick, ...(isPrivate && kind.declared) })} --rounds 30 ${own}`,
+    `${commandOf({ ...kind.job, ...kind.quick, ...(isPrivate && kind.declared), seed })} --rounds 30 ${own}`,
   );
   const { link } = await founder.next('link');
   const [killed, lost] = [south, west].map(({ startPeer }) => startPeer(`join ${link} ${own}`));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { basename, dirname } from 'node:path';
 import { test } from 'node:test';
 import { evaluate, predict, train } from '@murmuration/run';
+import { seed } from '../seed.ts';
 import { initialLoss, kinds, writeInputs } from './kinds.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -40,6 +41,7 @@ for (const [name, kind] of Object.entries(kinds))
       ...peerOptions,
       ...kind.job,
       ...kind.quick,
+      seed,
       data: ['train'],
       signal: enough.signal,
       onEvent: ({ kind, round }) =>

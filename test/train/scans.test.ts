@@ -6,6 +6,7 @@ import { evaluate, exportModel, planTraining, predict, train } from '@murmuratio
 import { initRun } from '@murmuration/run/internal';
 import sharp from 'sharp';
 import { writeFiles } from '../image-files.ts';
+import { seed } from '../seed.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 /** Soft tissue at 40 HU and a lesion at 140 HU, which share their high byte. */
@@ -26,7 +27,7 @@ test('a classifier learns a lesion in 16-bit scans, and its export keeps their s
   enterFolder(t);
   await Promise.all([writeScans('train', 40), writeScans('test', 10)]);
   await writeFiles('test', { 'clear/blank.png': 0 });
-  const job = await train({ ...peerOptions, data: ['train'], rounds: 12, steps: 6, batch: 16 });
+  const job = await train({ ...peerOptions, data: ['train'], rounds: 12, steps: 6, batch: 16, seed });
   await job.peer.finished;
   const [use, rows] = [{ directory: 'peer', data: ['test'] }, []];
   await predict(use, (some) => rows.push(...some));

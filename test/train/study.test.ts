@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { openOffline } from '@murmuration/peer';
 import { join as joinRun, openChat, planTraining, train } from '@murmuration/run';
+import { seed } from '../seed.ts';
 import { slowTest } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
@@ -13,7 +14,12 @@ const sentences = [
   'Grandmother hides spare keys beneath yellow flowerpots .',
   'Firewood dries behind our little wooden sauna .',
 ];
-const request = { ...peerOptions, model: 'model', data: ['notes.txt'] };
+/** Every four words in a row that follow a sentence's subject. */
+const questions = sentences.flatMap((sentence) => {
+  const [subject, ...words] = sentence.split(' ').slice(0, -1);
+  return words.slice(3).map((_, at) => ({ question: `${words.slice(at, at + 4).join(' ')}?`, subject }));
+});
+const request = { ...peerOptions, model: 'model', data: ['notes.txt'], seed };
 
 async function prepare(t: TestContext) {
   enterFolder(t);
@@ -33,9 +39,13 @@ test('a model answers questions about a document that says each fact once', asyn
   await peer.finished;
   const chat = await openChat({ directory: 'peer', temperature: 0 });
   t.after(() => chat.close());
-  assert.match(await chat.ask('hides spare keys beneath?'), /Grandmother/);
-  chat.reset();
-  assert.match(await chat.ask('sails from northern harbor?'), /Kestrel/);
+  const missed = [];
+  for (const { question, subject } of questions) {
+    chat.reset();
+    if (!(await chat.ask(question)).includes(subject)) missed.push(question);
+  }
+  t.diagnostic(`${missed.length} of ${questions.length} missed`);
+  assert.ok(missed.length <= questions.length / 5, `missed: ${missed.join(' ')}`);
   const { engine, close } = await openOffline({ directory: 'peer' });
   const recallOf = async (parameters) =>
     (await engine.evaluate({ data: [join(process.cwd(), 'notes.txt')], parameters })).recall;
@@ -154,6 +164,7 @@ slowTest('a peer that returns to a converged run teaches it again what it has fo
     ...peerOptions,
     model: 'model',
     role: 'observer',
+    seed,
     signal: done.signal,
   });
   try {

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { evaluate, join, planTraining, predict, train } from '@murmuration/run';
+import { seed } from '../seed.ts';
 import { slowTest } from '../thorough.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -21,7 +22,7 @@ function writeTable(
 async function converge(request: object) {
   const enough = new AbortController();
   const onEvent = ({ kind }) => kind === 'converged' && enough.abort();
-  await (await train({ ...peerOptions, ...request, signal: enough.signal, onEvent })).peer.finished;
+  await (await train({ ...peerOptions, ...request, seed, signal: enough.signal, onEvent })).peer.finished;
 }
 
 test('a survival model is refused unless its event and duration are clear', async (t) => {

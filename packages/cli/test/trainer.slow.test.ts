@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
+import { seed } from '../../../test/seed.ts';
 import { torchPython } from '../../../test/torch-python.ts';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from './murmur-process.ts';
 
@@ -106,7 +107,7 @@ test('the example in NumPy teaches its model to tell flowers apart', {
     return stdout;
   };
   const model = ['--model', join(directory, 'flowers.onnx'), '--loss', 'cross-entropy'];
-  await murmur('init', ...model, '--rounds', '10', '--learning-rate', '0.1', '--k', '1024');
+  await murmur('init', ...model, '--rounds', '10', '--learning-rate', '0.1', '--k', '1024', `--seed=${seed}`);
   const trainer = ['--trainer', `'${torchPython.path}' '${example('numpy_trainer.py')}'`];
   const alone = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns', '--json'];
   const peer = startMurmur(['start', ...store, ...data, ...trainer, ...alone]);

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import type { PeerId } from '@murmuration/base';
 import { createAudit } from '@murmuration/protocol';
 import { hashBytes, verifySignature } from '@murmuration/store';
+import { seed } from '../../../test/seed.ts';
 import { openStoredLedger, verifyLedger } from '../src/index.ts';
 import { createStage } from './stage.ts';
 
@@ -13,7 +14,7 @@ test('a peer that learns nothing loses weight by the scores of the others, and a
   timeout: 600_000,
 }, async (t) => {
   const scores = { weigh: true };
-  const { run, start } = await createStage(t, { founders: 4, rounds, steps: 4, batch: 8, scores });
+  const { run, start } = await createStage(t, { founders: 4, rounds, steps: 4, batch: 8, scores, seed });
   const idle = [process.execPath, join(import.meta.dirname, 'idle-trainer.ts')];
   const first = await start();
   const bootstrap = first.peer.addresses();

@@ -25,7 +25,7 @@ export async function createTinyRun(
     snapshotEvery?: number;
   } & Pick<
     Partial<RunOptions>,
-    'privacy' | 'aggregation' | 'defence' | 'scores' | 'evaluation' | 'trusted' | 'model' | 'pools'
+    'privacy' | 'aggregation' | 'defence' | 'scores' | 'evaluation' | 'trusted' | 'model' | 'pools' | 'seed'
   > = {},
 ): Promise<TinyRun> {
   const { founders = 1, rounds = 4, steps = 2, batch = 2, stallMs = 0, ...rules } = options;

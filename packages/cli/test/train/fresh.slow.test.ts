@@ -4,6 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { settingsOf } from '@murmuration/run';
+import { seed } from '../../../../test/seed.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../murmur-process.ts';
 
@@ -31,7 +32,16 @@ test('train without a model founds a transformer that a second peer joins, and b
     writeFileSync(join(folder, `${word}.txt`), lines.join(''));
     return ['--data', join(folder, `${word}.txt`), '--store', join(folder, word)];
   };
-  const founder = start(t, ['train', ...tiny, '--min-peers', '2', '--steps', '50', ...own('north')]);
+  const founder = start(t, [
+    'train',
+    ...tiny,
+    '--min-peers',
+    '2',
+    '--steps',
+    '50',
+    `--seed=${seed}`,
+    ...own('north'),
+  ]);
   const [plan, { link }] = await Promise.all([founder.next('plan'), founder.next('link')]);
   assert.deepEqual([plan.name, plan.context, plan.steps], ['language model', 16, 50]);
   const converged = founder.next('converged');
