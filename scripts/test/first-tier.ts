@@ -10,8 +10,11 @@ export const alwaysFirst: readonly string[] = [
   'test/docs.test.ts',
 ];
 
-/** Of ten processor minutes on a 2 GHz Xeon. The build takes 80 s, and starting the jobs and loading modules 100 s. */
-const budgetSeconds = 270;
+/**
+ * Of ten processor minutes on a 2 GHz Xeon. The rest is for the build (80 s), for starting jobs and loading modules, and
+ * for a busy machine, on which the same work takes a quarter more.
+ */
+const budgetSeconds = 240;
 
 export function firstTier(
   tests: readonly string[],
