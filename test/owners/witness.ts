@@ -4,8 +4,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type PeerId, second } from '@murmuration/base';
-import { createEngine, type EngineInit } from '@murmuration/engine';
-import type { SiteEngine } from '@murmuration/engine/internal';
+import type { EngineInit } from '@murmuration/engine';
+import { createFullEngine, type FullEngine } from '@murmuration/engine/internal';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import type { PeerRequest } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
@@ -203,11 +203,11 @@ export class Witness {
   }
 
   /** Stricter than what leaves: no gradient of protected data is computed without noise. */
-  readonly createEngine = async (init: EngineInit): Promise<SiteEngine> => {
+  readonly createEngine = async (init: EngineInit): Promise<FullEngine> => {
     const { data } = this.#owner;
     const hadCopy = data.hasProtectedCopy;
     this.#engineStartsMs.push(this.#nowMs);
-    const engine = (await createEngine(init)) as SiteEngine;
+    const engine = await createFullEngine(init);
     const isProtected =
       this.#spent > 0 || 'privacy' in this.#owner.options || (hadCopy && data.hasProtectedCopy);
     const watched =

@@ -99,7 +99,4 @@ export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator {
 }
 
 /** What `createEngine` returns, beyond its public interface. */
-export type SiteEngine = Engine & OwnText & SiteAnswers & SiteTrainer;
-
-/** The same, with the calls of hosts and volunteers. */
-export type PoolEngine = Omit<SiteEngine, keyof PoolTrainer> & PoolTrainer;
+export type FullEngine = Omit<Engine, keyof PoolTrainer> & PoolTrainer & OwnText & SiteAnswers & SiteTrainer;

@@ -25,7 +25,7 @@ import {
   resolveDevice,
 } from '@murmuration/training';
 import { callsMax, closeSilenceMs } from '../defaults.ts';
-import type { Engine, EngineInit } from '../engine.ts';
+import type { Engine, EngineInit, FullEngine } from '../engine.ts';
 import type { ChildInit, EngineCall, EngineCalls, Request, Response } from '../process/messages.ts';
 
 interface Waiting {
@@ -358,7 +358,11 @@ async function deviceOf(init: EngineInit): Promise<DeviceChoice> {
  * `too-little-text`, `too-much-text`, `disk-full`, `disk`, `engine-died`, `no-runtime`, `closed`,
  * `trainer-failed`.
  */
-export async function createEngine(given: EngineInit): Promise<Engine> {
+export function createEngine(given: EngineInit): Promise<Engine> {
+  return createFullEngine(given);
+}
+
+export async function createFullEngine(given: EngineInit): Promise<FullEngine> {
   // Before any data is read. An engine that does not train loads it when an evaluation first needs it.
   if (given.data.length > 0) await loadRuntime();
   const device = await deviceOf(given);

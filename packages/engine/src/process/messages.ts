@@ -8,9 +8,9 @@ import type { ErrorMessage } from '@murmuration/base';
 import type { ReadingProgress } from '@murmuration/datasets';
 import type { DeviceChoice, TrainingTrouble, TrainProgress } from '@murmuration/training';
 import type { SavingProgress } from '../disk/checkpoint-file.ts';
-import type { CheckpointPlan, EngineInit, PoolEngine } from '../engine.ts';
+import type { CheckpointPlan, EngineInit, FullEngine } from '../engine.ts';
 
-export type EngineCalls = Omit<PoolEngine, 'pid'>;
+export type EngineCalls = Omit<FullEngine, 'pid'>;
 export type EngineCall = keyof EngineCalls;
 
 /** The init with the device that the wish came to. */

@@ -1,6 +1,6 @@
 /** A real peer's side of a pool: its key, store, network and engine. */
 
-import type { PoolEngine } from '@murmuration/engine/internal';
+import type { FullEngine } from '@murmuration/engine/internal';
 import type { PoolNetwork } from '@murmuration/network/internal';
 import {
   type HostPorts,
@@ -54,7 +54,7 @@ export const hostPortsOf = (
 
 export const volunteerPortsOf = (
   { store, network, onEvent }: PoolComponents,
-  engine: PoolEngine,
+  engine: FullEngine,
 ): VolunteerPorts => ({
   role: 'volunteer',
   verify: verifySignature,

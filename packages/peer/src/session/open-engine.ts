@@ -1,5 +1,5 @@
-import type { Engine, EngineInit, EngineState } from '@murmuration/engine';
-import type { SiteEngine } from '@murmuration/engine/internal';
+import type { EngineInit, EngineState } from '@murmuration/engine';
+import type { FullEngine } from '@murmuration/engine/internal';
 import { genesisBlockId } from '@murmuration/protocol';
 import { refuseTrainerWithoutClip } from '../check-trainer.ts';
 import { PeerError } from '../errors.ts';
@@ -11,7 +11,7 @@ export interface OpenEngineComponents extends Pick<Ports, 'createEngine'> {
   /** Resolves when nobody else uses the engine's checkpoint. */
   whenFree?(): Promise<void>;
   /** Throws if what an engine has read must not be used. Returns warnings about its samples. */
-  checkEngine?(engine: SiteEngine, state: EngineState): Promise<readonly string[]>;
+  checkEngine?(engine: FullEngine, state: EngineState): Promise<readonly string[]>;
 }
 
 /** The one way to an engine of a running peer. Without checked data it only follows the run. */
@@ -19,7 +19,7 @@ export async function openEngine(
   init: Omit<EngineInit, 'data' | 'dataRevision'>,
   data: CheckedData | undefined,
   { createEngine, whenFree, checkEngine }: OpenEngineComponents,
-): Promise<{ readonly engine: Engine; readonly state: EngineState }> {
+): Promise<{ readonly engine: FullEngine; readonly state: EngineState }> {
   const created = createEngine({ ...init, data: data?.paths ?? [], dataRevision: data?.revision });
   const engine = loggedCalls(await created.catch(refuseTrainerWithoutClip), 'peer:engine');
   try {
@@ -32,7 +32,7 @@ export async function openEngine(
         { code: 'privacy-not-kept' },
       );
     await data.checkAgain();
-    const added = (await checkEngine?.(engine as SiteEngine, state)) ?? [];
+    const added = (await checkEngine?.(engine, state)) ?? [];
     if (!state.samples || added.length === 0) return { engine, state };
     const warnings = [...(state.samples.warnings ?? []), ...added];
     return { engine, state: { ...state, samples: { ...state.samples, warnings } } };

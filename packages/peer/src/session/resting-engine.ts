@@ -1,14 +1,14 @@
-import type { Engine } from '@murmuration/engine';
+import type { FullEngine } from '@murmuration/engine/internal';
 import type { Clock } from '../clock.ts';
 
 /** An engine that can rest: without a process it takes no memory, and whoever calls it begins another one. */
 export interface RestingEngine {
-  readonly engine: Engine;
+  readonly engine: FullEngine;
   /** Saves and ends the process, if nobody has called it for so long. */
   restAfter(idleMs: number): Promise<void>;
 }
 
-type Call = keyof Engine;
+type Call = keyof FullEngine;
 
 /** Answers while it rests: none of these is worth a process. */
 const answersAtRest: Partial<Record<Call, unknown>> = { memory: 0, pause: undefined, close: undefined };
@@ -16,17 +16,17 @@ const answersAtRest: Partial<Record<Call, unknown>> = { memory: 0, pause: undefi
 /** `begin` makes another engine that stands where the first one was closed. */
 export function createRestingEngine(
   clock: Clock,
-  first: Engine,
-  begin: () => Promise<Engine>,
+  first: FullEngine,
+  begin: () => Promise<FullEngine>,
 ): RestingEngine {
   /** Set once all calls that waited for it have been passed on, so that they keep their order. */
-  let awake: Engine | undefined = first;
-  let begun: Promise<Engine> | undefined = Promise.resolve(first);
+  let awake: FullEngine | undefined = first;
+  let begun: Promise<FullEngine> | undefined = Promise.resolve(first);
   let resting = Promise.resolve();
   let calls = 0;
   let calledMs = clock.now();
 
-  function wake(): Promise<Engine> {
+  function wake(): Promise<FullEngine> {
     const next = resting.then(begin);
     next.then(
       (engine) => setImmediate(() => (awake = engine)),

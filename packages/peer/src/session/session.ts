@@ -15,7 +15,7 @@ import {
 } from '@murmuration/base';
 import { isStatisticsOnly } from '@murmuration/base/internal';
 import type { EncodedDelta, EngineError, EngineInit, EngineState } from '@murmuration/engine';
-import type { PoolEngine, SiteEngine } from '@murmuration/engine/internal';
+import type { FullEngine } from '@murmuration/engine/internal';
 import type { Verdict } from '@murmuration/network';
 import {
   type Contribution,
@@ -119,7 +119,7 @@ function replicaRoleOf({ run, role, config, isVolunteer }: SessionInit): Role {
 export class Session {
   readonly #init: SessionInit;
   readonly #components: SessionComponents;
-  readonly #engine: SiteEngine;
+  readonly #engine: FullEngine;
   readonly #end: EndWatch;
   readonly #device: DeviceChoice;
   readonly #stepParts: StepParts | undefined;
@@ -186,7 +186,7 @@ export class Session {
     state: EngineState,
   ) {
     const { store, network, clock } = components;
-    const engine = resting.engine as SiteEngine;
+    const { engine } = resting;
     this.#init = init;
     this.#components = components;
     this.#engine = engine;
@@ -292,7 +292,7 @@ export class Session {
         replica: this.#replica,
         parameters: engine,
         trainer: this.#masked ?? {
-          train: (plan) => (engine as PoolEngine).train({ ...plan, absence: this.#absence }),
+          train: (plan) => engine.train({ ...plan, absence: this.#absence }),
           pause: () => engine.pause(),
           encode: (from) => engine.encode(from),
         },
@@ -300,7 +300,7 @@ export class Session {
         transport: transportOf(network),
         clock,
         pool: init.isVolunteer
-          ? volunteerPortsOf(components, resting.engine as PoolEngine)
+          ? volunteerPortsOf(components, engine)
           : hostPortsOf(
               components,
               { engine, evict: (peer) => this.#loop.host?.evict(peer) },
@@ -430,7 +430,7 @@ export class Session {
   }
 
   /** Absent where the engine has no data, or has stopped. */
-  get rows(): Pick<SiteEngine, 'answerQuery'> | undefined {
+  get rows(): Pick<FullEngine, 'answerQuery'> | undefined {
     return trainsWith(this.#init.config) && !this.#abort.signal.aborted ? this.#engine : undefined;
   }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { PeerId } from '@murmuration/base';
-import type { Engine } from '@murmuration/engine';
+import type { FullEngine } from '@murmuration/engine/internal';
 import type { ReplicaEvent, ReplicaView } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { systemClock } from '../../src/clock.ts';
@@ -35,7 +35,7 @@ test('EndWatch says nothing of another end while no quorum would understand it',
     {
       store,
       clock: systemClock,
-      resting: createRestingEngine(systemClock, {} as Engine, () =>
+      resting: createRestingEngine(systemClock, {} as FullEngine, () =>
         Promise.reject(new Error('nobody calls it')),
       ),
       view: () => ({ phase: 'running', voters, end, endings: [] }) as unknown as ReplicaView,
@@ -72,7 +72,7 @@ test('EndWatch tells of convergence again when a late delta has made one more ro
   const head = { height: 37 };
   const end = { rounds: 100, number: 0, height: 0 };
   const view = { phase: 'running', converged: true, head, final: head, waiting: [], end, endings: [] };
-  const engine = { pid: 1, close: async () => undefined } as unknown as Engine;
+  const engine = { pid: 1, close: async () => undefined } as unknown as FullEngine;
   const watch = new EndWatch(
     { config: parsePeerConfig({ directory }), run: { quorum: 'crash' }, measures: false },
     {
@@ -94,12 +94,12 @@ test('EndWatch tells of convergence again when a late delta has made one more ro
 
 test('createRestingEngine begins another process for the next call, and keeps the order of calls', async () => {
   const calls: string[] = [];
-  const engineOf = (name: string): Engine =>
+  const engineOf = (name: string): FullEngine =>
     ({
       settle: async (block: string) => void calls.push(`${name} settle ${block}`),
       memory: async () => 5,
       close: async () => void calls.push(`${name} close`),
-    }) as unknown as Engine;
+    }) as unknown as FullEngine;
   let begun = 0;
   const { engine, restAfter } = createRestingEngine(systemClock, engineOf('first'), async () => {
     await new Promise(setImmediate);

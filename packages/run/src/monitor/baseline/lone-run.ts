@@ -4,7 +4,7 @@
  */
 import { cidOfDigest, EngineError, encodeCbor, type RunConfig, sha256 } from '@murmuration/base';
 import type { EngineState } from '@murmuration/engine';
-import type { PoolEngine } from '@murmuration/engine/internal';
+import type { FullEngine } from '@murmuration/engine/internal';
 import { executionOf, normHistory } from '@murmuration/protocol/internal';
 import type { TrainedRound } from './alone-file.ts';
 import type { OwnWork } from './own-work.ts';
@@ -18,7 +18,7 @@ interface LoneRunInit {
 }
 
 interface LoneRunComponents {
-  readonly engine: PoolEngine;
+  readonly engine: FullEngine;
   readonly signal: AbortSignal;
   /** Called before the round is applied, so no checkpoint has a round that was not noted. */
   note(round: TrainedRound): void;

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { type Cid, type RunConfig, second, unitOf } from '@murmuration/base';
 import { originOf, skippedRoundsOf } from '@murmuration/base/internal';
 import type { ReadingProgress } from '@murmuration/datasets';
-import { createEngine, type Engine } from '@murmuration/engine';
-import { forgetLastDelta, type PoolEngine } from '@murmuration/engine/internal';
+import type { Engine } from '@murmuration/engine';
+import { createFullEngine, type FullEngine, forgetLastDelta } from '@murmuration/engine/internal';
 import { removeTree } from '@murmuration/files';
 import {
   engineInitOf,
@@ -186,7 +186,7 @@ async function follow(alone: Alone, tell: (news: AloneNews) => void): Promise<bo
 async function openEngine(
   { store, config, ...named }: Pick<Alone, 'store' | 'run' | 'runId' | 'config'>,
   { threads = 1, signal, onNews }: TrainAloneOptions,
-): Promise<Engine> {
+): Promise<FullEngine> {
   const { directory } = store;
   const { follows: _, sites: _sites, pools: _pools, ...settings } = named.run;
   const [run, runId] = [
@@ -202,7 +202,7 @@ async function openEngine(
   checkLeftOut({ getSetting: store.getSetting, putSetting: () => undefined }, { ...config, saved: config });
   // The baseline never leaves the machine, so it needs no noise, and it leaves the GPU and the trainer to the peer.
   const baseline = { ...config, privacy: null, trainer: null, device: 'cpu', threads, niceness } as const;
-  return createEngine({
+  return createFullEngine({
     ...engineInitOf({ run, runId, graph }, store, baseline),
     directory: engineFolder(directory),
     unit: config.privacy?.unit,
@@ -236,7 +236,7 @@ async function trainIn(store: Store, options: TrainAloneOptions): Promise<boolea
     onNews({ kind: 'opened', round: lastTrained({ lines }).round, lost });
     const lone = new LoneRun(
       { run, state, done, allowsTag: allowsTag(store) && !config.privacy },
-      { engine: engine as PoolEngine, signal, note: (line) => note({ store, lines }, line) },
+      { engine, signal, note: (line) => note({ store, lines }, line) },
     );
     return await follow(
       { store, run, runId, config, engine, lone, signal, lines, upcoming: new Map() },
