@@ -1,6 +1,6 @@
 /** What a peer's session does around its engine: early stopping, the recitation check, and naming the absent. */
-import { EngineError, type PeerId } from '@murmuration/base';
-import type { PoolEngine, SiteEngine } from '@murmuration/engine/internal';
+import { EngineError, type PeerId, strangersVersion } from '@murmuration/base';
+import type { FullEngine } from '@murmuration/engine/internal';
 import type { PeerConfig } from '@murmuration/peer';
 import type { Execution } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
@@ -11,7 +11,7 @@ import { earlyStoppingOf } from '../../packages/peer/src/session/early-stopping.
 import { type MeasuredLoss, measureLoss } from '../../packages/peer/src/session/measure-loss.ts';
 import { type OwnTextWatch, watchOwnText } from '../../packages/peer/src/session/own-text-watch.ts';
 import { plannedStoppingOf, type Stopping } from '../../packages/peer/src/session/planned-stopping.ts';
-import { TestimonyNotes } from '../../packages/peer/src/session/testimony-notes.ts';
+import { declaredSizeOf } from '../../packages/peer/src/session/testimony-notes.ts';
 import { hasConverged } from '../../packages/protocol/src/ledger/convergence.ts';
 import { totalOf } from '../../packages/protocol/src/ledger/sample-counts.ts';
 import type { LedgerState } from '../../packages/protocol/src/state.ts';
@@ -40,12 +40,11 @@ export class LabPeer {
   readonly index: number;
   readonly own: LabEngine;
   /** The calls that a session makes on a child process all return promises here, too. */
-  readonly #engine: SiteEngine & PoolEngine;
+  readonly #engine: FullEngine;
   readonly #config: PeerConfig;
   readonly #store: Settings;
   readonly #stopping: Stopping | undefined;
   readonly #ownText: OwnTextWatch | undefined;
-  readonly #testimony: TestimonyNotes;
   #validates = true;
   #step = 0;
   #sentStep = 0;
@@ -59,14 +58,13 @@ export class LabPeer {
     enableUntaggedReplay(store);
     this.index = index;
     this.own = own;
-    this.#engine = own.engine as unknown as SiteEngine & PoolEngine;
+    this.#engine = own.engine as unknown as FullEngine;
     this.#config = config;
     this.#store = store;
     this.#stopping =
       plannedStoppingOf(run, state) ??
       earlyStoppingOf({ run, config, dataRevision: undefined }, state, store);
     this.#ownText = watchOwnText({ run, runId, config }, state, { engine: this.#engine, store });
-    this.#testimony = new TestimonyNotes(run, state);
   }
 
   get isReciting(): boolean {
@@ -99,10 +97,12 @@ export class LabPeer {
     this.#sentStep = this.#step;
     await train(Math.min(roundSteps, run.round.overlapSteps));
     this.#ownText?.noteSteps(delta.steps);
-    const testimony = this.#testimony.next(
-      null,
-      this.#stopping?.announce(delta, this.#validates, plan.round),
-    );
+    const improving = this.#stopping?.announce(delta, this.#validates, plan.round);
+    const text = declaredSizeOf({ run, state: this.own.state });
+    const testimony =
+      run.protocol >= strangersVersion
+        ? { text, scores: null, results: null, ...(improving !== undefined && { improving }) }
+        : undefined;
     return { trainee: this, delta, sequence: this.#sequence++, testimony };
   }
 

@@ -1,7 +1,7 @@
 /**
  * The longest of a peer's three lifetimes. The process owns the store, the network, the limits and the data, and takes
  * part in one `CurrentRun` after another. A run owns one `Session` after another, each with its engine. Features attach
- * to the process or to a run, by the hooks of `running/attachment.ts`.
+ * to any of the three, by the hooks of `running/attachment.ts`.
  */
 
 import { once } from 'node:events';
@@ -20,6 +20,7 @@ import { Listeners, type PeerListener } from './events/listeners.ts';
 import type { PeerEvent } from './events/peer-event.ts';
 import type { PeerStatus } from './events/peer-status.ts';
 import { fetchRun, fetchSettings } from './fetching/fetch-run.ts';
+import { Lifetime } from './lifetime.ts';
 import { HeldWatch } from './limits/held-watch.ts';
 import { LimitsWatch } from './limits/limits-watch.ts';
 import { checkMachineFits } from './limits/machine-fit.ts';
@@ -33,7 +34,6 @@ import type { PeerScope, ProcessAttachment } from './running/attachment.ts';
 import { checkEntry, type EntryInit } from './running/check-entry.ts';
 import { CurrentRun, type CurrentRunInit } from './running/current-run.ts';
 import { attachFeatures } from './running/features.ts';
-import { Lifetime } from './running/lifetime.ts';
 import { isLastRound, linger } from './running/linger.ts';
 import { PeerNetwork, type PeerNetworkInit } from './running/peer-network.ts';
 import { StatusReporter } from './running/status-reporter.ts';

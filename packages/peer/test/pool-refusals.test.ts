@@ -13,7 +13,7 @@ test('PoolLink does not serve an excluded volunteer that is still connected', as
     const link = new PoolLink({
       store,
       clock: systemClock,
-      session: () => ({ servePool: async () => 'served' }),
+      session: () => ({ loop: { host: { serve: async () => 'served' } } }),
     });
     link.onNetwork({ servePool: (handler) => handlers.push(handler) });
     store.putSetting('excluded-peers', encodeCbor(['ada']));

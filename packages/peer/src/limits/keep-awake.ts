@@ -2,8 +2,8 @@ import { answerOf, type System, thisSystem } from '@murmuration/machine/internal
 import type { Clock } from '../clock.ts';
 import { awakeWithoutProgressMs } from '../defaults.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
+import type { Lifetime } from '../lifetime.ts';
 import type { Attachment } from '../running/attachment.ts';
-import type { Lifetime } from '../running/lifetime.ts';
 
 interface KeepAwakeComponents {
   readonly clock: Pick<Clock, 'now'>;

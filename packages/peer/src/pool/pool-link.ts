@@ -2,13 +2,15 @@
 
 import type { PeerId, RunConfig } from '@murmuration/base';
 import type { PoolNetwork } from '@murmuration/network/internal';
+import type { PoolSummary, VolunteerStatus } from '@murmuration/session/internal';
 import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import { newcomerLingerMs, volunteerNoticesMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
-import type { Session } from '../session/session.ts';
+import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 import { checkHost } from './check-pool.ts';
+import { hostPortsOf, volunteerPortsOf } from './pool-ports.ts';
 import { isVolunteer } from './pool-role.ts';
 import { PoolSurvey } from './pool-survey.ts';
 
@@ -16,7 +18,7 @@ export class PoolLink implements ProcessAttachment {
   readonly #peer: PeerScope;
   readonly #survey = new PoolSurvey();
   /** As the last session had it. */
-  #pool: Session['pool'];
+  #pool: { readonly host: PoolSummary } | { readonly volunteer: VolunteerStatus } | undefined;
   #run: RunConfig | undefined;
   #isVolunteer = false;
   #askedMs: number;
@@ -32,7 +34,7 @@ export class PoolLink implements ProcessAttachment {
       if (!session) throw new Error('no session is open');
       // Its connection stays open until it has received the notice.
       if (excludedPeers(this.#peer.store).includes(from)) throw new Error(`${from} is excluded`);
-      return session.servePool(from, request);
+      return await session.loop.host?.serve(from, request);
     });
     if (this.#run) this.onSettings(this.#run);
   }
@@ -40,7 +42,7 @@ export class PoolLink implements ProcessAttachment {
   /** They decide whether this peer joins gossip. */
   onSettings(run: RunConfig): void {
     const { store, config, network, session } = this.#peer;
-    const hasPlace = (peer: PeerId): boolean => session()?.hasPlace(peer) ?? false;
+    const hasPlace = (peer: PeerId): boolean => session()?.loop.host?.hasPlace(peer) ?? false;
     this.#run = run;
     this.#isVolunteer = isVolunteer(run, store, config);
     network()?.takePart(
@@ -50,6 +52,13 @@ export class PoolLink implements ProcessAttachment {
 
   checkRun(run: RunConfig): void {
     if (this.#peer.config.pool) checkHost(run, this.#peer.store, this.#peer.config);
+  }
+
+  onEngine(scope: EngineScope): EngineAttachment {
+    const { engine, config, loop } = scope;
+    if (scope.isVolunteer) return { ports: { pool: volunteerPortsOf(scope, engine) } };
+    const scoring = { engine, evict: (peer: PeerId) => loop().host?.evict(peer) };
+    return { ports: { pool: hostPortsOf({ ...scope, rates: this.#peer.limits }, scoring, config.pool) } };
   }
 
   handle({ kind }: PeerEvent): void {
@@ -64,7 +73,9 @@ export class PoolLink implements ProcessAttachment {
     const { store, config, session, settings } = this.#peer;
     const roundMs = settings()?.pools?.roundMs;
     if (roundMs === undefined) return undefined;
-    this.#pool = session()?.pool ?? this.#pool;
+    const { host, volunteer } = session()?.loop ?? {};
+    if (volunteer) this.#pool = { volunteer: volunteer.status };
+    if (host) this.#pool = { host: host.summary };
     if (this.#pool && 'volunteer' in this.#pool) {
       const isWaiting = this.#pool.volunteer.state !== 'placed';
       return { pools: { roundMs, hosts: [] }, ...this.#pool, ...(isWaiting && { tokensPerSecond: 0 }) };

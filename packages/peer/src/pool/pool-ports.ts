@@ -1,7 +1,7 @@
 /** A real peer's side of a pool: its key, store, network and engine. */
 
 import type { FullEngine } from '@murmuration/engine/internal';
-import type { PoolNetwork } from '@murmuration/network/internal';
+import type { RoundLoop } from '@murmuration/session';
 import {
   type HostPorts,
   Register,
@@ -11,14 +11,10 @@ import {
 import { type Store, verifySignature } from '@murmuration/store';
 import { readCommand } from '../commands/commands.ts';
 import { attempt } from '../connecting/attempt.ts';
-import type { PeerEvent } from '../events/peer-event.ts';
+import type { EngineScope } from '../running/engine-attachment.ts';
 import { VolunteerScores, type VolunteerScoresComponents } from './volunteer-scores.ts';
 
-export interface PoolComponents extends Partial<Pick<HostPorts, 'rates'>> {
-  readonly store: Store;
-  readonly network: PoolNetwork;
-  onEvent(event: PeerEvent): void;
-}
+type PoolComponents = Pick<EngineScope, 'store' | 'network' | 'onEvent'> & Partial<Pick<HostPorts, 'rates'>>;
 
 const storedAs = (store: Store, key: string): Pick<HostPorts, 'load' | 'save'> => ({
   load: () => store.getSetting(key),
@@ -32,6 +28,11 @@ const registerIn = (store: Store): NonNullable<HostPorts['register']> => ({
 
 export const volunteersIn = (store: Store): readonly RegisteredVolunteer[] =>
   new Register(registerIn(store)).list();
+
+export const formerVolunteersOf = (
+  loop: RoundLoop | undefined,
+): NonNullable<RoundLoop['host']>['formerVolunteers'] =>
+  (loop?.volunteer ?? loop?.host)?.formerVolunteers ?? [];
 
 export const hostPortsOf = (
   { store, network, onEvent, rates = () => ({}) }: PoolComponents,

@@ -74,7 +74,7 @@ export const attachBudgets = (peer: PeerScope): ProcessAttachment => ({
       const awaitsJoiners = trusted?.peersMissing && !trains && !run.sites;
       if (phase !== 'running' || head > round || wait?.deltas || awaitsJoiners) busyMs = peer.clock.now();
       // The owner gets the final figures with the event.
-      if (status.rests?.reason === 'recites' && peer.session()?.isMeasuringFinal) return;
+      if (status.rests?.reason === 'recites' && peer.session()?.is('measuringFinal')) return;
       const isQuiet = peer.clock.now() - busyMs >= quietRunMs;
       const found = isQuiet && (run.sites ? { spent: secure?.spent ?? [], awaited: [] } : survey(status));
       const wasOver = isOver();

@@ -106,7 +106,7 @@ class RoundSearch {
     await network.exchangeNotices(from).catch(() => undefined);
     const request = { countMax: laterRounds.entriesMax, signal: life.signal };
     const entries = await network.fetchEntries(from, session.view.known + 1, request);
-    if (entries.length > 0) return session.takeEntries(from, entries);
+    if (entries.length > 0) return session.loop.post({ kind: 'synced', from, entries });
     this.#dueMs.set(from, Number.POSITIVE_INFINITY);
     if (followers.length > 0 ? !followers.includes(from) : !hadFollowers) return;
     if (this.#witnesses.size === 0) this.#newsMs = this.#peer.clock.now();

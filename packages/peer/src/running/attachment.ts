@@ -4,11 +4,13 @@ import type { Cid, RunConfig } from '@murmuration/base';
 import type { Notices } from '@murmuration/network';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
+import type { Lifetime } from '../lifetime.ts';
 import type { PeerLimits } from '../limits/peer-limits.ts';
 import type { RunNetwork } from '../ports.ts';
-import type { Session, SessionExtension } from '../session/session.ts';
+import type { OpenEngineComponents } from '../session/open-engine.ts';
+import type { Session } from '../session/session.ts';
 import type { SumBlobs } from '../sums/sum-blobs.ts';
-import type { Lifetime } from './lifetime.ts';
+import type { EngineAttachment, EngineScope } from './engine-attachment.ts';
 import type { ProcessScope } from './process-scope.ts';
 
 /** Functions return what may be replaced while the process runs. */
@@ -53,6 +55,8 @@ export interface Attachment {
   handle?(event: PeerEvent): void;
   onNetwork?(network: RunNetwork): void;
   onLimits?(limits: PeerLimits): void;
+  /** What it returns is attached until the engine ends. */
+  onEngine?(scope: EngineScope): EngineAttachment | undefined;
   onSession?(): void;
 }
 
@@ -69,9 +73,7 @@ export interface ProcessAttachment extends Attachment {
   whenRunEnds?(): Promise<void>;
 }
 
-export interface RunAttachment extends Attachment {
-  /** Added to each session. */
-  readonly extension?: SessionExtension;
+export interface RunAttachment extends Attachment, Pick<OpenEngineComponents, 'checkEngine'> {
   beforeFirstSession?(): Promise<void>;
   afterFirstSession?(): Promise<void>;
 }

@@ -29,11 +29,7 @@ export class CurrentRun {
     this.scope = scope;
     this.#peer = peer;
     this.attachments = features.flatMap((feature) => [feature, feature.onRun?.(scope) ?? {}]);
-    this.sessions = new Sessions(
-      scope,
-      peer,
-      Object.assign({}, ...this.attachments.map((each) => each.extension)),
-    );
+    this.sessions = new Sessions(scope, peer, this.attachments);
   }
 
   async open(init: CurrentRunInit): Promise<void> {
@@ -49,7 +45,7 @@ export class CurrentRun {
     await this.#remember(init);
     life.signal.throwIfAborted();
     for (const each of this.attachments) await each.afterFirstSession?.();
-    const steps = this.sessions.current?.privacy?.stepsWithoutNoise;
+    const steps = this.sessions.current?.status().privacy?.stepsWithoutNoise;
     if (steps) onEvent({ kind: 'trained-without-noise', steps });
     await this.#lookForFasterTrainer();
   }
@@ -80,7 +76,7 @@ export class CurrentRun {
   async #lookForFasterTrainer(): Promise<void> {
     const { config, onEvent } = this.#peer;
     const { signal } = this.scope.life;
-    const device = this.sessions.current?.device;
+    const device = this.sessions.current?.scope.state.device;
     if (device?.wish !== 'auto' || config.trainer || this.scope.run.sites || !trainsWith(config)) return;
     const faster = await findFasterTrainer({ speed: device.speed ?? 1, signal });
     if (faster && !signal.aborted) onEvent({ kind: 'faster-trainer', ...faster });

@@ -11,14 +11,34 @@ import { attachNicknames } from '../nicknames/nickname-notices.ts';
 import { OwnKeeper } from '../parts/own-keeper.ts';
 import { trainsWith } from '../peer-config.ts';
 import { PoolLink } from '../pool/pool-link.ts';
+import { attachPrivacy } from '../privacy/attach-privacy.ts';
 import { hasHadPrivacy } from '../privacy/protected-data.ts';
 import { attachBudgets } from '../privacy/spent-budgets.ts';
 import { attachReleases } from '../releases/release-notices.ts';
 import { attachLaterRounds, type LaterRoundsInit } from '../restoring/later-rounds.ts';
+import { attachAbsence } from '../session/absent-peers.ts';
+import { attachEnd } from '../session/attach-end.ts';
+import { attachEvents } from '../session/engine-events.ts';
+import { LedgerWatch } from '../session/ledger-watch.ts';
+import { attachRoundMetrics } from '../session/round-metrics.ts';
+import { attachEvaluation } from '../session/run-evaluation.ts';
+import { attachTestimony } from '../session/testimony-notes.ts';
 import { attachSums } from '../sums/attach-sums.ts';
 import type { FrozenRowsInit } from '../sums/frozen-rows.ts';
 import { attachWithdrawals } from '../withdrawal/attach-withdrawals.ts';
 import type { PeerScope, ProcessAttachment } from './attachment.ts';
+
+/** They keep nothing beyond an engine. Events come last, so that a listener finds stored what they report. */
+const engineFeatures: readonly ProcessAttachment[] = [
+  { onEngine: (scope) => new LedgerWatch(scope) },
+  { onEngine: attachPrivacy },
+  { onEngine: attachTestimony },
+  { onEngine: attachEnd },
+  { onEngine: attachEvaluation },
+  { onEngine: attachAbsence },
+  { onEngine: attachRoundMetrics },
+  { onEngine: attachEvents },
+];
 
 /** In the order of their notices: an exchange that is too large drops the last ones. */
 export const attachFeatures = (
@@ -28,6 +48,7 @@ export const attachFeatures = (
   rest: Pick<LimitsWatch, 'note'>,
 ): readonly ProcessAttachment[] => [
   attachAmendments(peer),
+  ...engineFeatures,
   attachChoice(init, peer),
   attachFiles(peer),
   attachAdmission(admission, peer),

@@ -46,7 +46,7 @@ export async function linger(
     if (!session || session.view.phase === 'ended') return true;
     if (peer.attachments().some((each) => each.isOver?.())) return true;
     const { head, members, guests = [] } = session.view;
-    if (!session.hasConverged || head.height !== round) return false;
+    if (!session.is('converged') || head.height !== round) return false;
     const known = [...members, ...guests.map((guest) => guest.peer)];
     const awaited = network.connected().filter((one) => !known.includes(one) || sessions.unfinished.has(one));
     if (waitedMs >= newcomerLingerMs || awaited.length === 0) return true;

@@ -167,7 +167,7 @@ export class PeerNetwork {
     onEvent({ kind, peer });
     // An older release does not know notices.
     if (kind === 'connected') this.#current?.exchangeNotices(peer).catch(() => undefined);
-    session()?.peerChanged(peer, kind);
+    session()?.loop.post({ kind, peer });
   }
 
   async #saveAddresses(): Promise<void> {

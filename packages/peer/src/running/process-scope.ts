@@ -2,9 +2,9 @@ import type { RunConfig } from '@murmuration/base';
 import type { Store } from '@murmuration/store';
 import type { CommandReader } from '../commands/commands.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
+import type { Lifetime } from '../lifetime.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import type { Ports } from '../ports.ts';
-import type { Lifetime } from './lifetime.ts';
 
 /** What lasts as long as the process. */
 export interface ProcessScope extends Ports {

@@ -83,11 +83,12 @@ export class StatusReporter {
     // While an engine starts again, the run is what it was.
     this.#view = session?.view ?? this.#view;
     const view = this.#view;
-    const progress = session?.progress;
+    const progress = session?.scope.progress();
+    const ofEngine = session?.status() ?? {};
     const connected = network?.connected() ?? [];
     const members = view?.members ?? [];
     const trusted = run?.trusted;
-    const converged = session?.hasConverged ?? false;
+    const converged = session?.is('converged') ?? false;
     const status: PeerStatus = {
       peer,
       run: run?.name ?? '',
@@ -121,13 +122,13 @@ export class StatusReporter {
       loss: progress?.tokensPerSecond ? progress.loss : progress?.loss || undefined,
       ...this.#longStep(progress),
       tokensPerSecond: view?.phase === 'ended' || converged ? 0 : (progress?.tokensPerSecond ?? 0),
-      heldOut: session?.measured.status,
-      sets: session?.measured.setStatuses ?? [],
-      ...(session?.outcome && { outcome: session.outcome }),
+      heldOut: ofEngine.heldOut,
+      sets: ofEngine.sets ?? [],
+      ...(ofEngine.outcome && { outcome: ofEngine.outcome }),
       unit: run ? unitOf(run) : 'tokens',
       time: progress?.time,
-      device: session?.device,
-      trainer: session?.trainer,
+      device: ofEngine.device,
+      trainer: ofEngine.trainer,
       blobs: {
         bytes: store.blobBytes(),
         bytesMax: rest.blobBytesMax,
@@ -137,13 +138,13 @@ export class StatusReporter {
       traffic: network?.traffic() ?? { sent: 0, received: 0, byProtocol: {} },
       loopDelayP99Ms: this.loopDelay.p99Ms(),
       memory: { peer: process.memoryUsage.rss(), engine: history.engineBytes ?? 0 },
-      stepParts: session?.stepParts,
-      privacy: session?.privacy,
+      stepParts: ofEngine.stepParts,
+      privacy: ofEngine.privacy,
       limits: limits(),
       rests: rest.rest,
       copy: copies.newest,
     };
-    return Object.assign(status, ...attachments().map((each) => each.status?.()));
+    return Object.assign(status, ofEngine, ...attachments().map((each) => each.status?.()));
   }
 
   /** An engine that has fallen silent is no longer shown as advancing. */

@@ -6,6 +6,8 @@ import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import { withdrawnPeers } from '../memorizing/stored-withdrawals.ts';
 import { allowsTag } from '../memorizing/tag-consent.ts';
+import { formerVolunteersOf } from '../pool/pool-ports.ts';
+import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 
 /** A peer that began with 0.7.0 or earlier lacks it, and trains as it did. */
 const untaggedSetting = 'untagged-replay';
@@ -13,15 +15,11 @@ const untaggedSetting = 'untagged-replay';
 export const enableUntaggedReplay = (store: Pick<Store, 'putSetting'>): void =>
   putJson(store, untaggedSetting, true);
 
-export interface Surroundings {
+interface Surroundings {
   readonly connected: readonly PeerId[];
   readonly store: Pick<Store, 'identity' | 'getSetting' | 'lastHeight'>;
   /** Of this peer's pool. The ledger counts none of their tokens. */
-  readonly formerVolunteers: readonly {
-    readonly peer: PeerId;
-    readonly tokens: number;
-    readonly round: number;
-  }[];
+  readonly formerVolunteers: ReturnType<typeof formerVolunteersOf>;
 }
 
 /**
@@ -60,4 +58,16 @@ export function absenceOf(
     allowsTag: allowsTag(store),
     allowsUntagged: !hasGivenWeights(run) && barred.size === 0 && getJson(store, untaggedSetting) === true,
   };
+}
+
+/** Each order to train names the absent peers, for generative replay. */
+export function attachAbsence({ run, engine, store, network, view, loop }: EngineScope): EngineAttachment {
+  const absence = (): Absence =>
+    absenceOf(run, view(), {
+      connected: network.connected(),
+      store,
+      formerVolunteers: formerVolunteersOf(loop()),
+    });
+  const train: typeof engine.train = (plan) => engine.train({ ...plan, absence: absence() });
+  return { ports: { trainer: { train, pause: engine.pause, encode: engine.encode } } };
 }

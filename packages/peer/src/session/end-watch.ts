@@ -16,6 +16,7 @@ import type { Store } from '@murmuration/store';
 import type { Clock } from '../clock.ts';
 import { engineRestMs, quietRunMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
+import type { PeerStatus } from '../events/peer-status.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { HeldOutLoss } from './held-out-loss.ts';
 import { OutcomeWatch } from './outcome-watch.ts';
@@ -75,15 +76,7 @@ export class EndWatch {
     const { store, resting, stopping, ownText, clock, onEvent } = components;
     this.#init = init;
     this.#components = components;
-    this.#heldOut = new HeldOutLoss({
-      engine: resting.engine,
-      store,
-      config: init.config,
-      samples: init.samples,
-      studies: init.studies,
-      stopping,
-      onEvent,
-    });
+    this.#heldOut = new HeldOutLoss({ ...init, engine: resting.engine, store, stopping, onEvent });
     if ((init.samples?.kind ?? 'text') === 'text')
       this.#return = new ReturnWatch({ config: init.config, engine: resting.engine, store });
     const replays = init.run.fineTuning !== undefined;
@@ -92,8 +85,9 @@ export class EndWatch {
   }
 
   /** What was measured last, on held-out data and on evaluation sets. */
-  get measured(): Pick<HeldOutLoss, 'status' | 'setStatuses'> {
-    return this.#heldOut;
+  get status(): Pick<PeerStatus, 'heldOut' | 'sets' | 'outcome'> {
+    const { outcome } = this;
+    return { heldOut: this.#heldOut.status, sets: this.#heldOut.setStatuses, ...(outcome && { outcome }) };
   }
 
   get outcome(): OutcomeWatch['status'] {

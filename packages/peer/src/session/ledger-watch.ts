@@ -1,40 +1,27 @@
 /** A session's care for a long ledger: it indexes and prunes it in the background, and skips ahead when far behind. */
 import type { PeerId } from '@murmuration/base';
-import type { ReplicaView } from '@murmuration/protocol';
-import { type Store, StoreError } from '@murmuration/store';
-import { type Clock, sleep } from '../clock.ts';
+import { StoreError } from '@murmuration/store';
+import { sleep } from '../clock.ts';
 import { indexSliceMs, returnRoundsMax, skipAskEveryMs, skipStalledMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
-import type { PeerEvent } from '../events/peer-event.ts';
 import { skipAhead } from '../fetching/skip-ahead.ts';
-import type { LedgerNetwork } from '../ledger/fetch-epochs.ts';
 import type { NamedRun } from '../ledger/ledger-base.ts';
 import { LedgerIndexer } from '../ledger/ledger-indexer.ts';
 import { pruneLedger } from '../pruning/prune-ledger.ts';
+import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 
-interface LedgerWatchComponents {
-  readonly store: Store;
-  readonly network: LedgerNetwork;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  view(): ReplicaView;
-  onEvent(event: PeerEvent): void;
-  /** Ends the session at once. */
-  fail(error: unknown): void;
-}
-
-export class LedgerWatch {
+export class LedgerWatch implements EngineAttachment {
   readonly #named: NamedRun;
-  readonly #components: LedgerWatchComponents;
+  readonly #scope: EngineScope;
   readonly #running = new Set<string>();
   readonly #askedMs = new Map<PeerId, number>();
   #indexer: LedgerIndexer | undefined;
   #progress = { height: -1, timeMs: 0 };
   #missingRound: number | undefined;
 
-  constructor({ run, runId }: NamedRun, components: LedgerWatchComponents) {
-    this.#named = { run, runId };
-    this.#components = components;
+  constructor(scope: EngineScope) {
+    this.#named = { run: scope.run, runId: scope.runId };
+    this.#scope = scope;
   }
 
   look(): void {
@@ -43,18 +30,18 @@ export class LedgerWatch {
   }
 
   #spawn(name: string, task: () => Promise<void>): void {
-    if (this.#running.has(name) || this.#components.signal.aborted) return;
+    if (this.#running.has(name) || this.#scope.signal.aborted) return;
     this.#running.add(name);
     void task()
       .catch((error: unknown) => {
-        if (!(error instanceof StoreError && error.code === 'disk-full')) this.#components.fail(error);
+        if (!(error instanceof StoreError && error.code === 'disk-full')) this.#scope.life.fail(error);
         this.#indexer = undefined;
       })
       .finally(() => this.#running.delete(name));
   }
 
   async #index(): Promise<void> {
-    const { store, clock, signal } = this.#components;
+    const { store, clock, signal } = this.#scope;
     this.#indexer ??= new LedgerIndexer(store, this.#named);
     const indexer = this.#indexer;
     let sinceMs = clock.now();
@@ -67,7 +54,7 @@ export class LedgerWatch {
 
   /** A ledger that stands still may lack entries that all neighbors have pruned. */
   async #skip(): Promise<void> {
-    const { network, clock, view, fail, onEvent } = this.#components;
+    const { network, clock, view, life, onEvent } = this.#scope;
     const { known, behind, final, opens } = view();
     const nowMs = clock.now();
     if (known !== this.#progress.height) this.#progress = { height: known, timeMs: nowMs };
@@ -79,7 +66,7 @@ export class LedgerWatch {
     this.#askedMs.set(peer, nowMs);
     const mayBeginAt = (height: number): boolean => {
       if (height <= Math.max(view().head.height, view().known)) return false;
-      fail(new PeerError(`The ledger continues at round ${height}.`, { code: 'skipped-ahead' }));
+      life.fail(new PeerError(`The ledger continues at round ${height}.`, { code: 'skipped-ahead' }));
       return true;
     };
     const onMissing = (round: number): void => {
@@ -93,7 +80,7 @@ export class LedgerWatch {
         roundsMax: returnRoundsMax,
         known: { height: final.height, opened: opens.opened },
       },
-      { ...this.#components, mayBeginAt, onMissing },
+      { ...this.#scope, mayBeginAt, onMissing },
     );
   }
 }

@@ -2,7 +2,7 @@
  * Measures recitation and generated answers on a peer's text, and stops a peer that must not memorize once the model
  * recites. A peer with differential privacy has no such watch: their cost, and a stop, would depend on its data.
  */
-import type { Cid, RunConfig } from '@murmuration/base';
+import type { Cid } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base/internal';
 import type { EngineError, EngineState } from '@murmuration/engine';
 import type { OwnText } from '@murmuration/engine/internal';
@@ -10,7 +10,8 @@ import type { Store } from '@murmuration/store';
 import { finalAnswers, recitationSamples } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import type { Outcome } from '../outcome.ts';
-import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import { trainsWith } from '../peer-config.ts';
+import type { EngineScope } from '../running/engine-attachment.ts';
 
 const setting = 'own-text';
 
@@ -29,11 +30,7 @@ interface Saved {
   readonly recitedIn?: number | undefined;
 }
 
-interface OwnTextInit {
-  readonly run: RunConfig;
-  readonly runId: Cid;
-  readonly config: PeerConfig;
-}
+type OwnTextInit = Pick<EngineScope, 'run' | 'runId' | 'config'>;
 
 interface OwnTextComponents {
   readonly engine: OwnText;

@@ -3,6 +3,7 @@ import type { PeerId } from '@murmuration/base';
 import { meanLoss, type Report, saidLoss } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import type { TimeUse } from '@murmuration/training';
+import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 
 /** The token count and training losses that this peer recorded for a round. */
 export interface RoundMetrics {
@@ -69,3 +70,15 @@ export class RoundTiming {
 /** Returns the rounds from `from` on without a meaningful duration: the first after each start, and catch-up rounds. */
 export const untimedRounds = (store: Pick<Store, 'metrics'>, from: number): ReadonlySet<number> =>
   new Set(store.metrics('untimed', from).map(({ height }) => height));
+
+export function attachRoundMetrics({ self, store, view, progress }: EngineScope): EngineAttachment {
+  const timing = new RoundTiming();
+  return {
+    onReport(report) {
+      if (report.kind !== 'certified') return;
+      const { known, behind } = view();
+      timing.note(store, report.height, known + behind);
+      putRoundMetrics(store, report, { self, time: progress()?.time });
+    },
+  };
+}

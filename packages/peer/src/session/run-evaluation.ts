@@ -2,7 +2,6 @@
  * What a session does about the run's evaluation sets: measures certified states on them, says what it found until the
  * ledger has it, and notes what members agree on. θ of what was measured is kept, since founders may release it.
  */
-import type { PeerId, RunConfig } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
 import { decodeSet, type EvaluationSet } from '@murmuration/evaluations';
 import {
@@ -18,11 +17,9 @@ import { evaluatedBytesMax, evaluatedStatesMax } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { knownResults, noteResults, ownResults, putOwnResults } from '../releases/known-results.ts';
 import { releasesIn } from '../releases/stored-releases.ts';
+import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 
-interface RunEvaluationInit {
-  readonly run: RunConfig;
-  readonly self: PeerId;
-}
+type RunEvaluationInit = Pick<EngineScope, 'run' | 'self'>;
 
 interface RunEvaluationComponents {
   readonly engine: Pick<Engine, 'evaluateSets' | 'snapshot'>;
@@ -167,4 +164,13 @@ export class RunEvaluation {
     const { path } = await engine.snapshot();
     await store.keepEvaluatedState({ round, path }, others);
   }
+}
+
+export function attachEvaluation(scope: EngineScope): EngineAttachment {
+  const evaluation = new RunEvaluation(scope, { ...scope, trains: () => scope.trains && !scope.rests() });
+  return {
+    onHandled: () => evaluation.look(),
+    onSettled: (block) => evaluation.settled(block),
+    onAnnounce: () => ({ results: evaluation.unsaid() }),
+  };
 }

@@ -3,10 +3,9 @@
  * its votes, when the data files change, and when the owner changes what the engine may hold of the memory.
  */
 
-import type { FactError, PeerId } from '@murmuration/base';
+import type { FactError } from '@murmuration/base';
 import { isStatisticsOnly } from '@murmuration/base/internal';
 import { heldFileOf, isLocked, watcherOf } from '@murmuration/files/internal';
-import type { Contribution } from '@murmuration/protocol';
 import { sleep } from '../clock.ts';
 import type { OtherReleases } from '../connecting/other-releases.ts';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';
@@ -20,16 +19,17 @@ import {
   renewVoteKeyMs,
   waysToStepMax,
 } from '../defaults.ts';
+import { PeerError } from '../errors.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
-import { recordWithdrawal } from '../memorizing/past-choices.ts';
 import { isVolunteer } from '../pool/pool-role.ts';
 import { UnfinishedPeers } from '../privacy/unfinished-peers.ts';
-import type { PeerScope, RunScope } from '../running/attachment.ts';
+import type { PeerScope, RunAttachment, RunScope } from '../running/attachment.ts';
+import type { EngineAttachment, EngineScope, SessionInit } from '../running/engine-attachment.ts';
 import type { StatusReporter } from '../running/status-reporter.ts';
 import { type EngineMemory, engineMemory, lessMemory } from './engine-memory.ts';
 import { InterimSession } from './interim-session.ts';
 import type { WantedEnd } from './run-end.ts';
-import { Session, type SessionComponents, type SessionExtension, type SessionInit } from './session.ts';
+import { Session, type SessionComponents } from './session.ts';
 import type { TrainingData } from './training-data.ts';
 
 /** What a session leaves to all later ones of the process. */
@@ -59,7 +59,7 @@ export class Sessions {
   readonly unfinished: UnfinishedPeers = new UnfinishedPeers();
   readonly #run: RunScope;
   readonly #components: SessionsComponents;
-  readonly #extension: SessionExtension;
+  readonly #features: readonly RunAttachment[];
   #current: Session | undefined;
   #wantedEnd: WantedEnd | undefined;
   /** A session that is saving its checkpoint, to make way for the next. */
@@ -71,10 +71,10 @@ export class Sessions {
   /** Whether the run has ended here, and no session uses the store. */
   isClosed = false;
 
-  constructor(run: RunScope, components: SessionsComponents, extension: SessionExtension) {
+  constructor(run: RunScope, components: SessionsComponents, features: readonly RunAttachment[]) {
     this.#run = run;
     this.#components = components;
-    this.#extension = extension;
+    this.#features = features;
     run.life.defer(async () => {
       await Promise.allSettled([this.#opening, this.#closing]);
       await this.#current?.stop();
@@ -103,12 +103,12 @@ export class Sessions {
     const { clock, commands, history, releases } = this.#components;
     this.#wantedEnd = commands.read('ending') ?? this.#wantedEnd;
     if (this.#current) releases.runNeeds(this.#current.view.format);
-    this.#current?.look(this.#wantedEnd);
+    this.#current?.look();
     await this.#keepToMemory();
     await this.#followData();
     if (clock.now() - this.#engineMemoryMs < engineMemoryEveryMs) return;
     this.#engineMemoryMs = clock.now();
-    history.engineBytes = (await this.#current?.engineMemory().catch(() => 0)) ?? 0;
+    history.engineBytes = (await this.#current?.scope.engine.memory().catch(() => 0)) ?? 0;
   }
 
   /** Another engine, once the owner has changed what it may hold of the memory. */
@@ -125,10 +125,10 @@ export class Sessions {
     if (this.#isOpening || !this.#current) return;
     await data.look();
     if (!data.isStale || this.#isOpening || !this.#current) return;
-    const hadConverged = this.#current.hasConverged;
+    const hadConverged = this.#current.is('converged');
     await this.#replace(this.#current);
     const session = this.#current as Session | undefined;
-    if (hadConverged && session?.isImproving)
+    if (hadConverged && session?.scope.trains && !session.is('idle'))
       this.#components.onEvent({ kind: 'resumed', round: session.view.head.height });
   }
 
@@ -173,32 +173,24 @@ export class Sessions {
       memory: readsData ? history.memory : undefined,
       data: readsData ? checked : undefined,
     };
-    const components = {
+    const components: SessionComponents = {
       ...this.#components,
       network,
       signal,
-      formatOf: (peer: PeerId) => releases.formatOf(peer),
-      onContribution: (contribution: Contribution) => {
-        status.wait.noteContribution(contribution);
-        this.unfinished.note(contribution);
-      },
-      rates: limits,
-      rests: () => rest.rest !== undefined,
-      seeksRounds: () => rest.rest?.reason === 'restored',
-      onBackoff: (pauseMs?: number) =>
-        rest.note({ reason: 'deltas-expire', until: clock.wallMs() + (pauseMs ?? 0) }, pauseMs !== undefined),
-      onReciting: (isStopped: boolean) => {
-        if (isStopped) recordWithdrawal(this.#components.store);
-        rest.note({ reason: 'recites' }, isStopped);
-      },
-      onBudgetSpent: () => rest.note({ reason: 'budget-spent' }, true),
+      formatOf: (peer) => releases.formatOf(peer),
+      wantedEnd: () => this.#wantedEnd,
+      attach: (scope) => [
+        ...this.#features.flatMap((each) => each.onEngine?.(scope) ?? []),
+        this.#attach(scope),
+      ],
+      checkEngine: async (engine, state) =>
+        (await Promise.all(this.#features.map((each) => each.checkEngine?.(engine, state) ?? []))).flat(),
     };
     // A new round loop begins without a pause.
-    components.onBackoff();
+    rest.note({ reason: 'deltas-expire', until: clock.wallMs() }, false);
     const interim = new InterimSession(() => this.#openInterim(init, components));
     const session = await Session.open(init, {
       ...components,
-      ...this.#extension,
       whenFree: () => interim.stop(),
       onEvent: (event) => {
         if (event.kind === 'reading') interim.note(event);
@@ -221,6 +213,30 @@ export class Sessions {
     if (history.isLeaving) session.leave();
     status.loopDelay.reset();
     for (const each of this.#components.attachments()) each.onSession?.();
+  }
+
+  /** What a session passes on to the run and the process. */
+  #attach({ life, clock, rest }: EngineScope): EngineAttachment {
+    return {
+      onBackoff: (pauseMs) =>
+        rest.note({ reason: 'deltas-expire', until: clock.wallMs() + (pauseMs ?? 0) }, pauseMs !== undefined),
+      onBudgetSpent: () => rest.note({ reason: 'budget-spent' }, true),
+      onReport: (report) => {
+        if (report.kind === 'contribution') {
+          this.#components.status.wait.noteContribution(report.contribution);
+          this.unfinished.note(report.contribution);
+        }
+        if (report.kind === 'forgotten')
+          life.fail(
+            new PeerError(
+              "This peer's vote key signed a message that this data directory has no record of.",
+              {
+                code: 'forgotten',
+              },
+            ),
+          );
+      },
+    };
   }
 
   /** Follows and votes while text is read. If it fails, the peer is silent until the next session. */

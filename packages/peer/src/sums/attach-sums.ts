@@ -10,6 +10,7 @@ import { readPolicy } from '../policy/policy.ts';
 import { sizeOfSite } from '../policy/site-size.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { FrozenRows, type FrozenRowsInit } from './frozen-rows.ts';
+import { attachMasks } from './masked-training.ts';
 import { siteWarnings } from './site-warnings.ts';
 import { exchangeSteps } from './step-exchange.ts';
 import { Study } from './study.ts';
@@ -36,14 +37,15 @@ export const attachSums = (init: FrozenRowsInit, peer: PeerScope): ProcessAttach
     /** Whether a peer that is not connected may come for the last sum. */
     let isAwaited = false;
     return {
-      extension: {
-        masking: rows && trains ? { sums: steps, approveAnswer: () => rows.approveAnswer() } : undefined,
-        async checkEngine(engine, state) {
-          const [policy, size] = [readPolicy(peer.store.directory), sizeOfSite(state)];
-          if (policy) checkSiteSize(policy, size);
-          await rows?.check(await engine.rowsDigest());
-          return siteWarnings(size, policy, scope, peer.store);
-        },
+      onEngine: (engine) =>
+        rows && engine.trains
+          ? attachMasks(engine, { sums: steps, approveAnswer: () => rows.approveAnswer() })
+          : undefined,
+      async checkEngine(engine, state) {
+        const [policy, size] = [readPolicy(peer.store.directory), sizeOfSite(state)];
+        if (policy) checkSiteSize(policy, size);
+        await rows?.check(await engine.rowsDigest());
+        return siteWarnings(size, policy, scope, peer.store);
       },
       ...(trains && { beforeFirstSession: () => exchangeSteps(steps, network, life.fail) }),
       async afterFirstSession() {

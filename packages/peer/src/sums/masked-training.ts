@@ -13,26 +13,21 @@ import type { ReplicaView } from '@murmuration/protocol';
 import { decodeStep, encodeStep, SecureError, type StepSums } from '@murmuration/secure';
 import type { Store } from '@murmuration/store';
 import type { SiteGradient, SiteTrainer } from '@murmuration/training';
-import type { Clock } from '../clock.ts';
 import { engineBehindMs, roundAttemptsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
-import type { PeerEvent } from '../events/peer-event.ts';
+import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 import { recordedTotal, recordTotal } from './total-weight.ts';
 
-export interface MaskedTrainingComponents {
+interface MaskedTrainingComponents
+  extends Pick<EngineScope, 'clock' | 'signal' | 'view' | 'rests' | 'onEvent'> {
   readonly sums: StepSums;
   readonly engine: SiteTrainer & Pick<Engine, 'encode'>;
   readonly store: Pick<Store, 'getSetting' | 'putSetting'>;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  view(): ReplicaView;
-  rests(): boolean;
   /** On this site's own validation split. */
   isImproving(): boolean;
   /** Throws if the data must not enter a sum. */
   approveAnswer(): Promise<void>;
   onGradient(gradient: SiteGradient): void;
-  onEvent(event: PeerEvent): void;
 }
 
 const isOver = ({ phase, converged }: ReplicaView): boolean => phase === 'ended' || converged === true;
@@ -188,4 +183,26 @@ export class MaskedTraining implements LocalTrainer {
       this.look();
     }
   }
+}
+
+export function attachMasks(
+  scope: EngineScope,
+  site: Pick<MaskedTrainingComponents, 'sums' | 'approveAnswer'>,
+): EngineAttachment {
+  const masked = new MaskedTraining(scope.run, scope.state, {
+    ...scope,
+    ...site,
+    isImproving: () => !scope.is('finished'),
+    onGradient: ({ progress, budget }) => scope.noteProgress(progress, budget),
+  });
+  const onError = (error: EngineError): void =>
+    error.code === 'budget-spent' ? scope.noteBudgetSpent(error) : scope.life.fail(error);
+  return {
+    // The loop counts the steps that it has ordered, not those of the chain.
+    ports: { trainer: masked, onProgress: () => undefined },
+    onStarted: () => void masked.run().catch(onError),
+    onHandled: () => masked.look(),
+    onRestChanged: () => masked.look(),
+    onAnnounce: () => masked.testimony,
+  };
 }

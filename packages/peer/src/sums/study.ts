@@ -19,6 +19,7 @@ import { type Store, verifySignature } from '@murmuration/store';
 import { siteMissingMs, siteSlowMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
+import { trainsWith } from '../peer-config.ts';
 import type { Session } from '../session/session.ts';
 import type { FrozenRows } from './frozen-rows.ts';
 import { recordMetricsQuery } from './measured-models.ts';
@@ -36,7 +37,7 @@ interface StudyComponents extends Pick<SumExchangeComponents, 'clock' | 'network
   readonly store: Pick<Store, 'identity' | 'entries' | 'getSetting' | 'putSetting'>;
   /** Absent at a peer without data, which only relays. */
   readonly rows: Pick<FrozenRows, 'approveAnswer'> | undefined;
-  session(): Pick<Session, 'finalRound' | 'rows' | 'hasFailed'> | undefined;
+  session(): Pick<Session, 'finalRound' | 'scope' | 'hasFailed'> | undefined;
   readonly steps: Pick<StepSums, 'absent' | 'spent' | 'missing' | 'changed'>;
   onEvent(event: PeerEvent): void;
   onFailure(error: unknown): void;
@@ -158,12 +159,12 @@ export class Study {
   async #answer(turn: Turn): Promise<void> {
     const { store, rows, signal, session } = this.#components;
     const asked = session();
-    const engine = asked?.rows;
-    if (!rows || !engine || !turn.query || !this.#init.data) return;
+    const hasRows = asked && trainsWith(asked.scope.config) && !asked.scope.signal.aborted;
+    if (!rows || !hasRows || !turn.query || !this.#init.data) return;
     let vector: BigInt64Array;
     this.#isAnswering = true;
     try {
-      vector = await engine.answerQuery(turn.query);
+      vector = await asked.scope.engine.answerQuery(turn.query);
       await rows.approveAnswer();
     } catch (error) {
       // The next look asks the next engine, or about the next model.

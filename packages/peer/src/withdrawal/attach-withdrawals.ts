@@ -17,16 +17,18 @@ import {
   recordWithdrawal,
 } from '../memorizing/past-choices.ts';
 import { loadWithdrawals, saveWithdrawals, withdrawnPeers } from '../memorizing/stored-withdrawals.ts';
-import { volunteersIn } from '../pool/pool-ports.ts';
+import { formerVolunteersOf, volunteersIn } from '../pool/pool-ports.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 
 /** Nobody between two sessions, since an incomplete list would let one contributor displace another. */
 function contributorsOf({ store, session }: PeerScope): readonly PeerId[] {
-  const { view, formerVolunteers = [] } = session() ?? {};
+  const { view, loop } = session() ?? {};
   const roster = (view as RosterView | undefined)?.roster;
   if (!roster) return [];
   const volunteers = volunteersIn(store).filter(({ merged }) => merged);
-  return [...roster.members, ...roster.guests, ...volunteers, ...formerVolunteers].map(({ peer }) => peer);
+  return [...roster.members, ...roster.guests, ...volunteers, ...formerVolunteersOf(loop)].map(
+    ({ peer }) => peer,
+  );
 }
 
 export function attachWithdrawals(runId: Cid, scope: PeerScope): ProcessAttachment {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { awakeWithoutProgressMs } from '../../src/defaults.ts';
 import type { PeerStatus } from '../../src/index.ts';
+import { Lifetime } from '../../src/lifetime.ts';
 import { attachKeepAwake } from '../../src/limits/keep-awake.ts';
-import { Lifetime } from '../../src/running/lifetime.ts';
 
 test('attachKeepAwake holds the machine only while training advances on mains power', async () => {
   const machine = { nowMs: 0, holds: 0, isOnBattery: (): boolean => false };

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hour } from '@murmuration/base';
-import { stopClockAndTimers } from '../../../../test/clock.ts';
-import { sleep, systemClock } from '../../src/clock.ts';
-import { Lifetime } from '../../src/running/lifetime.ts';
+import { stopClockAndTimers } from '../../../test/clock.ts';
+import { sleep, systemClock } from '../src/clock.ts';
+import { Lifetime } from '../src/lifetime.ts';
 
 test('Lifetime waits for its tasks, then releases everything once, last first, despite a failure', async () => {
   const done = [];

@@ -1,4 +1,4 @@
-import { type Clock, every } from '../clock.ts';
+import { type Clock, every } from './clock.ts';
 
 /** Owns tasks and resources. Closing it aborts its signal, waits for the tasks, and releases the resources, last first. */
 export class Lifetime {

@@ -1,0 +1,57 @@
+import { second } from '@murmuration/base';
+import { eventOfReport } from '../events/event-of-report.ts';
+import { recordWithdrawal } from '../memorizing/past-choices.ts';
+import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
+import { earlyStoppingOf } from './early-stopping.ts';
+import { EndWatch } from './end-watch.ts';
+import { watchOwnText } from './own-text-watch.ts';
+import { plannedStoppingOf } from './planned-stopping.ts';
+
+/** Validation, early stopping and the run's end. */
+export function attachEnd(scope: EngineScope): EngineAttachment {
+  const { run, config, measures, state, store, life, view, loop } = scope;
+  const planned = plannedStoppingOf(run, state);
+  const stopping = planned ?? earlyStoppingOf({ ...scope, dataRevision: scope.data?.revision }, state, store);
+  const onReciting = (isStopped: boolean): void => {
+    if (isStopped) recordWithdrawal(store);
+    scope.rest.note({ reason: 'recites' }, isStopped);
+  };
+  const end = new EndWatch(
+    { config, run, measures, samples: run.data, studies: state.documents?.training?.study !== undefined },
+    {
+      ...scope,
+      stopping,
+      ownText: watchOwnText(scope, state, { ...scope, onReciting }),
+      isBusy: () => loop().isBusy,
+      post: (event) => loop().post(event),
+      // A measurement may outlast the session.
+      onEvent: (event) => life.signal.aborted || scope.onEvent(event),
+    },
+  );
+  return {
+    conditions: {
+      idle: () => end.isIdle || end.isStopped,
+      finished: () => stopping?.isUnfinished === false,
+      converged: () => end.hasConverged,
+      over: () => view().phase === 'ended' || (end.hasConverged && end.isIdle),
+      measuringFinal: () => end.isMeasuringFinal,
+    },
+    status: () => end.status,
+    look: () => void end.look(scope.wantedEnd()).catch(life.fail),
+    onStarted: () => end.measureStart(),
+    onSettled: (block) => end.settled(block),
+    onBudgetSpent: () => planned?.noteSpent(),
+    onReport(report) {
+      const event = report.kind === 'ended' && eventOfReport(report, scope.self);
+      if (event) end.tellEnded(event);
+    },
+    onAnnounce(delta) {
+      const { steps, tokens } = delta;
+      const { tokensPerSecond: speed, stepsPerSecond } = scope.progress() ?? {};
+      // A private peer's tokens per second depend on its data, so they must not decide how long validation takes.
+      if (speed) end.measureStart((stepsPerSecond ? steps / stepsPerSecond : tokens / speed) * second);
+      const improving = end.announce(delta);
+      return improving === undefined ? undefined : { improving };
+    },
+  };
+}

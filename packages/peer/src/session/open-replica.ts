@@ -1,0 +1,33 @@
+import { createReplica, type Replica, type Role } from '@murmuration/protocol';
+import { hashBytes, verifySignature } from '@murmuration/store';
+import { restartOf } from '../ledger/ledger-base.ts';
+import type { EngineScope } from '../running/engine-attachment.ts';
+import { isAlwaysOn } from './always-on.ts';
+import { loggedReplica } from './logged.ts';
+
+function replicaRoleOf({ run, role, config, isVolunteer }: EngineScope): Role {
+  if (isVolunteer) return 'observer';
+  // An observer that has been always on may still have a seat.
+  return run.trusted?.alwaysOn && role === 'observer' && config.alwaysOn !== undefined ? 'guest' : role;
+}
+
+/** A replica whose ledger begins at `baseHeight`, early enough for the engine's checkpoint. */
+export function openReplica(scope: EngineScope): { readonly replica: Replica; readonly baseHeight: number } {
+  const { run, runId, self, config, state, store, clock } = scope;
+  const { base, height } = restartOf(
+    store,
+    { run, runId },
+    { applied: state.head, undoable: state.undoable },
+  );
+  const alwaysOn = isAlwaysOn(run, self, config);
+  const replica = createReplica(
+    { run, runId, self, role: replicaRoleOf(scope), alwaysOn, wallMs: clock.wallMs(), ...(base && { base }) },
+    {
+      hash: hashBytes,
+      sign: (bytes) => store.identity.sign(bytes),
+      voteKey: store.voteKey,
+      verify: verifySignature,
+    },
+  );
+  return { replica: loggedReplica(replica), baseHeight: height };
+}
