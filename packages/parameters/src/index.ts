@@ -5,7 +5,7 @@ export { type DeltaCounters, encodeTrained } from './contribution.ts';
 export { createHead, createObserverHead, withTraining } from './create-head.ts';
 export { DeltaReader, type SaidMoments, type ScoredDelta } from './delta-reader.ts';
 export { errorFeedbackOf } from './error-feedback.ts';
-export { holdParameters, type ParameterFiles, type Synchronous } from './hold-parameters.ts';
+export { holdParameters, type ParameterFiles } from './hold-parameters.ts';
 export { learningRateAt } from './learning-rate.ts';
 export { currentLocal, type LocalBorrower } from './lent-local.ts';
 export {

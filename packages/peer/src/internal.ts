@@ -24,7 +24,7 @@ export { chosenRound } from './history/chosen-round.ts';
 export { noRound } from './history/read-round.ts';
 export { recordedRound } from './history/round-sources.ts';
 export { getJson, putJson } from './json-settings.ts';
-export { restartOf, startBefore } from './ledger/ledger-base.ts';
+export { restartOf } from './ledger/ledger-base.ts';
 export { openLedgerNear } from './ledger/ledger-source.ts';
 export { isRolledBack, runAt, type StoredRun, storedChain } from './ledger/stored-chain.ts';
 export { storedSuccessions } from './ledger/stored-successions.ts';

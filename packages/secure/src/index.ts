@@ -2,7 +2,6 @@
 export {
   maskedParametersMax,
   sitesMax,
-  sitesMin,
   statementBytesMax,
   stepExtras,
   sumsMax,
@@ -32,7 +31,7 @@ export {
 export type { SurvivalCurves } from './study/survival-curves.ts';
 export type { TableOne } from './study/table-one.ts';
 export { SecureSums } from './sums/secure-sums.ts';
-export { type Consortium, problemOfSites, supersedes } from './sums/statement.ts';
+export { problemOfSites, supersedes } from './sums/statement.ts';
 export { StepSums } from './sums/step-sums.ts';
 export { decodeStep, encodeStep } from './sums/step-vector.ts';
-export { openTranscript, type Sum } from './sums/transcript.ts';
+export { openTranscript } from './sums/transcript.ts';

@@ -1,16 +1,8 @@
 import { type Dimension, int, ints, intsOf, type Node, textOf } from '@murmuration/onnx';
 import type { Backward } from '../backward.ts';
+import { sumPerChannel } from './batch-normalization.ts';
 import { type GradientRule, type GradientRules, type RuleContext, unsupported } from './rule.ts';
-import {
-  axesButChannels,
-  correlate,
-  groupOf,
-  spanOf,
-  spatialFrom,
-  spreadBack,
-  type Window,
-  windowOf,
-} from './window.ts';
+import { correlate, groupOf, spanOf, spatialFrom, spreadBack, type Window, windowOf } from './window.ts';
 import { inputGradient, isSmall, kernelGradient, rowWindow } from './window-rows.ts';
 
 /** The spatial sizes of a kernel given as a node's second input. Throws `AutodiffError` `unsupported`. */
@@ -21,12 +13,6 @@ export function kernelOf(node: Node, backward: Backward): readonly number[] {
     throw unsupported(node, `expected a kernel of constant shape, got [${sizes}]`);
   return constant.slice(spatialFrom);
 }
-
-/** A bias per channel gets the sum over everything else. */
-const byBias = ({ op, backward, gradient }: RuleContext): string =>
-  op('ReduceSum', [gradient, backward.graph.int64s(axesButChannels(backward.shapeOf(gradient).length))], {
-    keepdims: int(0),
-  });
 
 const convolution: GradientRule = (context) => {
   const { node, backward, gradient } = context;
@@ -44,7 +30,7 @@ const convolution: GradientRule = (context) => {
   return [
     context.needs(0) ? byInput() : undefined,
     context.needs(1) ? byKernel() : undefined,
-    context.needs(2) ? byBias(context) : undefined,
+    context.needs(2) ? sumPerChannel(context.backward, context.gradient) : undefined,
   ];
 };
 
@@ -120,7 +106,7 @@ const transposedConvolution: GradientRule = (context) => {
   return [
     context.needs(0) ? byInput() : undefined,
     context.needs(1) ? correlate(backward, { inputs: gradient, outputs: x, window, group }) : undefined,
-    context.needs(2) ? byBias(context) : undefined,
+    context.needs(2) ? sumPerChannel(context.backward, context.gradient) : undefined,
   ];
 };
 

@@ -2,7 +2,7 @@ import { type Dimension, int, intOf, ints, intsOf, text } from '@murmuration/onn
 import { fromFront, type GradientRule, type GradientRules, type RuleContext } from './rule.ts';
 import { slice } from './slice.ts';
 
-const rankOf = (context: RuleContext, index = 0): number => context.shape(index).length;
+const rankOf = (context: RuleContext): number => context.shape(0).length;
 
 /** The elements stay in order: the gradient takes the input's shape. */
 const reshape: GradientRule = (context) => [context.backward.reshapeLike(context.gradient, context.input(0))];

@@ -8,19 +8,10 @@ import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
 import { sayFarewell } from '../terminal/farewell.ts';
-import { settleReplay } from '../terminal/withdrawal.ts';
+import { type LeaveOptions, settleReplay } from '../terminal/withdrawal.ts';
 import { advise } from '../words/advice.ts';
 import { commandLine } from '../words/command-line.ts';
 import { decimalNumber, withStore } from './options.ts';
-
-interface LeaveOptions {
-  readonly store: string;
-  readonly yes: boolean;
-  readonly now: boolean;
-  readonly delete: boolean;
-  readonly replay: boolean;
-  readonly wait: number;
-}
 
 export function addLeave(program: Command): void {
   withStore(program.command('leave'))

@@ -1,6 +1,6 @@
 import { second } from '@murmuration/base';
 import { formatDuration } from '../words/format.ts';
-import { canRedraw, createLiveView, type LiveOutput } from './live-view.ts';
+import { canRedraw, createLiveView } from './live-view.ts';
 
 /** Time between two lines in a terminal, and in a log. Work that ends sooner shows nothing. */
 const redrawMs = 0.5 * second;
@@ -13,18 +13,15 @@ export interface ProgressBar {
   close(): void;
 }
 
-export function createProgressBar(
-  title: string,
-  output: LiveOutput = process.stderr,
-  now: () => number = () => performance.now(),
-): ProgressBar {
+export function createProgressBar(title: string): ProgressBar {
+  const output = process.stderr;
   const isLive = canRedraw(output, process.env);
   let view: ReturnType<typeof createLiveView> | undefined;
-  const startedMs = now();
+  const startedMs = performance.now();
   let shownMs = startedMs;
   return {
     show(share) {
-      const timeMs = now();
+      const timeMs = performance.now();
       if (timeMs - shownMs < (isLive ? redrawMs : logMs) || share <= 0) return;
       shownMs = timeMs;
       const leftMs = Math.max(second, ((timeMs - startedMs) * (1 - share)) / share);

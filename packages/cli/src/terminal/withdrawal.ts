@@ -7,7 +7,7 @@ import { advise } from '../words/advice.ts';
 import { confirm } from './confirm.ts';
 import { sayWrapped } from './say-wrapped.ts';
 
-interface WithdrawalOptions {
+export interface LeaveOptions {
   readonly store: string;
   readonly yes: boolean;
   readonly now: boolean;
@@ -41,7 +41,7 @@ async function deliver(directory: string, waitMs: number): Promise<void> {
 }
 
 /** The peer must be stopped. Throws if the owner asks for a request that is not delivered, except with `now`. */
-export async function settleReplay(options: WithdrawalOptions): Promise<void> {
+export async function settleReplay(options: LeaveOptions): Promise<void> {
   const { store, yes, now, replay, delete: deletes, wait } = options;
   const state = await replayOf(store);
   const isAsked = !replay || (state === 'possible' && !yes && (await confirm(question)));

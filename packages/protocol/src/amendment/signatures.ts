@@ -1,7 +1,7 @@
 /** The signatures of founders and spare keys under an amendment or a succession. */
 import type { PeerId, RunConfig } from '@murmuration/base';
 import type { Rules } from '../rules.ts';
-import { openersNeeded, openersOf } from '../statements/opening.ts';
+import { mergeSignatures, openersNeeded, openersOf } from '../statements/opening.ts';
 import { signedBytes } from '../statements/signing.ts';
 
 type Kind = 'amendment' | 'succession';
@@ -20,20 +20,12 @@ export const termsBytes = (kind: Kind, { signatures: _, ...terms }: Signed): Uin
 
 export const signersOf = ({ signatures }: Signed): readonly PeerId[] => signatures.map(({ peer }) => peer);
 
-export function withSignatures<Statement extends Signed>(
-  statement: Statement,
-  more: Signed['signatures'],
-): Statement {
-  const byPeer = new Map([...more, ...statement.signatures].map((entry) => [entry.peer, entry]));
-  return { ...statement, signatures: [...byPeer.values()].sort((a, b) => (a.peer < b.peer ? -1 : 1)) };
-}
-
 export const signedBy = <Statement extends Signed>(
   kind: Kind,
   statement: Statement,
   keys: readonly SigningKey[],
 ): Statement =>
-  withSignatures(
+  mergeSignatures(
     statement,
     keys.map((key) => ({ peer: key.peer, signature: key.sign(termsBytes(kind, statement)) })),
   );

@@ -6,7 +6,8 @@ import { foundersMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
 import type { Rules } from '../rules.ts';
 import { cidField, integerField, readFields, reading, signaturesField } from '../statements/fields.ts';
-import { hasQuorum, isAuthentic, type Signed, signersOf, termsBytes, withSignatures } from './signatures.ts';
+import { mergeSignatures } from '../statements/opening.ts';
+import { hasQuorum, isAuthentic, type Signed, signersOf, termsBytes } from './signatures.ts';
 
 export interface Succession extends Signed {
   readonly run: Cid;
@@ -81,7 +82,7 @@ export class Successions {
     const { run, runId } = this.#rules;
     if (succession.run !== runId) return 'ignored';
     const same = this.#known.find((known) => isSameSuccession(known, succession));
-    const merged = withSignatures(succession, same?.signatures ?? []);
+    const merged = mergeSignatures(succession, same?.signatures ?? []);
     if (merged.signatures.length === same?.signatures.length) return 'ignored';
     if (!isAuthentic('succession', succession, this.#rules)) return 'forged';
     const signers = this.#known.flatMap(signersOf);

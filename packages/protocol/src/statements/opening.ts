@@ -126,10 +126,13 @@ export function signOpening(
   return encodeOpening(mergeSignatures(opening, [{ peer, signature: sign(termsBytes(opening)) }]));
 }
 
-/** The opening with more signatures; for one peer the first counts. */
-export function mergeSignatures(opening: Opening, more: Opening['signatures']): Opening {
-  const byPeer = new Map([...more, ...opening.signatures].map((entry) => [entry.peer, entry]));
-  return { ...opening, signatures: [...byPeer.values()].sort((a, b) => (a.peer < b.peer ? -1 : 1)) };
+/** The statement with more signatures; for one peer the first counts. */
+export function mergeSignatures<Signed extends Pick<Opening, 'signatures'>>(
+  statement: Signed,
+  more: Opening['signatures'],
+): Signed {
+  const byPeer = new Map([...more, ...statement.signatures].map((entry) => [entry.peer, entry]));
+  return { ...statement, signatures: [...byPeer.values()].sort((a, b) => (a.peer < b.peer ? -1 : 1)) };
 }
 
 /** Reads an opening's structure; nothing is verified. Throws `ProtocolError` `bad-opening`. */

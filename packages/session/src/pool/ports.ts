@@ -1,26 +1,17 @@
 /** What hosts and volunteers need from outside, beyond the round loop's ports, and what they report. */
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import type { PooledDelta } from '@murmuration/engine/internal';
 import type { Rates } from '@murmuration/network/internal';
 import type { Cancellation } from '../cancellation.ts';
 import type { Pending } from '../task.ts';
 import type { EvictionTerms, Refusal, ReplyOf } from './messages.ts';
 
+export type { PooledDelta };
+
 export interface PoolInit {
   readonly run: RunConfig & Required<Pick<RunConfig, 'pools'>>;
   readonly runId: Cid;
   readonly self: PeerId;
-}
-
-/** A volunteer's validated delta. `steps` and `tokens` are its own claims. */
-export interface PooledDelta {
-  readonly author: PeerId;
-  readonly base: Cid;
-  readonly blob: Cid;
-  readonly bytes: Uint8Array;
-  readonly norm: number;
-  readonly steps: number;
-  readonly tokens: number;
-  readonly isInvited: boolean;
 }
 
 interface CommonPorts {
