@@ -31,7 +31,7 @@ async function trained(directory: string, request: object) {
 }
 
 const created = async (directory: string, request: object) =>
-  (await (await planNewRun({ directory, data: ['train'], ...request }, directory)).create()).run;
+  (await (await planNewRun({ directory, ...request }, directory)).create()).run;
 
 for (const [task, kind] of sampleOf(Object.entries(kinds), 9))
   test(`a seed repeats the trained weights of ${task}, and no key or secret`, async (t) => {
@@ -44,10 +44,22 @@ for (const [task, kind] of sampleOf(Object.entries(kinds), 9))
     assert.notEqual((await trained('other', { ...request, seed: 1 })).tensors, first.tensors);
   });
 
+for (const task of ['pretrain', 'local-part', 'table', 'encoder', 'images'])
+  test(`the seed decides the initial weights of ${task}`, async (t) => {
+    const kind = kinds[task];
+    await writeInputs(enterFolder(t), kind);
+    const request = { ...kind.job, ...kind.quick, ...kind.declared, role: 'observer' };
+    const weightsIn = async (directory: string, seed: number) =>
+      (await created(directory, { ...request, seed })).initial.tensors;
+    const first = await weightsIn('first', 0);
+    assert.equal(await weightsIn('again', 0), first);
+    assert.notEqual(await weightsIn('other', 1), first);
+  });
+
 test('describeTexts shows the validation split of the seed', async (t) => {
   await writeInputs(enterFolder(t), kinds.pretrain);
   async function splitIn(directory: string, seed: number) {
-    await created(directory, { ...kinds.pretrain.quick, seed });
+    await created(directory, { ...kinds.pretrain.quick, data: ['train'], seed });
     return describeTexts({ directory, paths: ['train'] });
   }
   const first = await splitIn('first', 1);
