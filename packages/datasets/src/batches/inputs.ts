@@ -53,6 +53,15 @@ export function createInput(type: ArrayType, shape: readonly number[]): InputVal
   return { type, shape, data: arrayTypes[type](length) };
 }
 
+/** Zeros in the shapes of some inputs, or for another number of samples. */
+export const inputsLike = (inputs: Inputs, samples?: number): Inputs =>
+  Object.fromEntries(
+    Object.entries(inputs).map(([name, { type, shape }]) => [
+      name,
+      createInput(type, samples === undefined ? shape : [samples, ...shape.slice(1)]),
+    ]),
+  );
+
 /** Inputs as declared, with numbers for their symbols. */
 export interface SizedInputs {
   readonly shapes: Readonly<Record<string, readonly number[]>>;

@@ -10,7 +10,7 @@ import torch
 from torch import Tensor
 from torch.distributed.fsdp import FSDPModule
 
-from .exchange import open_values
+from .exchange import read_tensors
 from .loss_module import LossModule
 from .orders import Evaluate
 from .ranks import Ranks
@@ -34,9 +34,7 @@ class Evaluator:
         """Writes the outputs, and returns their lengths in rank 0; none if the peer must compute them."""
         run, ranks = self._run, self._ranks
         if order.changed:
-            with open_values(run.trained, run.parameters.length, ranks) as file:
-                for slot, tensor in self._placed:
-                    file.read(slot, tensor)
+            read_tensors(run.trained, run.parameters.length, ranks, self._placed)
         if not all(map(self._loss.has_output, order.outputs)):
             return None
         batch = ranks.share(next(read_given(order.samples)) if ranks.is_first else None)

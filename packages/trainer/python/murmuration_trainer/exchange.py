@@ -10,7 +10,7 @@ Files are not memory-mapped: that costs a page fault per 4 KiB, and a full disk 
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from io import FileIO
 from math import ceil
@@ -148,6 +148,13 @@ def open_values(path: Path, length: int, ranks: Ranks, *, writes: bool = False) 
             file.close()
     if problem:
         raise TrainerError(f"Cannot {'write' if writes else 'read'} {path}: {problem}")
+
+
+def read_tensors(path: Path, length: int, ranks: Ranks, placed: Iterable[tuple[TensorSlot, Tensor]]) -> None:
+    """Overwrites tensors with their values in a file. Raises as `open_values`."""
+    with open_values(path, length, ranks) as file:
+        for slot, tensor in placed:
+            file.read(slot, tensor)
 
 
 def _open(path: Path, length: int, writes: bool) -> tuple[FileIO | None, str | None]:

@@ -19,7 +19,7 @@ from time import monotonic
 from torch import Tensor
 
 from .errors import TrainerError
-from .exchange import VALUE_BYTES, open_values
+from .exchange import VALUE_BYTES, open_values, read_tensors
 from .optimizer import Optimizer
 from .ranks import Ranks
 from .run import Run, TensorSlot
@@ -105,9 +105,7 @@ class KeptState:
         optimizer.steps = facts["steps"]
         placed, length = _layout(optimizer)
         try:
-            with open_values(self._file, length, self._ranks) as file:
-                for slot, tensor in placed:
-                    file.read(slot, tensor)
+            read_tensors(self._file, length, self._ranks, placed)
         except TrainerError as error:
             self._report_damage(error)
             optimizer.forget()

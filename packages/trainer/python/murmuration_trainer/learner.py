@@ -53,9 +53,9 @@ class Learner:
             self._replicate()
         if options.compile and not (self.is_sharded and blocks):
             self._loss.compile()
-        placed = list(placed_parameters(model, module, run))
-        self.evaluator = Evaluator(run, loss, placed, ranks, micro_batch)
-        self.parameters = {slot.name: tensor for slot, tensor in placed}
+        self.placed = list(placed_parameters(model, module, run))
+        self.evaluator = Evaluator(run, loss, self.placed, ranks, micro_batch)
+        self.parameters = {slot.name: tensor for slot, tensor in self.placed}
         """By name; those that no loss depends on have no gradient."""
         self.gradients([MicroBatch(trial, 1)])
         self.forget_gradients()

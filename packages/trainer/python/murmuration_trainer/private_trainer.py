@@ -17,7 +17,7 @@ from .choose_model import choose_model
 from .copies import files_everywhere
 from .errors import TrainerError
 from .evaluator import Evaluator
-from .exchange import VALUE_BYTES, open_values
+from .exchange import VALUE_BYTES, open_values, read_tensors
 from .loss_module import LossModule
 from .model import load_model, placed_parameters
 from .options import Options
@@ -88,7 +88,7 @@ class PrivateTrainer:
         Padding is computed like any sample, so that the time does not show how many were drawn.
         """
         ranks = self._ranks
-        self._read_parameters()
+        read_tensors(self._run.parameters.file, self._run.parameters.length, ranks, self._placed)
         inputs = self._distributor.copy(next(read_given(order.samples)) if ranks.is_first else None)
         weights = torch.tensor(order.weights, device=ranks.device)
         sums = [torch.zeros(slot.length, device=ranks.device) for slot, _ in self._trained]
@@ -113,9 +113,3 @@ class PrivateTrainer:
 
     def _on_device(self, inputs: Mapping[str, Tensor], rows: slice) -> dict[str, Tensor]:
         return {name: values[rows].to(self._ranks.device) for name, values in inputs.items()}
-
-    def _read_parameters(self) -> None:
-        parameters = self._run.parameters
-        with open_values(parameters.file, parameters.length, self._ranks) as file:
-            for slot, tensor in self._placed:
-                file.read(slot, tensor)

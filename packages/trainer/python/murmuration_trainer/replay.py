@@ -9,7 +9,7 @@ from itertools import count
 
 import torch
 
-from .exchange import open_values
+from .exchange import read_tensors
 from .learner import Learner
 from .ranks import Ranks
 from .run import ReplaySettings, Vector
@@ -25,10 +25,8 @@ class Replay:
         self._steps = count()
         self._learner = learner
         self._ranks = ranks
-        self._spare = {name: torch.empty_like(each) for name, each in learner.parameters.items()}
-        with open_values(settings.base, layout.length, ranks) as file:
-            for slot in layout.tensors:
-                file.read(slot, self._spare[slot.name])
+        self._spare = {slot: torch.empty_like(each) for slot, each in learner.placed}
+        read_tensors(settings.base, layout.length, ranks, self._spare.items())
 
     def add_gradient(self, batch: Batch | None) -> None:
         """Of the samples that rank 0 has. A rank without a row computes one that does not count."""
@@ -46,7 +44,7 @@ class Replay:
 
     @torch.no_grad()
     def _swap(self) -> None:
-        for name, parameter in self._learner.parameters.items():
+        for slot, parameter in self._learner.placed:
             held = parameter.clone()
-            parameter.copy_(self._spare[name])
-            self._spare[name].copy_(held)
+            parameter.copy_(self._spare[slot])
+            self._spare[slot].copy_(held)

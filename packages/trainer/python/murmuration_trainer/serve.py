@@ -36,10 +36,12 @@ class _Talk:
     def __init__(self, connection: Connection | None, ranks: Ranks) -> None:
         self._connection = connection
         self._ranks = ranks
+        self._told_at = monotonic()
 
     def hear_order(self) -> Order | None:
         """What to do next; none for now."""
         message = self._connection.next(WAITING_SECONDS) if self._connection else None
+        self._told_at = monotonic()
         return self._ranks.share([parse_order(message) if message else None])[0]
 
     def say(self, kind: str, **values: object) -> None:
@@ -47,35 +49,24 @@ class _Talk:
         if self._connection:
             self._connection.say(kind, **values)
 
+    def _goes_on(self, order: Train | Clip, progress: Progress) -> bool:
+        """Sends progress now and then; false once the peer has stopped the order."""
+        if monotonic() - self._told_at >= PROGRESS_SECONDS:
+            self._told_at = monotonic()
+            self._report("progress", order, progress)
+        return self._connection is None or not self._connection.is_stopped(order.id)
+
+    def _report(self, kind: str, order: Train | Clip, progress: Progress, **more: object) -> None:
+        self.say(kind, id=order.id, steps=progress.steps, loss=progress.loss, tokens=progress.units, **more)
+
     def carry_out(self, order: Train, trainer: Trainer) -> None:
         """Steps, and what they came to."""
-        told_at = monotonic()
-
-        def facts(progress: Progress) -> dict[str, object]:
-            return {"id": order.id, "steps": progress.steps, "loss": progress.loss, "tokens": progress.units}
-
-        def hear(progress: Progress) -> bool:
-            nonlocal told_at
-            if monotonic() - told_at >= PROGRESS_SECONDS:
-                told_at = monotonic()
-                self.say("progress", **facts(progress))
-            return self._connection is None or not self._connection.is_stopped(order.id)
-
-        done = trainer.train(order, hear)
-        self.say("trained", **facts(done), skipped=done.skipped, movable=trainer.is_finite())
+        done = trainer.train(order, lambda progress: self._goes_on(order, progress))
+        self._report("trained", order, done, skipped=done.skipped, movable=trainer.is_finite())
 
     def clip(self, order: Clip, trainer: PrivateTrainer) -> None:
         """The sum of clipped gradients, with signs of life between micro-batches."""
-        told_at = monotonic()
-
-        def goes_on() -> bool:
-            nonlocal told_at
-            if monotonic() - told_at >= PROGRESS_SECONDS:
-                told_at = monotonic()
-                self.say("progress", id=order.id, steps=0, tokens=0)
-            return self._connection is None or not self._connection.is_stopped(order.id)
-
-        self.say("clipped", id=order.id, loss=trainer.clip(order, goes_on))
+        self.say("clipped", id=order.id, loss=trainer.clip(order, lambda: self._goes_on(order, Progress())))
 
 
 def _work_privately(talk: _Talk, trainer: PrivateTrainer, name: str) -> None:

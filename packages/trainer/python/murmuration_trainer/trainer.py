@@ -21,7 +21,7 @@ from torch.nn.utils import get_total_norm
 from .choose_model import choose_model
 from .copies import files_everywhere
 from .errors import TrainerError
-from .exchange import open_values, whole_of
+from .exchange import open_values, read_tensors, whole_of
 from .kept_state import KeptState
 from .learner import Learner
 from .model import load_model
@@ -149,7 +149,7 @@ class Trainer:
             if not self._ranks.agree(self._ranks.is_first and hear(progress) and has_time) or is_over:
                 break
         begun = monotonic()
-        self._write(self._run.trained, self._placed())
+        self._write(self._run.trained, self._learner.placed)
         if self._run.moments and self._optimizer.steps > 0 and not order.skip_moments:
             self._write(self._run.moments, self._optimizer.second_moments())
         self._answer_seconds = monotonic() - begun
@@ -209,14 +209,11 @@ class Trainer:
         self._read_moments()
         self._position = step.position
 
-    def _placed(self) -> Iterable[tuple[TensorSlot, Tensor]]:
-        return ((slot, self._learner.parameters[slot.name]) for slot in self._run.parameters.tensors)
-
     def _read_parameters(self) -> None:
         """The peer's instead of ours."""
-        with open_values(self._run.parameters.file, self._run.parameters.length, self._ranks) as file:
-            for slot, tensor in self._placed():
-                file.read(slot, tensor)
+        read_tensors(
+            self._run.parameters.file, self._run.parameters.length, self._ranks, self._learner.placed
+        )
 
     def _read_moments(self) -> None:
         """Second moments that the peer has written; before its first step an optimizer has none."""

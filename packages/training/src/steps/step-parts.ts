@@ -3,7 +3,8 @@
  * not know in how many parts their gradients were computed: the mean over all parts is the same.
  */
 import type { RunConfig } from '@murmuration/base';
-import { createInput, type Inputs, type InputValues, type SampleSource } from '@murmuration/datasets';
+import type { Inputs, InputValues, SampleSource } from '@murmuration/datasets';
+import { inputsLike } from '@murmuration/datasets/internal';
 import type { RunModel } from '../graph/run-model.ts';
 
 export interface StepParts {
@@ -41,17 +42,7 @@ export function waysToStep(
 /** Gives the run's batches part by part. A restart begins with the next batch. */
 export function partedSource(source: SampleSource, part: Inputs, { parts }: StepParts): SampleSource {
   if (parts === 1) return source;
-  const whole = Object.fromEntries(
-    Object.entries(part).map(
-      ([
-        name,
-        {
-          type,
-          shape: [samples = 1, ...sample],
-        },
-      ]) => [name, createInput(type, [samples * parts, ...sample])],
-    ),
-  );
+  const whole = inputsLike(part, parts * (Object.values(part)[0]?.shape[0] ?? 1));
   let given = parts;
   return {
     get position() {

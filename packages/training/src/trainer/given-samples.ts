@@ -1,7 +1,8 @@
-import { createInput, type Inputs, type InputValues, type SampleSource } from '@murmuration/datasets';
+import type { Inputs, InputValues, SampleSource } from '@murmuration/datasets';
+import { inputsLike } from '@murmuration/datasets/internal';
 import { type SamplesPlace, writeArrays } from '@murmuration/trainer';
 import { givenBytesMax } from '../defaults.ts';
-import { sequencesIn } from '../graph/passes.ts';
+import { sequencesIn, tokensIn } from '../graph/passes.ts';
 
 interface Counts {
   readonly steps: number;
@@ -33,36 +34,18 @@ interface GivenSamplesInit {
   readonly ignored?: number | undefined;
 }
 
-/** The part of some inputs with this micro-batch, where it lies. */
-const partOf = (all: Inputs, one: Inputs, index: number): Inputs =>
-  Object.fromEntries(
-    Object.entries(one).map(([name, { type, shape, data }]) => {
-      const values = (all[name] as InputValues).data;
-      return [name, { type, shape, data: values.subarray(index * data.length, (index + 1) * data.length) }];
-    }),
-  );
-
-/** A shape begins with the steps, the micro-batches of a step and the samples of a micro-batch. */
-export function writeSamples(
-  file: string,
-  inputs: Inputs,
-  shapeOf: (name: string) => readonly number[],
-): SamplesPlace {
+/** Writes micro-batches of one shape, as so many steps. */
+export function writeSamples(file: string, parts: readonly Inputs[], steps = 1): SamplesPlace {
   let offset = 0;
-  const places = Object.entries(inputs).map(([name, { type, data }]) => {
-    const place = { name, type, shape: shapeOf(name), offset };
-    offset += data.byteLength;
+  const inputs = Object.entries(parts[0] ?? {}).map(([name, { type, shape, data }]) => {
+    const place = { name, type, shape: [steps, parts.length / steps, ...shape], offset };
+    offset += parts.length * data.byteLength;
     return place;
   });
-  writeArrays(
-    file,
-    Object.values(inputs).map(({ data }) => data),
-    'w',
-  );
-  return { file, inputs: places };
+  const arrays = inputs.flatMap(({ name }) => parts.map((part) => (part[name] as InputValues).data));
+  writeArrays(file, arrays, 'w');
+  return { file, inputs };
 }
-
-const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
 export function createGivenSamples({
   file,
@@ -71,10 +54,6 @@ export function createGivenSamples({
   ignored,
 }: GivenSamplesInit): GivenSamples {
   const stepBytes = accumulate * Object.values(one).reduce((sum, { data }) => sum + data.byteLength, 0);
-
-  const write = (inputs: Inputs, steps: number, parts: number): SamplesPlace =>
-    writeSamples(file, inputs, (name) => [steps, parts, ...(one[name] as InputValues).shape]);
-
   let given: Inputs[] = [];
   let unused: Inputs[] = [];
   /** The tokens of each given micro-batch, where samples have padding. */
@@ -83,32 +62,20 @@ export function createGivenSamples({
   return {
     stepsMax: Math.max(1, Math.floor(givenBytesMax / stepBytes)),
     async give(source, steps) {
-      const all = Object.fromEntries(
-        Object.entries(one).map(
-          ([
-            name,
-            {
-              type,
-              shape: [batch = 1, ...sample],
-            },
-          ]) => [name, createInput(type, [steps * accumulate * batch, ...sample])],
-        ),
-      );
-      given = Array.from({ length: steps * accumulate }, (_, index) => partOf(all, one, index));
-      for (const part of given) {
-        const earlier = unused.shift();
-        if (!earlier) await source.fill(part);
-        else for (const [name, { data }] of Object.entries(part)) data.set(earlier[name]?.data as never);
+      given = unused.splice(0, steps * accumulate);
+      while (given.length < steps * accumulate) {
+        const inputs = inputsLike(one);
+        await source.fill(inputs);
+        given.push(inputs);
       }
-      if (ignored !== undefined)
-        lengths = given.map((part) => sumOf(sequencesIn(part, ignored).map(({ tokens }) => tokens.length)));
-      return write(all, steps, accumulate);
+      if (ignored !== undefined) lengths = given.map((part) => tokensIn(sequencesIn(part, ignored)));
+      return writeSamples(file, given, steps);
     },
     unpadded(report) {
       const { steps, tokens, skipped = 0 } = report;
       if (!lengths) return report;
       // A report does not name the steps that were skipped.
-      const all = sumOf(lengths.slice(0, (steps + skipped) * accumulate));
+      const all = lengths.slice(0, (steps + skipped) * accumulate).reduce((sum, each) => sum + each, 0);
       return { ...report, tokens: Math.min(tokens, Math.round((all * steps) / (steps + skipped || 1))) };
     },
     use(steps) {
@@ -116,6 +83,6 @@ export function createGivenSamples({
       given = [];
       lengths = undefined;
     },
-    giveThese: (inputs) => write(inputs, 1, 1),
+    giveThese: (inputs) => writeSamples(file, [inputs]),
   };
 }

@@ -86,7 +86,7 @@ export class TrainerPasses {
     if (!trainer.evaluate) return undefined;
     vectors.push('parameters');
     if (changed) writeArrays(files.trained, [parameters.values]);
-    const samples = writeSamples(files.samples, inputs, (name) => [1, 1, ...(inputs[name]?.shape ?? [])]);
+    const samples = writeSamples(files.samples, [inputs]);
     const answer = trainer.evaluate({ ...wanted, changed, samples, results: files.results });
     let start = 0;
     return (await this.#waits.for(answer, { isWork: true }))?.map((length) => {

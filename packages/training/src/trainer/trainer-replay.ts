@@ -44,11 +44,11 @@ export function replayForTrainer(given: TrainerReplayInit): TrainerReplay | unde
     give(firstStep, steps) {
       const samples = Array.from({ length: steps }, (_, step) =>
         replayedAt(init, { tokenizer, context }, firstStep + step, perStep),
-      ).flat();
-      const longest = samples.reduce((most, { length }) => Math.max(most, length - 1), 1);
+      );
+      const longest = samples.flat().reduce((most, { length }) => Math.max(most, length - 1), 1);
       const columns = Math.min(context, replayColumnsMultiple * Math.ceil(longest / replayColumnsMultiple));
-      const shape = [steps, 1, perStep, columns];
-      return writeSamples(join(folder, 'replay'), inputsOfSamples(samples, -1, columns), () => shape);
+      const parts = samples.map((rows) => inputsOfSamples(rows, -1, columns));
+      return writeSamples(join(folder, 'replay'), parts, steps);
     },
   };
 }

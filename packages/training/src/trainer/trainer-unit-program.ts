@@ -4,11 +4,12 @@
  * repeat it would stall for good on a record that ends the trainer.
  */
 import { rmSync } from 'node:fs';
-import { createInput, type Inputs } from '@murmuration/datasets';
+import type { Inputs } from '@murmuration/datasets';
+import { inputsLike } from '@murmuration/datasets/internal';
 import { readArray, type Trainer, TrainerError, writeArrays } from '@murmuration/trainer';
 import { clippedSamplesMax, clippingMargin, givenBytesMax } from '../defaults.ts';
 import type { RemoteProgramInit, RemoteUnits, UnitProgram } from '../private/unit-program.ts';
-import { createGivenSamples } from './given-samples.ts';
+import { writeSamples } from './given-samples.ts';
 import { aborted, type Turn } from './kept-trainer.ts';
 import type { OpenedTrainer } from './open-trainer.ts';
 import { StepDropped } from './waiting-training.ts';
@@ -58,13 +59,7 @@ function checkSum(sum: Float32Array, { trained, unitNorm, weights }: RemoteProgr
 function createProgram(opened: OpenedTrainer, init: RemoteProgramInit): UnitProgram {
   const { optimizer, unitNorm, weights, maskSeeds } = init;
   const { kept, files, waits, samplesFile } = opened;
-  const inputs = Object.fromEntries(
-    Object.entries(opened.inputs).map(([name, { type, shape }]) => [
-      name,
-      createInput(type, [weights.length, ...shape.slice(1)]),
-    ]),
-  );
-  const samples = createGivenSamples({ file: samplesFile, inputs, accumulate: 1 });
+  const inputs = inputsLike(opened.inputs, weights.length);
   const parameters = new Float32Array(optimizer.gradient.length);
   const zeros = new Float32Array(parameters.length);
   let dropping = new AbortController();
@@ -77,7 +72,7 @@ function createProgram(opened: OpenedTrainer, init: RemoteProgramInit): UnitProg
       writeArrays(files.parameters, [parameters]);
       const loss = await trainer.clip({
         clipNorm: unitNorm,
-        samples: samples.giveThese(inputs),
+        samples: writeSamples(samplesFile, [inputs]),
         weights: [...weights],
         seeds: maskSeeds.map((seed, place) => (weights[place] === 0 ? '' : seed)),
       });
