@@ -256,6 +256,23 @@ test('Engine gives up what a trainer trains where that is not finite, as for its
   await assert.rejects(engine.encode(from), { code: 'nothing-to-encode' });
 });
 
+test('Engine counts the skipped steps of a trainer across orders of one step', async (t) => {
+  for (const [skips, expected] of [
+    ['2', 'steps-skipped'],
+    ['3', 'training-reset'],
+  ] as const) {
+    const troubles: string[] = [];
+    const init = { ...foldersIn(t), ...trainerWith('--skips', skips) };
+    const engine = await startHere(t, init, ({ kind }) => {
+      assert.notEqual(kind, 'trainer-stopped');
+      troubles.push(kind);
+    });
+    await engine.open(genesis);
+    assert.equal((await engine.train({ steps: 1, round: 0 })).step, 1);
+    assert.deepEqual(troubles, [expected]);
+  }
+});
+
 test('Engine scoreDeltas asks a trainer for gradients, between two orders', async (t) => {
   const folders = foldersIn(t);
   const [own, other] = [

@@ -5,7 +5,8 @@
  * waits after its 7th step for `stop` or the file `resume`, `--hangs-at 7` for ever; both write the file `held` there.
  * `--says X` answers its first order with X, `--refuses` trains nothing, `--diverges` gives back a parameter that is no
  * number wherever it was given new ones. `--clips` answers `clip` orders, of which `--hangs-at` counts those of all
- * lives in the file `clipped`; with `--forgets-to-clip` only that is left out.
+ * lives in the file `clipped`; with `--forgets-to-clip` only that is left out. `--skips 2` finds the only step of
+ * its first two orders not finite.
  */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -34,6 +35,7 @@ const { values: options } = parseArgs({
   options: {
     'holds-at': { type: 'string', default: '0' },
     'hangs-at': { type: 'string', default: '0' },
+    skips: { type: 'string' },
     says: { type: 'string' },
     diverges: { type: 'boolean', default: false },
     clips: { type: 'boolean', default: false },
@@ -163,6 +165,7 @@ async function train({
   if (changed) parameters = floatsIn(run.parameters.file);
   if (fresh || momentum.length === 0) forget();
   isStopped = false;
+  if (id <= Number(options.skips)) return say({ kind: 'trained', id, steps: 0, tokens: 0, skipped: 1 });
   const batches = batchesIn(samples);
   const [, parts = 1, rows = 1] = samples.inputs[0]?.shape ?? [];
   let [done, lossSum] = [0, 0];

@@ -51,11 +51,12 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
 
   /** Counts what is in θ_local now. */
   function count({ steps, loss, tokens, skipped }: Trained): void {
-    if (skipped > 0) {
-      counters.skipped += skipped;
-      if (steps > 0) init.tell({ kind: 'steps-skipped', count: counters.skipped, step: counters.step });
-    }
+    counters.skipped += skipped;
+    counters.skippedInRow += skipped;
     if (steps === 0) return;
+    if (counters.skippedInRow > 0)
+      init.tell({ kind: 'steps-skipped', count: counters.skipped, step: counters.step });
+    counters.skippedInRow = 0;
     counters.step += steps;
     counters.stepsSinceEncode += steps;
     counters.lossSum += steps * loss;
@@ -96,8 +97,9 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
       /** Counts an answer; true where training leads nowhere. */
       function take(trained: Trained, wanted: number, tookSeconds: number, hasMoments: boolean): boolean {
         const isEarly = trained.steps < wanted && !stop.signal.aborted && tookSeconds < seconds;
-        const isDiverged = isEarly && trained.skipped >= skippedStepsMax;
-        if (isEarly && trained.steps === 0 && !isDiverged)
+        const skipped = trained.skipped + (trained.steps === 0 ? counters.skippedInRow : 0);
+        const isDiverged = isEarly && skipped >= skippedStepsMax;
+        if (isEarly && trained.steps + trained.skipped === 0)
           throw new TrainerError('The trainer replied without running a step.', { code: 'nonsense' });
         if (trained.steps === 0 && !isEarly) seconds = Math.min(orderSecondsMax, 2 * seconds);
         const outcome = vectors.takeIn(trained.steps, hasMoments, trained.movable);
