@@ -273,6 +273,18 @@ test('Engine counts the skipped steps of a trainer across orders of one step', a
   }
 });
 
+test('Engine warns of a warm-up that a trainer does not read, and trains', async (t) => {
+  const troubles: TrainingTrouble[] = [];
+  const run = { ...setting.run, recipe: { 'schedule.warmupSteps': 3 } };
+  const init = { ...foldersIn(t), ...trainerWith(), run };
+  const engine = await startHere(t, init, (trouble) => troubles.push(trouble));
+  await engine.open(genesis);
+  assert.equal((await engine.train({ steps: 2, round: 0 })).step, 2);
+  assert.deepEqual(troubles, [
+    { kind: 'trainer-lacks-recipe', count: 1, trainer: 'plain loops', keys: ['schedule.warmupSteps'] },
+  ]);
+});
+
 test('Engine scoreDeltas asks a trainer for gradients, between two orders', async (t) => {
   const folders = foldersIn(t);
   const [own, other] = [

@@ -25,7 +25,6 @@ export interface Facts {
   /** Whether the adapters were chosen for DP-SGD. */
   readonly isMadeForPrivacy?: boolean | undefined;
   readonly study?: { readonly passages: number; readonly conversations: number } | undefined;
-  readonly hasTrainer?: boolean | undefined;
 }
 
 export const isMostlyPassages = (study: Facts['study']): boolean =>
@@ -57,7 +56,7 @@ function conditionsOf(run: RunConfig, owner: Owner, facts: Facts): Record<keyof 
     'no-memorize': masks,
     memorize: canMask && run.fineTuning && memorize !== false,
     // A part's targets begin with the prompt, and sites must agree on their loss.
-    passages: isMostlyPassages(facts.study) && !facts.hasTrainer && !run.partOf && !run.sites,
+    passages: isMostlyPassages(facts.study) && !run.partOf && !run.sites,
     'generative-replay': replaysOthers,
     tags: replaysOthers && (memorize || masks),
     private: privacy && facts.isMadeForPrivacy,

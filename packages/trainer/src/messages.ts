@@ -78,6 +78,10 @@ export interface RunMessage {
   readonly private?: { readonly ignored?: number };
   /** Present where steps add a KL loss to the base model, whose parameters are in the file `base`. */
   readonly replay?: { readonly weight: number; readonly base: string; readonly every?: number };
+  /** Over so many steps a fresh optimizer reaches the learning rate; 10 unless given. */
+  readonly warmupSteps?: number;
+  /** Present where the samples of `train` and `gradient` have `weights`. */
+  readonly tokenWeights?: true;
   /** The run is the test model of `murmur doctor`. */
   readonly selfTest?: true;
 }
@@ -91,6 +95,8 @@ export interface SamplesPlace {
     readonly shape: readonly number[];
     readonly offset: number;
   }[];
+  /** The factor of each target's loss. */
+  readonly weights?: SamplesPlace['inputs'][number];
 }
 
 /** Inner steps to take. */
@@ -113,6 +119,10 @@ export interface TrainOrder {
   readonly samples?: SamplesPlace;
   /** The general samples of each step, for a trainer that replays. */
   readonly replay?: SamplesPlace;
+  /** The weight of replay in each step. */
+  readonly replayWeights?: readonly number[];
+  /** In an order of one step: the file for the log-probabilities of its targets. */
+  readonly scores?: string;
 }
 
 export interface GradientOrder {
@@ -191,6 +201,8 @@ const saidSchema = z.discriminatedUnion('kind', [
     clips: z.boolean().default(false),
     evaluates: z.boolean().optional(),
     replays: z.boolean().optional(),
+    weighs: z.boolean().optional(),
+    warmsUp: z.boolean().optional(),
     selfTest: selfTestSchema.optional(),
   }),
   z.object({ kind: z.literal('failed'), message: words }),

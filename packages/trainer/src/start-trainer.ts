@@ -356,17 +356,12 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
   const waiting = tellWaiting(patientMs, (seconds) =>
     init.onWaiting?.({ seconds, isConnected: life.isConnected, isAtWork: false, output: log.path }),
   );
-  const { name, samples, gradients, clips, replays, evaluates, selfTest } = await life.ready.finally(() => {
+  const { kind: _, evaluates, ...abilities } = await life.ready.finally(() => {
     signal?.removeEventListener('abort', abort);
     waiting.stop();
   });
   return {
-    name,
-    samples,
-    gradients,
-    clips,
-    replays,
-    selfTest,
+    ...abilities,
     train: (order, onProgress) => life.train(order, onProgress),
     gradient: (order) => life.gradient(order),
     clip: (order) => life.clip(order),

@@ -69,6 +69,10 @@ export interface Trainer {
   readonly clips: boolean;
   /** Whether its steps add the run's `replay` loss. */
   readonly replays?: boolean | undefined;
+  /** Whether it applies token weights, and writes `scores`. */
+  readonly weighs?: boolean | undefined;
+  /** Whether it follows `warmupSteps`. */
+  readonly warmsUp?: boolean | undefined;
   /** Present if the run is a self-test. */
   readonly selfTest?: SelfTest | undefined;
   /** One order at a time. Throws `TrainerError` `ended`, `silent`, `nonsense`, `refused`, `closed`. */

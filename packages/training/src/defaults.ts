@@ -185,8 +185,5 @@ export const cost = {
 /** The sparse mean of n deltas divides each value by √n to n. */
 export const dilution = { power: 0.75, contributorsMax: 3 } as const;
 
-/** Of the first tokens of a studied answer, in the loss. The others have 1. */
-export const openingWeights: readonly number[] = [4, 2];
-
 /** Rows of a step for generative replay: half of the batch, or so many. */
 export const spareRowsMin = 6;

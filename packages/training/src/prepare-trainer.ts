@@ -140,7 +140,6 @@ export async function prepareTrainer(
   const stepBytesMax = stepMemoryOf(init, layout.length, frozen);
   const onDevice = init.device.name !== 'cpu';
   const isTimed = onDevice && rememberedDevice(init)?.name === init.device.name;
-  const studiesPassages = recipe.loss.adaptiveSampling;
   const make = async (stepParts: StepParts): Promise<MadeLearner> => {
     const { batch, inner } = partedRun(run, stepParts);
     // A lot of units takes any number of micro-batches.
@@ -182,7 +181,7 @@ export async function prepareTrainer(
           batch,
           sampleShapes,
         })
-      : await createLearner({ ...parts, packed, sizes, isTimed, studiesPassages });
+      : await createLearner({ ...parts, packed, sizes, isTimed, recipe });
     const replay = packed && createReplay(init, { ...parts, packed, sizes, tokenizer }, recipe.replay);
     const summed = run.sites && new SummedSteps(run, placed.learner, optimizer);
     return { ...placed, learner: summed?.learner ?? placed.learner, summed, replay, optimizer, stepParts };

@@ -30,6 +30,13 @@ export type TrainingTrouble =
     }
   /** The run fine-tunes with replay, but the external `trainer` trains without it. `count` is 1. */
   | { readonly kind: 'trainer-lacks-replay'; readonly count: number; readonly trainer: string }
+  /** The external `trainer` does not follow these `keys` of the recipe. `count` is 1. */
+  | {
+      readonly kind: 'trainer-lacks-recipe';
+      readonly count: number;
+      readonly trainer: string;
+      readonly keys: readonly string[];
+    }
   /** Samples of `count` absent peers are drawn from the model and trained on. With `problem`, no more can be drawn. */
   | { readonly kind: 'generative-replay'; readonly count: number; readonly problem?: string }
   /** The trainer is training again after `count` stops. */

@@ -9,7 +9,7 @@ import { openStore } from '@murmuration/store';
 import { openRun, type TrainingInit, textContextOf } from '@murmuration/training';
 import { defaultStore } from '../../../packages/cli/src/default-store.ts';
 import { runFiles } from '../../../packages/peer/src/session/run-files.ts';
-import { replayedAt, replaysAt } from '../../../packages/training/src/steps/replay.ts';
+import { replayedAt, replayWeightAt } from '../../../packages/training/src/steps/replay.ts';
 import { Friend } from './friend.ts';
 import { jsonOf } from './json-output.ts';
 import type { Job, Outcome } from './play.ts';
@@ -77,7 +77,7 @@ export async function recipeOf(
         ofRound[at] = step;
         const batches = Array.from({ length: run.inner.accumulate }, () => source?.sequences?.() ?? []);
         step.data.push(plain(batches.flat()));
-        if (run.fineTuning && round + at > 0 && replaysAt(taken, replay.every))
+        if (run.fineTuning && round + at > 0 && replayWeightAt(taken, replay) > 0)
           step.replay.push(plain(replayedAt(init, encoding, taken, replay.samples)));
       }
     }

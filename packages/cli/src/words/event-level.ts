@@ -66,6 +66,7 @@ export function levelOf(event: PeerEvent): Level {
     case 'steps-skipped':
     case 'trainer-stopped':
     case 'trainer-lacks-replay':
+    case 'trainer-lacks-recipe':
     case 'loss-risen':
     case 'training-reset':
     case 'budgets-spent':

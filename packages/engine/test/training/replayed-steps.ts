@@ -4,7 +4,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { frozenOf, prepareTraining, storeWeights, type Trainable } from '@murmuration/autodiff';
-import { createLayout, exampleRun, nameBlob, parseRunConfig, runIdOf } from '@murmuration/base';
+import {
+  createLayout,
+  exampleRun,
+  nameBlob,
+  parseRunConfig,
+  type RunConfig,
+  runIdOf,
+} from '@murmuration/base';
 import { graphOf } from '@murmuration/checkpoints';
 import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
 import { createObserverHead, errorFeedbackOf } from '@murmuration/parameters';
@@ -19,7 +26,7 @@ import { readCheckpoint } from '../../src/disk/checkpoint.ts';
 import type { EngineInit } from '../../src/engine.ts';
 import { startEngine, startEngineHere } from '../setting.ts';
 
-interface Recipe extends Pick<EngineInit, 'trainer' | 'device' | 'memorize'> {
+interface Recipe extends Pick<EngineInit, 'trainer' | 'device' | 'memorize' | 'set'> {
   readonly trains: Trainable;
   /** Instead of study material. All windows are alike, since a trainer draws its own. */
   readonly readsWindows?: boolean;
@@ -32,20 +39,44 @@ interface Recipe extends Pick<EngineInit, 'trainer' | 'device' | 'memorize'> {
   /** DP-SGD with fixed lots, and without noise. */
   readonly isPrivate?: boolean;
   readonly isTuned?: boolean;
+  /** The data, by file name. */
+  readonly documents?: Readonly<Record<string, string>>;
+  readonly labelSmoothing?: number;
+  readonly inner?: Partial<RunConfig['inner']>;
+  /** The founder's overrides. */
+  readonly overrides?: RunConfig['recipe'];
+  /** Whether each piece has a new engine. */
+  readonly restarts?: boolean;
 }
 
 const text =
   'What is the name of the river in that town? It is the Aare, and it flows to a lake. You can swim in it for an hour with the ducks.';
 
 export function prepare(
-  { trains, readsWindows, replay = 2, outerStep = 1, rounds = exampleRun.rounds, isTuned, isPrivate }: Recipe,
+  {
+    trains,
+    readsWindows,
+    replay = 2,
+    outerStep = 1,
+    rounds = exampleRun.rounds,
+    isTuned,
+    isPrivate,
+    documents,
+    labelSmoothing,
+    inner,
+    overrides,
+  }: Recipe,
   folder: string,
 ) {
   const write = (name: string, content: Uint8Array | string): string => {
     writeFileSync(join(folder, name), content);
     return join(folder, name);
   };
-  const loss = { kind: 'cross-entropy', ...(!readsWindows && { ignoreIndex: -100 }) } as const;
+  const loss = {
+    kind: 'cross-entropy',
+    labelSmoothing,
+    ...(!readsWindows && { ignoreIndex: -100 }),
+  } as const;
   const { model, parameters, frozen } = prepareTraining(graphOf(readFixture('gemma3').checkpoint), {
     loss,
     trains,
@@ -68,7 +99,7 @@ export function prepare(
       tokenizer: { ...tokenizer, file: nameBlob(file).cid, bytes: file.length },
       context: 60,
     },
-    inner: { ...exampleRun.inner, optimizer, learningRate: 0.1, accumulate: 2 },
+    inner: { ...exampleRun.inner, optimizer, learningRate: 0.1, accumulate: 2, ...inner },
     model: {
       graph: nameBlob(graph).cid,
       bytes: graph.length,
@@ -84,7 +115,12 @@ export function prepare(
     first,
     // The id seeds the samples, so it is the same for every weight.
     setting: {
-      run: { ...run, fineTuning: { replay }, outer: [{ fromRound: 0, step: outerStep }] },
+      run: {
+        ...run,
+        fineTuning: { replay },
+        outer: [{ fromRound: 0, step: outerStep }],
+        ...(overrides && { recipe: overrides }),
+      },
       runId: runIdOf(run),
       graph: isTuned ? writeModel(withPrivateTuning(model)) : graph,
     },
@@ -92,7 +128,9 @@ export function prepare(
     tokenizer: write('tokenizer', file),
     data: isPrivate
       ? Array.from({ length: 40 }, (_, at) => write(`${at}.txt`, text.slice(at)))
-      : [write('text.txt', readsWindows ? 'a '.repeat(25_000) : text)],
+      : Object.entries(documents ?? { 'text.txt': readsWindows ? 'a '.repeat(25_000) : text }).map((file) =>
+          write(...file),
+        ),
   };
 }
 
@@ -100,22 +138,25 @@ export function prepare(
 export async function replayedSteps(
   t: TestContext,
   recipe: Recipe,
-): Promise<{ moved: Float32Array; troubles: string[] }> {
+): Promise<{ moved: Float32Array; troubles: string[]; losses: number[] }> {
   const { first, setting, ...files } = prepare(recipe, temporaryFolder(t));
-  const { trainer, device, memorize, absence, isPrivate, pieces = [2, 4] } = recipe;
+  const { trainer, device, memorize, set, restarts, absence, isPrivate, pieces = [2, 4] } = recipe;
   const guarantee = { epsilon: 8, delta: 1e-6, unit: 'document' };
   const privacy = isPrivate && { guarantee, ledger: temporaryFolder(t), declaredUnits: 1 };
   const fixedDraws = { drawLot: () => [0], uniformOf: () => () => 0.5, addNoise: () => undefined };
-  const init = { ...files, trainer, memorize, privacy, directory: temporaryFolder(t) };
+  const init = { ...files, trainer, memorize, set, privacy, directory: temporaryFolder(t) };
   const troubles: string[] = [];
-  const engine = await (device
-    ? startEngine(t, setting, { ...init, device })
-    : startEngineHere(t, setting, init, ({ kind }) => void troubles.push(kind), fixedDraws));
-  try {
-    assert.equal((await engine.open(genesis)).device.name, device ?? 'cpu');
-    for (const steps of pieces) await engine.train({ steps, round: 0, absence });
-  } finally {
-    await engine.close();
+  const losses: number[] = [];
+  for (const life of restarts ? pieces.map((steps) => [steps]) : [pieces]) {
+    const engine = await (device
+      ? startEngine(t, setting, { ...init, device })
+      : startEngineHere(t, setting, init, ({ kind }) => void troubles.push(kind), fixedDraws));
+    try {
+      assert.equal((await engine.open(genesis)).device.name, device ?? 'cpu');
+      for (const steps of life) losses.push((await engine.train({ steps, round: 0, absence })).loss);
+    } finally {
+      await engine.close();
+    }
   }
   const saved = readCheckpoint(init.directory, setting.runId);
   assert.ok(saved);
@@ -123,7 +164,7 @@ export async function replayedSteps(
   const local = first.slice();
   restoreHeadAlone(saved, { ...head, local });
   saved.close();
-  return { moved: local.map((value, index) => value - (first[index] as number)), troubles };
+  return { moved: local.map((value, index) => value - (first[index] as number)), troubles, losses };
 }
 
 /** As a share of the expected vector's norm. */

@@ -18,7 +18,7 @@ from .options import Options
 from .padding import narrowed
 from .place import place
 from .ranks import Ranks
-from .run import Run
+from .run import Input, Run
 from .samples import MicroBatch, zeros
 from .sharding import is_sharded, shard
 
@@ -27,6 +27,7 @@ class Learner:
     """Computes gradients. All processes call the same methods in the same order."""
 
     def __init__(self, run: Run, model: Model, options: Options, ranks: Ranks, micro_batch: int) -> None:
+        self._run = run
         self._ranks = ranks
         self.is_sharded = is_sharded(options.parallel, run, ranks.devices)
         """Whether each process holds a part of the parameters."""
@@ -35,7 +36,13 @@ class Learner:
         """Whether matrices are multiplied in bfloat16."""
         self.has_logits = loss.logits_of is not None
         self._trimmed = loss.trimmed
-        trial = zeros(run.inputs, micro_batch)
+        self.inputs = run.inputs
+        self._weighs = run.has_token_weights and self.has_logits
+        if self._weighs:
+            self.inputs += (Input("weights", "float32", run.inputs[0].shape),)
+        self.scores: list[Tensor] = []
+        """With token weights: the log-probabilities of this rank's targets in the latest step."""
+        trial = zeros(self.inputs, micro_batch)
         if loss.padding and ranks.device.type == "cpu":
             trial = narrowed(trial, 1)
         elif loss.padding:
@@ -80,15 +87,31 @@ class Learner:
     def gradients(self, micro_batches: Sequence[MicroBatch]) -> Tensor:
         """Leaves the gradient of a step's loss in the parameters' `grad`, and gives the loss."""
         total = torch.zeros((), device=self._ranks.device)
+        self.scores = []
         for index, micro_batch in enumerate(micro_batches):
             is_last = index == len(micro_batches) - 1
             with self._waiting(not is_last):
-                loss = self._loss(self._on_device(self._trimmed(micro_batch.inputs))) * micro_batch.share
+                optimized, reported = self._losses(micro_batch)
                 # Gradients are averaged over the processes, and the shares are those of a sum.
-                (loss * self._ranks.count).backward()
-            total += loss.detach()
+                torch.autograd.backward(optimized * micro_batch.share * self._ranks.count)
+            total += reported.detach() * micro_batch.share
         self._ranks.add(total)
         return total
+
+    def _losses(self, micro_batch: MicroBatch) -> tuple[Tensor, Tensor]:
+        """The mean loss with token weights, and without."""
+        inputs = self._on_device(self._trimmed(micro_batch.inputs))
+        if not self._weighs:
+            loss = self._loss(inputs)
+            return loss, loss
+        counts = inputs["targets"] != self._run.ignored
+        predicted = self._loss({"tokens": inputs["tokens"]}, "logits")[counts].float().log_softmax(-1)
+        scores = predicted.gather(1, inputs["targets"][counts][:, None])[:, 0]
+        if micro_batch.share > 0:
+            self.scores.append(scores.detach())
+        smoothing = self._run.label_smoothing
+        losses = -(scores.lerp(predicted.mean(1), smoothing) if smoothing else scores) / len(scores)
+        return (losses * inputs["weights"][counts]).sum(), losses.sum()
 
     @torch.no_grad()
     def predict(self, tokens: Tensor, counts: Tensor) -> Tensor:

@@ -1,8 +1,8 @@
 """Whose code the model is: the run's graph, the library `transformers`, or a file of somebody's own.
 
 Three functions make a model (`Model`). A fourth may name parts that are shared out over machines and computed
-again one by one: `blocks(module) -> Sequence[nn.Module]`. Replay needs a fifth: `logits(module, tokens)`.
-Code that sets `ANY_LENGTH = True` gets rows without the padding that they share.
+again one by one: `blocks(module) -> Sequence[nn.Module]`. Replay and token weights need a fifth:
+`logits(module, tokens)`. Code that sets `ANY_LENGTH = True` gets rows without the padding that they share.
 """
 
 from __future__ import annotations

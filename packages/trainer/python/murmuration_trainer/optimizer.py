@@ -19,9 +19,6 @@ from .muon import Muon
 from .run import AdamW, Run, Sgd, TensorSlot
 from .run import Muon as MuonSettings
 
-FRESH_STEPS = 10
-"""Over which a fresh optimizer reaches the order's learning rate: its moments are noise until then."""
-
 MOMENTS = ("exp_avg", "exp_avg_sq")
 """The first and the second one of PyTorch's Adam."""
 
@@ -88,9 +85,10 @@ class Optimizer:
         root = sqrt(self._share)
         if (clipped := max(norm, self._run.clip_norm) / root) > self._run.clip_norm:
             clip_grads_with_norm_(self._trained, self._run.clip_norm, torch.tensor(clipped))
+        warmup = min(1, self.steps / max(1, self._run.warmup_steps))
         for rule, multiple in self._rules:
             for group in rule.param_groups:
-                group["lr"] = learning_rate * multiple * min(1, self.steps / FRESH_STEPS) / root
+                group["lr"] = learning_rate * multiple * warmup / root
                 if group["decay_key"]:
                     group[group["decay_key"]] = self._run.weight_decay * self._decay_factor * root
             rule.step()

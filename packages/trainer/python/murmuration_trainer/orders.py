@@ -50,6 +50,9 @@ class Train:
     share: float = 1
     """The factor of squared gradients in Adam's second moments."""
     decay_factor: float = 1
+    replay_weights: tuple[float, ...] = ()
+    scores: Path | None = None
+    """For the log-probabilities of the targets, in an order of one step."""
 
 
 @dataclass(frozen=True)
@@ -101,7 +104,7 @@ def _samples(fields: Fields) -> GivenSamples:
         GivenInput(
             Input(entry.text("name"), entry.text("type"), entry.integers("shape")), entry.integer("offset")
         )
-        for entry in fields.objects("inputs")
+        for entry in fields.objects("inputs") + ([fields.object("weights")] if fields.has("weights") else [])
     )
     for given in inputs:
         if len(given.input.shape) < 3 or prod(given.input.shape) < 1:
@@ -158,4 +161,6 @@ def parse_order(message: object) -> Order | None:
         seconds=fields.number("seconds"),
         samples=_samples(fields.object("samples")) if fields.has("samples") else None,
         replay=_samples(fields.object("replay")) if fields.has("replay") else None,
+        replay_weights=fields.numbers("replayWeights") if fields.has("replayWeights") else (),
+        scores=Path(fields.text("scores")) if fields.has("scores") else None,
     )

@@ -181,6 +181,9 @@ class Run:
     replay: ReplaySettings | None = None
     padding: Padding | None = None
     label_smoothing: float = 0.0
+    warmup_steps: int = 10
+    """Over which a fresh optimizer reaches the learning rate. The default is the protocol's."""
+    has_token_weights: bool = False
 
     @property
     def normalizes_batches(self) -> bool:
@@ -306,4 +309,6 @@ def parse_run(message: object) -> Run:
         replay=_replay(replay) if replay else None,
         padding=Padding(padding.text("input"), padding.integer("value")) if padding else None,
         label_smoothing=fields.number("labelSmoothing") if fields.has("labelSmoothing") else 0.0,
+        warmup_steps=fields.integer("warmupSteps") if fields.has("warmupSteps") else Run.warmup_steps,
+        has_token_weights=fields.flag("tokenWeights"),
     )

@@ -98,6 +98,8 @@ def serve(run: Run, options: Options, ranks: Ranks, connection: Connection | Non
         gradients=True,
         evaluates=True,
         replays=trainer.replays,
+        weighs=trainer.weighs,
+        warmsUp=True,
         **tested,
     )
     while True:

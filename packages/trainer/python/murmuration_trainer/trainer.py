@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from hashlib import sha256
 from math import ceil, isfinite
 from pathlib import Path
@@ -118,9 +118,10 @@ class Trainer:
         self._replay = Replay(replay, run.parameters, self._learner, ranks) if replay else None
         self.replays = replay is not None
         """Whether steps add the KL loss to the base model."""
+        self.weighs = self._learner.has_logits
         self._kept = KeptState(run, ranks)
         self._position = self._kept.restore(self._optimizer)
-        self._distributor = Distributor(run, ranks, micro_batch)
+        self._distributor = Distributor(replace(run, inputs=self._learner.inputs), ranks, micro_batch)
         text = _own_text(run)
         reader = TextReader(run, text, samples, self._position) if text and ranks.is_first else None
         self._text = Feed(self._distributor, reader) if text else None
@@ -142,7 +143,8 @@ class Trainer:
         while step := feed.next():
             begun = monotonic()
             if self._replay and order.replay:
-                self._replay.add_gradient(replayed[progress.steps] if replayed else None)
+                weight = order.replay_weights[progress.steps] if order.replay_weights else None
+                self._replay.add_gradient(replayed[progress.steps] if replayed else None, weight)
             self._take(step, feed, order.learning_rate, progress)
             is_over = progress.steps >= order.steps or progress.skipped_in_row >= SKIPPED_MAX
             has_time = 2 * monotonic() - begun < end
@@ -152,6 +154,12 @@ class Trainer:
         self._write(self._run.trained, self._learner.placed)
         if self._run.moments and self._optimizer.steps > 0 and not order.skip_moments:
             self._write(self._run.moments, self._optimizer.second_moments())
+        if order.scores:
+            scores = self._ranks.gather(
+                b"".join(each.cpu().numpy().tobytes() for each in self._learner.scores)
+            )
+            if self._ranks.is_first:
+                order.scores.write_bytes(b"".join(scores))
         self._answer_seconds = monotonic() - begun
         return progress
 

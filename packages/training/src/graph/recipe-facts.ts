@@ -35,10 +35,6 @@ export const factsOf = (model: Model, study?: Facts['study']): Facts => ({
 
 /** Before the data are read, it lacks the presets of study material. */
 export const recipeIn = (
-  init: Owner & { readonly run: RunConfig; readonly trainer?: unknown },
+  init: Owner & { readonly run: RunConfig },
   { runModel, data }: { readonly runModel: Pick<RunModel, 'model'>; readonly data?: RunData },
-): Recipe =>
-  recipeOf(init.run, init, {
-    ...factsOf(runModel.model, data?.report?.training?.study),
-    hasTrainer: init.trainer !== undefined,
-  });
+): Recipe => recipeOf(init.run, init, factsOf(runModel.model, data?.report?.training?.study));

@@ -1,17 +1,15 @@
-/**
- * Steps on passages. The first tokens of an answer decide which passage follows, and take longest to learn, so they weigh
- * more in the gradient. The reported loss is unweighted.
- */
+/** Steps that weigh each target (token-weights.ts), and score it for adaptive sampling. */
 import { labelSmoothingOf } from '@murmuration/autodiff/internal';
 import type { TargetScores } from '@murmuration/datasets/internal';
 import { createGraphBuilder, int, type Model } from '@murmuration/onnx';
-import { openingWeights } from '../defaults.ts';
+import type { Recipe } from '@murmuration/recipe';
 import { createTensor } from '../runtime/load-runtime.ts';
 import { withoutLoss } from './distributions.ts';
 import type { PackedModel } from './packed-model.ts';
 import { loadPackedTraining, mix, type PackedTrainingInit } from './packed-program.ts';
 import { countedIn, passesOf, sequencesIn } from './passes.ts';
 import type { TrainingProgram } from './program.ts';
+import { tokenWeightsOf } from './token-weights.ts';
 
 /**
  * A cross-entropy in which each target has its part of the input `shares`. `scores` are their log-probabilities, and with
@@ -39,7 +37,10 @@ function weightedModel(packed: PackedModel, smoothing: number): Model {
 
 const sum = (values: Float32Array): number => values.reduce((total, value) => total + value, 0);
 
-export async function createStudyTraining(init: PackedTrainingInit): Promise<TrainingProgram> {
+export async function createStudyTraining(
+  init: PackedTrainingInit,
+  recipe: Recipe,
+): Promise<TrainingProgram> {
   const { packed, gradient } = init;
   const smoothing = labelSmoothingOf(init.runModel.model);
   const model = weightedModel(packed, smoothing);
@@ -48,7 +49,7 @@ export async function createStudyTraining(init: PackedTrainingInit): Promise<Tra
   const scores: TargetScores[number][] = new Array(inputs.tokens?.shape[0]);
   return {
     inputs,
-    scores,
+    ...(recipe.loss.adaptiveSampling && { scores }),
     async run(_, onPart) {
       const sequences = sequencesIn(inputs, packed.ignored);
       const done = { targets: 0, weight: 0, loss: 0 };
@@ -56,12 +57,11 @@ export async function createStudyTraining(init: PackedTrainingInit): Promise<Tra
       gradient.fill(0);
       for (const pass of passesOf(sequences, packed.ignored, packed.tokensMax)) {
         const shape = [pass.counted, 1];
-        const weights = new Float32Array(pass.counted).fill(1);
+        const weights = Float32Array.from(pass.sequences.flatMap((each) => tokenWeightsOf(each, recipe)));
         const scored = new Float32Array(pass.counted);
         const smoothed = smoothing > 0 ? new Float32Array(pass.counted) : undefined;
         let start = 0;
         for (const { row, counted } of pass.sequences) {
-          weights.set(openingWeights.slice(0, counted), start);
           scores[row] = scored.subarray(start, start + counted);
           start += counted;
         }

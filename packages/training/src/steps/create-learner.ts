@@ -3,6 +3,7 @@
 import { EngineError, type ParameterLayout, type RunConfig } from '@murmuration/base';
 import { isEncoderGraph } from '@murmuration/checkpoints';
 import { machineMemory } from '@murmuration/machine';
+import type { Recipe } from '@murmuration/recipe';
 import { deviceSpeedMin, integerShareMax } from '../defaults.ts';
 import { compareLearners, timeSteps } from '../device/check-device.ts';
 import { createDeviceDeadlines, type OnDeviceCall } from '../device/device-deadline.ts';
@@ -13,6 +14,7 @@ import type { PackedModel } from '../graph/packed-model.ts';
 import { createPackedTraining } from '../graph/packed-program.ts';
 import { createTrainingProgram, type ProgramInit, type TrainingProgram } from '../graph/program.ts';
 import { createStudyTraining } from '../graph/study-program.ts';
+import { needsTokenLosses } from '../graph/token-weights.ts';
 import { createTrainingGraph, type TrainingGraphInit } from '../graph/training-graph.ts';
 import { createTrimmedTraining } from '../graph/trimmed-program.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
@@ -32,7 +34,7 @@ export interface LearnerInit extends TrainingGraphInit {
   readonly frozen: FrozenWeights;
   /** Used where the run has one. */
   readonly packed?: PackedModel | undefined;
-  readonly studiesPassages?: boolean;
+  readonly recipe?: Recipe;
   readonly optimizer: Optimizer;
   /** Those of the optimizer. */
   readonly warmupSteps?: number | undefined;
@@ -48,11 +50,12 @@ export const integerBytesOf = ({ checkpointActivations }: TrainingGraphInit): nu
   checkpointActivations ? 0 : integerShareMax * machineMemory().bytes;
 
 function createProgram(given: LearnerInit & ProgramInit, integerBytesMax: number): Promise<TrainingProgram> {
-  const { packed, optimizer, runModel } = given;
+  const { packed, optimizer, runModel, recipe } = given;
   const init = { ...given, parameters: optimizer.parameters, gradient: optimizer.gradient };
   if (isEncoderGraph(runModel.model)) return createTrimmedTraining(init);
-  const createPacked = given.studiesPassages ? createStudyTraining : createPackedTraining;
-  return packed ? createPacked({ ...init, packed, integerBytesMax }) : createTrainingProgram(init);
+  if (!packed) return createTrainingProgram(init);
+  const all = { ...init, packed, integerBytesMax };
+  return recipe && needsTokenLosses(recipe) ? createStudyTraining(all, recipe) : createPackedTraining(all);
 }
 
 const createHost = async (init: LearnerInit & ProgramInit, integerBytesMax = 0): Promise<Learner> =>

@@ -38,8 +38,9 @@ export const replayedAt = (
     replaySample(encoderOf(encoding), `${peerSeedsOf(init).steps}/replay`, step * samples + row),
   );
 
-/** The middle step of a period: the first one would not see what the round's own steps have changed. */
-export const replaysAt = (step: number, period: number): boolean => step % period === period >> 1;
+/** The middle step replays for its period: the first one would not see what the round's own steps have changed. */
+export const replayWeightAt = (step: number, { every, weight }: Recipe['replay']): number =>
+  step % every === every >> 1 ? every * weight : 0;
 
 /** Where a step replays, adds the gradient of a period to what a learner has collected for that step. */
 export type Replay = (learner: Learner, step: number) => Promise<void>;
@@ -50,7 +51,7 @@ export function createReplay(
   parts: ReplayParts,
   recipe: Recipe['replay'],
 ): Replay | undefined {
-  const { weight, samples, every: period, clipShare } = recipe;
+  const { weight, samples, clipShare } = recipe;
   if (weight * samples === 0) return undefined;
   const { packed, optimizer, runModel, tokenizer, stepBytesMax } = parts;
   const { parameters } = optimizer;
@@ -66,10 +67,10 @@ export function createReplay(
   const gradient = new Float32Array(parameters.length);
   const whole = [{ start: 0, end: gradient.length }];
   return async (learner, step) => {
-    if (!replaysAt(step, period)) return;
+    if (replayWeightAt(step, recipe) === 0) return;
     const sequences = sequencesIn(inputsOfSamples(replayedAt(init, encoding, step, samples), -1), -1);
     const sum = optimizer.sum ?? optimizer.gradient;
-    const scale = (period * weight * learner.collected) / countedIn(sequences);
+    const scale = (replayWeightAt(step, recipe) * learner.collected) / countedIn(sequences);
     await learner.pull('all');
     if (parameters.every((value, at) => value === base[at])) return;
     predict ??= await createPredictor(packed, program, integers);

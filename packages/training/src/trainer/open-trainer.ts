@@ -10,6 +10,7 @@ import { createInput, type Inputs, type RunData, sizeInputs } from '@murmuration
 import { diskError, removeTree, writeShares } from '@murmuration/files';
 import { writeModel as encodeModel } from '@murmuration/onnx';
 import type { ShardRunner } from '@murmuration/parameters';
+import type { Recipe } from '@murmuration/recipe';
 import {
   makeArrayFolder,
   makeZeros,
@@ -22,7 +23,9 @@ import {
 } from '@murmuration/trainer';
 import { givenBytesMax } from '../defaults.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
+import { recipeIn } from '../graph/recipe-facts.ts';
 import type { RunModel } from '../graph/run-model.ts';
+import { needsTokenLosses } from '../graph/token-weights.ts';
 import type { OpenedRun } from '../open-run.ts';
 import { type OptimizerMemory, withoutState } from '../optimizers/optimizer.ts';
 import { momentSlots } from '../optimizers/ranges.ts';
@@ -106,6 +109,17 @@ function problemOf({ name, clips, samples }: Trainer, message: RunMessage, kind:
         'The trainer must request samples from the peer (see PROTOCOL.md).';
 }
 
+/** The keys of the recipe that a trainer's steps do not follow. The protocol's own warm-up has ten steps. */
+function ignoredBy(trainer: Trainer, message: RunMessage, { loss, replay }: Recipe): string[] {
+  const lacksWeights = message.tokenWeights && !(trainer.weighs && trainer.samples === 'given');
+  return [
+    !message.private && !trainer.warmsUp && message.warmupSteps !== 10 && 'schedule.warmupSteps',
+    lacksWeights && loss.openingWeight !== 1 && 'loss.openingWeight',
+    lacksWeights && loss.adaptiveSampling && 'loss.adaptiveSampling',
+    message.replay && replay.clipShare > 0 && 'replay.clipShare',
+  ].filter((key) => typeof key === 'string');
+}
+
 function makeFolder(path: string): void {
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
@@ -171,6 +185,7 @@ async function openIn(
 ): Promise<OpenedTrainer> {
   const { init, runModel, data, tell } = given;
   const { run } = init;
+  const { accumulate } = run.inner;
   const { length } = runModel.layout;
   const bytes = length * bytesPerValue;
   const moments = momentsOf(join(folder, 'moments'), given);
@@ -192,7 +207,9 @@ async function openIn(
     runModel.inputs.map(({ name, type }) => [name, createInput(type as 'float32', shapes[name] ?? [])]),
   );
   const model = writeModel(directory, given);
-  const replay = replayForTrainer({ ...given, folder, directory });
+  const recipe = recipeIn(init, given);
+  const weighted = given.packed && needsTokenLosses(recipe) ? { recipe } : undefined;
+  const replay = replayForTrainer({ ...given, folder, directory }, recipe.replay);
   const labelSmoothing = labelSmoothingOf(runModel.model);
   const message: RunMessage = {
     ...model,
@@ -207,6 +224,8 @@ async function openIn(
     ...paddingOf(given),
     ...(labelSmoothing > 0 && { labelSmoothing }),
     ...(replay && { replay: replay.settings }),
+    warmupSteps: recipe.schedule.warmupSteps,
+    ...(weighted && { tokenWeights: true }),
   };
   let waits = 0;
   const onWaiting = (waiting: Waiting): void => tell({ kind: 'trainer-awaited', count: ++waits, ...waiting });
@@ -220,6 +239,8 @@ async function openIn(
   };
   const first = await start();
   if (replay && !first.replays) tell({ kind: 'trainer-lacks-replay', count: 1, trainer: first.name });
+  const keys = ignoredBy(first, message, recipe);
+  if (keys.length > 0) tell({ kind: 'trainer-lacks-recipe', count: 1, trainer: first.name, keys });
   const kept = new KeptTrainer({ first, start, tell });
   const memory = withoutState();
   const openSpare = (): ReturnType<typeof openSpareFile> => openSpareFile(folder, directory, bytes);
@@ -241,7 +262,7 @@ async function openIn(
     moments,
     vectors,
     ...(evaluates && { createPasses }),
-    samples: createGivenSamples({ file: samplesFile, inputs, accumulate: run.inner.accumulate, ignored }),
+    samples: createGivenSamples({ file: samplesFile, inputs, accumulate, ignored, ...weighted }),
     replay,
     files,
     samplesFile,

@@ -128,11 +128,14 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
         try {
           const isGiven = trainer.samples === 'given';
           const replay = trainer.replays ? init.trainer.replay : undefined;
-          const left = steps - done.steps;
+          const scores = isGiven && trainer.weighs && samples.scores;
+          // A step's scores decide the samples of the next one.
+          const left = scores ? 1 : steps - done.steps;
           const wanted = isGiven || replay ? Math.min(left, samples.stepsMax) : left;
           const given = {
             ...(isGiven && { samples: await samples.give(source, wanted) }),
-            ...(replay && { replay: replay.give(counters.step, wanted) }),
+            ...replay?.give(counters.step, wanted),
+            ...(scores && { scores }),
           };
           // The next delta may start from the block after this round's.
           const skipMoments = !init.moments?.areDue(round + 1);
@@ -158,6 +161,10 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
           const outcome = await answer;
           if ('error' in outcome) throw outcome.error;
           const trained = samples.unpadded(outcome.trained);
+          if (scores && trained.steps > 0) {
+            samples.grade();
+            onProgress(trained);
+          }
           if (isGiven) samples.use(interrupted.aborted ? trained.steps + trained.skipped : wanted);
           const isCutShort = interrupted.aborted && trained.skipped < skippedStepsMax;
           const isStuck = take(trained, isCutShort ? trained.steps : wanted, since(), !skipMoments);

@@ -2,13 +2,13 @@
 
 import { join, resolve } from 'node:path';
 import { inputsOfSamples } from '@murmuration/datasets';
-import { type RunMessage, type SamplesPlace, writeArrays } from '@murmuration/trainer';
+import type { Recipe } from '@murmuration/recipe';
+import { type RunMessage, type TrainOrder, writeArrays } from '@murmuration/trainer';
 import { replayColumnsMultiple } from '../defaults.ts';
 import { initialFile, seededPieces } from '../graph/first-weights.ts';
-import { recipeIn } from '../graph/recipe-facts.ts';
 import { textContextOf } from '../graph/text-model.ts';
 import type { OpenedRun } from '../open-run.ts';
-import { replayedAt } from '../steps/replay.ts';
+import { replayedAt, replayWeightAt } from '../steps/replay.ts';
 import type { TrainingInit } from '../training-init.ts';
 import { writeSamples } from './given-samples.ts';
 
@@ -21,7 +21,7 @@ interface TrainerReplayInit extends Pick<OpenedRun, 'runModel' | 'packed' | 'tok
 
 export interface TrainerReplay {
   readonly settings: NonNullable<RunMessage['replay']>;
-  give(firstStep: number, steps: number): SamplesPlace;
+  give(firstStep: number, steps: number): Pick<TrainOrder, 'replay' | 'replayWeights'>;
 }
 
 function baseFile({ init, runModel, directory }: TrainerReplayInit): string {
@@ -33,10 +33,13 @@ function baseFile({ init, runModel, directory }: TrainerReplayInit): string {
 }
 
 /** Returns nothing for a run without replay, and with differential privacy, where the engine adds it. */
-export function replayForTrainer(given: TrainerReplayInit): TrainerReplay | undefined {
+export function replayForTrainer(
+  given: TrainerReplayInit,
+  recipe: Recipe['replay'],
+): TrainerReplay | undefined {
   const { init, runModel, packed, tokenizer, folder } = given;
   const { run, privacy } = init;
-  const { weight, every, samples: perStep } = recipeIn(init, { runModel }).replay;
+  const { weight, every, samples: perStep } = recipe;
   if (weight * perStep === 0 || !packed || privacy) return undefined;
   const context = textContextOf(run, runModel);
   return {
@@ -48,7 +51,8 @@ export function replayForTrainer(given: TrainerReplayInit): TrainerReplay | unde
       const longest = samples.flat().reduce((most, { length }) => Math.max(most, length - 1), 1);
       const columns = Math.min(context, replayColumnsMultiple * Math.ceil(longest / replayColumnsMultiple));
       const parts = samples.map((rows) => inputsOfSamples(rows, -1, columns));
-      return writeSamples(join(folder, 'replay'), parts, steps);
+      const replayWeights = samples.map((_, step) => replayWeightAt(firstStep + step, recipe));
+      return { replay: writeSamples(join(folder, 'replay'), parts, steps), replayWeights };
     },
   };
 }

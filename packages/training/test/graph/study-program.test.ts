@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';
-import { openingWeights } from '../../src/defaults.ts';
 import { createPackedTraining } from '../../src/graph/packed-program.ts';
 import { createStudyTraining } from '../../src/graph/study-program.ts';
 import { differenceOf, fillRows, openModel, type Row } from './open-model.ts';
+
+const openingWeights = [4, 2];
+const recipe = { loss: { openingWeight: 4, adaptiveSampling: true } };
 
 const rowOf = (length: number): Row =>
   Array.from({ length }, (_, index) => [(index * index + length) % 41, (7 * index) % 41]);
@@ -26,7 +28,7 @@ for (const [name, checkpointActivations, labelSmoothing = 0] of [
     const unsmoothed = labelSmoothing
       ? await createPackedTraining({ ...open(0), gradient: expected })
       : plain;
-    const study = await createStudyTraining({ ...init, gradient, checkpointActivations });
+    const study = await createStudyTraining({ ...init, gradient, checkpointActivations }, recipe);
     const run = (program: typeof plain, rows: readonly Row[]) => {
       fillRows(
         program.inputs,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createInput, type Inputs, type InputValues } from '@murmuration/datasets';
@@ -55,4 +55,41 @@ test('GivenSamples credits no padding to a trainer that counts whole rows', asyn
   assert.equal(credited(1), 32, 'a restarted trainer may read its own samples');
   await samples.give({ position: 0, fill }, 1);
   assert.equal(credited(1), 3 + 4);
+});
+
+test('GivenSamples lists weights apart from the inputs, and returns scores to their own rows', async (t) => {
+  const inputs = { tokens: createInput('int64', [2, 4]), targets: createInput('int64', [2, 4]) };
+  const file = join(temporaryFolder(t), 'samples');
+  const recipe = { loss: { openingWeight: 4, adaptiveSampling: true } };
+  const samples = createGivenSamples({ file, inputs, accumulate: 2, ignored: -1, recipe });
+  const batches = [
+    [-1, -1, -1, -1, 5, 5, 5, 5],
+    [-1, 5, -1, 5, 5, 5, -1, -1],
+  ];
+  const grades: unknown[] = [];
+  const source = {
+    position: 0,
+    fill: ({ targets }) => targets.data.set(batches[source.position++].map(BigInt)),
+    grader() {
+      const { position } = source;
+      return (rows) => grades.push([position, ...rows.map((row) => row?.join())]);
+    },
+  };
+  const place = await samples.give(source, 1);
+  assert.deepEqual(
+    place.inputs.map(({ name }) => name),
+    ['tokens', 'targets'],
+  );
+  assert.deepEqual(place.weights, { name: 'weights', type: 'float32', shape: [1, 2, 2, 4], offset: 256 });
+  assert.deepEqual(
+    new Float32Array(new Uint8Array(readFileSync(file)).buffer, 256),
+    Float32Array.of(0, 0, 0, 0, 2, 1, 0.5, 0.5, 0, 4 / 3, 0, 2 / 3, 4 / 3, 2 / 3, 0, 0),
+  );
+  writeFileSync(samples.scores, Float32Array.of(1, 2, 3, 4, 5, 6, 7, 8));
+  samples.grade();
+  assert.deepEqual(grades, [
+    [1, undefined, '1,2,3,4'],
+    [2, '5,6', '7,8'],
+  ]);
+  assert.throws(() => samples.grade(), { code: 'disk' }, 'scores count once');
 });
