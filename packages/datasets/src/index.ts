@@ -13,10 +13,11 @@ export {
 export { type NpyNames, parseNpyNames } from './arrays/npy-names.ts';
 export { heldOutInputs } from './batches/held-out-inputs.ts';
 export {
-  arrayTypeOf,
   createInput,
+  createInputs,
   type Inputs,
   type InputValues,
+  inputsLike,
   type SizedInputs,
   sizeInputs,
 } from './batches/inputs.ts';

@@ -1,6 +1,5 @@
 /** For our other packages only: any release may change these. */
 
-export { inputsLike } from './batches/inputs.ts';
 export { pictureInputOf } from './batches/rows/picture-samples.ts';
 export type { Grade, TargetScores } from './batches/samples.ts';
 export { checkWithMasks } from './batches/text/check-texts.ts';

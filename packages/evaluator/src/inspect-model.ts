@@ -28,7 +28,7 @@ import {
   tensorView,
 } from '@murmuration/base';
 import {
-  createInput,
+  createInputs,
   madeUpSamples,
   type RunData,
   readerOf,
@@ -216,9 +216,7 @@ async function samplesFrom(
       settings,
     );
     const { shapes, sizes } = sizeInputs(inputs, batch, read.sampleShapes ?? {});
-    const filled = Object.fromEntries(
-      inputs.map(({ name, type }) => [name, createInput(type as 'float32', shapes[name] ?? [])]),
-    );
+    const filled = createInputs(inputs, shapes);
     await read.source({ seed: 'inspection', position: 0 }).fill(filled);
     return { samples: Object.entries(filled).map(([name, values]) => ({ name, ...values })), sizes };
   } finally {

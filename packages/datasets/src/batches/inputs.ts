@@ -53,6 +53,12 @@ export function createInput(type: ArrayType, shape: readonly number[]): InputVal
   return { type, shape, data: arrayTypes[type](length) };
 }
 
+/** Zeros for a model's inputs. Throws as `arrayTypeOf` and `createInput`. */
+export const createInputs = (inputs: readonly ValueInfo[], shapes: SizedInputs['shapes']): Inputs =>
+  Object.fromEntries(
+    inputs.map((each) => [each.name, createInput(arrayTypeOf(each), shapes[each.name] ?? [])]),
+  );
+
 /** Zeros in the shapes of some inputs, or for another number of samples. */
 export const inputsLike = (inputs: Inputs, samples?: number): Inputs =>
   Object.fromEntries(

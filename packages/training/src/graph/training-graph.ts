@@ -7,13 +7,7 @@ import {
   noiseOf,
 } from '@murmuration/autodiff';
 import { EngineError, FactError } from '@murmuration/base';
-import {
-  arrayTypeOf,
-  createInput,
-  type Inputs,
-  type InputValues,
-  type SizedInputs,
-} from '@murmuration/datasets';
+import { createInputs, type Inputs, type InputValues, type SizedInputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
 import type { Model } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
@@ -164,12 +158,7 @@ export function createTrainingGraph(init: TrainingGraphInit): TrainingGraph {
   const model = differentiateModel(withShapes(runModel.model, graphShapes(init)), init);
   refuseHuge(model, init);
   const noise = createMasks(model, noiseSeed);
-  const inputs = Object.fromEntries(
-    runModel.inputs.map((input) => [
-      input.name,
-      createInput(arrayTypeOf(input), sizes.shapes[input.name] ?? []),
-    ]),
-  );
+  const inputs = createInputs(runModel.inputs, sizes.shapes);
   const masks = Object.entries(noise.masks).map(([name, data]): [string, Tensor] => {
     const shape = model.graph.inputs.find((input) => input.name === name)?.shape ?? [];
     return [name, createTensor('bool', data, shape.map(Number))];

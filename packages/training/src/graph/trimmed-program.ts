@@ -1,5 +1,5 @@
 import { fixDimensions } from '@murmuration/autodiff';
-import { arrayTypeOf, createInput } from '@murmuration/datasets';
+import { createInputs } from '@murmuration/datasets';
 import { encoderPassTokensMax } from '../defaults.ts';
 import { loadPass, mix, type PassInit } from './packed-program.ts';
 import type { TrainingProgram } from './program.ts';
@@ -19,12 +19,7 @@ export async function createTrimmedTraining(
   const rowsMax = Math.min(batch, Math.ceil(encoderPassTokensMax / context));
   refuseHuge(fixDimensions(training, { batch: rowsMax, tokens: context }), init);
   const runPass = await loadPass(training, init);
-  const inputs = Object.fromEntries(
-    runModel.inputs.map((input) => [
-      input.name,
-      createInput(arrayTypeOf(input), sizes.shapes[input.name] ?? []),
-    ]),
-  );
+  const inputs = createInputs(runModel.inputs, sizes.shapes);
   let part: Float32Array | undefined;
   return {
     inputs,

@@ -3,8 +3,7 @@
  * not know in how many parts their gradients were computed: the mean over all parts is the same.
  */
 import type { RunConfig } from '@murmuration/base';
-import type { Inputs, InputValues, SampleSource } from '@murmuration/datasets';
-import { inputsLike } from '@murmuration/datasets/internal';
+import { type Inputs, type InputValues, inputsLike, type SampleSource } from '@murmuration/datasets';
 import type { RunModel } from '../graph/run-model.ts';
 
 export interface StepParts {

@@ -24,20 +24,6 @@ interface KeptTrainerInit {
   tell(trouble: TrainingTrouble): void;
 }
 
-/** Resolves when either happens. */
-function sleep(seconds: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', end);
-      resolve();
-    };
-    const timer = setTimeout(end, 1_000 * seconds);
-    signal.addEventListener('abort', end);
-    if (signal.aborted) end();
-  });
-}
-
 export const aborted = (signal: AbortSignal, until?: AbortSignal): Promise<undefined> =>
   new Promise((resolve) => {
     if (signal.aborted) resolve(undefined);
@@ -109,7 +95,10 @@ export class KeptTrainer {
     this.#stopsInRow++;
     this.#init.tell({ kind: 'trainer-stopped', count: this.#stops, reason: error.message, secondsToStart });
     await last?.close();
-    await sleep(secondsToStart, signal);
+    const due = new AbortController();
+    const timer = setTimeout(() => due.abort(), 1_000 * secondsToStart);
+    await Promise.race([aborted(due.signal), aborted(signal, due.signal)]);
+    clearTimeout(timer);
     if (signal.aborted) return undefined;
     try {
       const next = await this.#init.start(signal);

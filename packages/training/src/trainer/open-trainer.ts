@@ -6,7 +6,7 @@ import { labelSmoothingOf } from '@murmuration/autodiff/internal';
 import { computeDefaults, EngineError } from '@murmuration/base';
 import { peerSeedsOf, taskTraitsOf } from '@murmuration/base/internal';
 import { configIn, isEncoderGraph } from '@murmuration/checkpoints';
-import { createInput, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
+import { createInputs, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
 import { diskError, removeTree, writeShares } from '@murmuration/files';
 import { writeModel as encodeModel } from '@murmuration/onnx';
 import type { ShardRunner } from '@murmuration/parameters';
@@ -19,6 +19,7 @@ import {
   startTrainer,
   type Trainer,
   TrainerError,
+  diskError as trainerDiskError,
   type Waiting,
 } from '@murmuration/trainer';
 import { givenBytesMax } from '../defaults.ts';
@@ -124,10 +125,7 @@ function makeFolder(path: string): void {
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
   } catch (error) {
-    throw new TrainerError(`Cannot create the folder ${path}: ${(error as Error).message}`, {
-      code: 'disk',
-      path,
-    });
+    throw trainerDiskError(error, 'create the folder', path);
   }
 }
 
@@ -203,9 +201,7 @@ async function openIn(
     for (const file of Object.values(files)) if (!existsSync(file)) makeZeros(file, bytes);
   };
   const { shapes } = sizeInputs(runModel.inputs, run.batch, data.sampleShapes ?? {});
-  const inputs = Object.fromEntries(
-    runModel.inputs.map(({ name, type }) => [name, createInput(type as 'float32', shapes[name] ?? [])]),
-  );
+  const inputs = createInputs(runModel.inputs, shapes);
   const model = writeModel(directory, given);
   const recipe = recipeIn(init, given);
   const weighted = given.packed && needsTokenLosses(recipe) ? { recipe } : undefined;

@@ -32,14 +32,6 @@ interface Done {
   seconds: number;
 }
 
-type Answer = { readonly trained: Trained } | { readonly error: unknown };
-
-const settled = (answer: Promise<Trained>): Promise<Answer> =>
-  answer.then(
-    (trained) => ({ trained }),
-    (error: unknown) => ({ error }),
-  );
-
 /** Trains the local parameters by orders to a trainer. */
 export function createOrderedTraining(init: OrderedTrainingInit): Training {
   const { run, counters, source, tokensPerByte = 1 } = init;
@@ -148,19 +140,15 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
           };
           told = vectors.begin();
           const rate = learningRate * counters.rateShare;
-          const answer = settled(
-            trainer.train(
-              { steps: wanted, learningRate: rate, ...weights, ...told, skipMoments, seconds, ...given },
-              onProgress,
-            ),
+          const answer = trainer.train(
+            { steps: wanted, learningRate: rate, ...weights, ...told, skipMoments, seconds, ...given },
+            onProgress,
           );
           stop.signal.addEventListener('abort', end);
           interrupted.addEventListener('abort', makeWay);
           if (interrupted.aborted) makeWay();
-          yield { until: answer, isWork: true };
-          const outcome = await answer;
-          if ('error' in outcome) throw outcome.error;
-          const trained = samples.unpadded(outcome.trained);
+          yield { until: Promise.allSettled([answer]), isWork: true };
+          const trained = samples.unpadded(await answer);
           if (scores && trained.steps > 0) {
             samples.grade();
             onProgress(trained);

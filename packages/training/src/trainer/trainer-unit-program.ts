@@ -4,8 +4,7 @@
  * repeat it would stall for good on a record that ends the trainer.
  */
 import { rmSync } from 'node:fs';
-import type { Inputs } from '@murmuration/datasets';
-import { inputsLike } from '@murmuration/datasets/internal';
+import { type Inputs, inputsLike } from '@murmuration/datasets';
 import { readArray, type Trainer, TrainerError, writeArrays } from '@murmuration/trainer';
 import { clippedSamplesMax, clippingMargin, givenBytesMax } from '../defaults.ts';
 import type { RemoteProgramInit, RemoteUnits, UnitProgram } from '../private/unit-program.ts';
