@@ -1,6 +1,7 @@
 /** A run's model for packed sequences: its decoder built again, followed by the run's own loss. */
 import { adaptersOf, classesOf } from '@murmuration/autodiff';
 import { adapterInputs, packedGraphOf } from '@murmuration/checkpoints';
+import type { Inputs } from '@murmuration/datasets';
 import { type Graph, type Model, pruneModel, renameGraph } from '@murmuration/onnx';
 import { passTokensMax } from '../defaults.ts';
 import type { RunModel } from './run-model.ts';
@@ -13,6 +14,8 @@ export interface PackedModel {
   readonly vocabulary: number;
   /** Of a pass with several sequences. 1 with linear attention, whose state would cross them. */
   readonly tokensMax: number;
+  /** Further inputs of a pass, for a model whose frozen lower layers are computed elsewhere. */
+  activationsOf?(pass: Inputs): Promise<Inputs>;
 }
 
 const borders: readonly string[] = ['logits', 'targets', 'loss'];

@@ -6,7 +6,7 @@ import type { Tensor } from 'onnxruntime-node';
 import { fullRowShare, passTokensMax } from '../defaults.ts';
 import { createTensor } from '../runtime/load-runtime.ts';
 import { createProviderSession } from '../runtime/provider-session.ts';
-import { createInPlaceSession, createSession, runSession } from '../runtime/session.ts';
+import { createInPlaceSession } from '../runtime/session.ts';
 import { createIntegerWeights, type IntegerWeights } from './integer-weights.ts';
 import type { PackedModel } from './packed-model.ts';
 import { countedIn, paddedRow, passesOf, type Sequence, sequencesIn } from './passes.ts';
@@ -52,7 +52,7 @@ export interface PassInit extends ProgramInit {
 /** A session for passes of any size. The function that it returns writes the graph's outputs into `fetches`. */
 export async function loadPackedSession(
   given: Model,
-  init: ProgramInit,
+  init: ProgramInit & { readonly packed?: PackedModel | undefined },
   integers?: IntegerWeights,
 ): Promise<(parameters: Float32Array, inputs: Inputs, fetches: Record<string, Tensor>) => Promise<void>> {
   const { runModel, frozen, threads, freesMemory = frozen.isLarge, provider = 'cpu' } = init;
@@ -62,12 +62,12 @@ export async function loadPackedSession(
     ? createInPlaceSession(model, threads, {}, { optimize: false, freesMemory })
     : createProviderSession(model, provider, init));
   const names = model.graph.inputs.map(({ name }) => name);
-  return (parameters, inputs, fetches) => {
+  return async (parameters, inputs, fetches) => {
     const all = {
       ...viewTensors(parameters, runModel.layout),
       ...(provider === 'cpu' && frozen.feeds),
       ...feeds,
-      ...tensorsOf(inputs),
+      ...tensorsOf({ ...inputs, ...(await init.packed?.activationsOf?.(inputs)) }),
     };
     return session.run(wantedBy(names, all), fetches);
   };
@@ -163,29 +163,17 @@ export async function createPackedTraining(init: PackedTrainingInit): Promise<Tr
 }
 
 /** As `createForwardProgram` for the output `loss`. All products are in float32. */
-export async function createPackedLoss({
-  runModel,
-  packed,
-  frozen,
-  threads,
-}: PackedInit): Promise<ForwardProgram> {
-  const session = await createSession(
-    frozen.readBy(packed.model),
-    threads,
-    {},
-    { optimize: false, freesMemory: frozen.isLarge },
-  );
+export async function createPackedLoss(init: PackedInit): Promise<ForwardProgram> {
+  const { packed } = init;
+  const runPass = await loadPackedSession(packed.model, { ...init, provider: 'cpu' });
   return {
     async run(parameters, inputs) {
-      const weights = wantedBy(session.inputNames, {
-        ...viewTensors(parameters, runModel.layout),
-        ...frozen.feeds,
-      });
+      const loss = createTensor('float32', new Float32Array(1), []);
       const sequences = sequencesIn(inputs, packed.ignored);
       let lossSum = 0;
       for (const pass of passesOf(sequences, packed.ignored, packed.tokensMax)) {
-        const { loss } = await runSession(session, { ...weights, ...tensorsOf(pass.inputs) }, ['loss']);
-        lossSum += pass.counted * ((loss as Tensor).data[0] as number);
+        await runPass(parameters, pass.inputs, { loss });
+        lossSum += pass.counted * (loss.data[0] as number);
       }
       return Float32Array.of(lossSum / Math.max(1, countedIn(sequences)));
     },
