@@ -19,7 +19,7 @@ export interface Assignment {
 
 type Message = { readonly round: number } | { readonly outcome: Outcome };
 
-export const jobOf = ({ job, source }: Omit<Assignment, 'trial'>, folders: Folders): Job =>
+export const jobOf = async ({ job, source }: Omit<Assignment, 'trial'>, folders: Folders): Promise<Job> =>
   (jobs[job] as MakeJob)(source, folders);
 
 function stampOf(path: string): unknown {
@@ -54,7 +54,7 @@ export async function check(
   folders: Folders,
   warn: (warning: string) => void,
 ): Promise<void> {
-  for (const team of teamsOf(jobOf(assignment, folders), assignment.trial, folders.scratch))
+  for (const team of teamsOf(await jobOf(assignment, folders), assignment.trial, folders.scratch))
     await checkTeam(team, warn);
 }
 
@@ -81,7 +81,7 @@ export async function runApart(
 if (import.meta.main) {
   process.on('disconnect', () => process.exit(1));
   const [assignment, folders] = JSON.parse(process.argv[2] as string) as [Assignment, Folders];
-  const outcome = await runTrial(jobOf(assignment, folders), assignment.trial, folders, (round) =>
+  const outcome = await runTrial(await jobOf(assignment, folders), assignment.trial, folders, (round) =>
     process.send?.({ round }),
   );
   process.send?.({ outcome }, () => process.exit(0));

@@ -23,12 +23,12 @@ export interface Experiment extends Omit<Assignment, 'trial'> {
 const progressEveryMs = 30_000;
 
 async function inScratch<Result>(
-  cache: string,
+  shared: Omit<Folders, 'scratch'>,
   work: (folders: Folders) => Result | Promise<Result>,
 ): Promise<Result> {
   const scratch = mkdtempSync(join(tmpdir(), 'murmuration-lab-'));
   try {
-    return await work({ scratch, cache });
+    return await work({ ...shared, scratch });
   } finally {
     removeTree(scratch);
   }
@@ -51,7 +51,7 @@ export async function runExperiment(
   const folder = resultsFolder(keep, 'lab');
   const cache = join(folder, 'cache');
   mkdirSync(cache, { recursive: true, mode: 0o700 });
-  const usual = await inScratch(cache, (folders) => jobOf(experiment, folders));
+  const usual = await inScratch({ cache, keep }, (folders) => jobOf(experiment, folders));
   const paths = [...source.paths, ...(source.test ?? []), ...(await modelPathsOf(usual))];
   const inputs = inputsOf(paths);
   // Seed by seed, so that an interrupted grid has whole pairs.
@@ -65,7 +65,7 @@ export async function runExperiment(
   const stored = outcomesIn(folder);
   const missing = entries.filter(({ key }) => trains && !stored.has(key));
   for (const [{ name }, assignment] of new Map(missing.map((each) => [each.arm, each.assignment])))
-    await inScratch(cache, (folders) =>
+    await inScratch({ cache, keep }, (folders) =>
       check(assignment, folders, (warning) => log(`${name}: ${warning}`)),
     ).catch((cause: Error) => {
       throw new Error(`Cannot run the arm "${name}". ${cause.message}`, { cause });
@@ -77,7 +77,7 @@ export async function runExperiment(
         'The source code or an input has changed, so further trials would not be comparable. Undo that, or start again.',
       );
     log(`${arm.name}, seed ${assignment.trial.seed}`);
-    return runApart(assignment, { scratch, cache }, progressBy(log));
+    return runApart(assignment, { scratch, cache, keep }, progressBy(log));
   });
   const outcomes = outcomesIn(folder);
   const trialsOf = (arm: Arm | undefined): Comparison['trials'] =>

@@ -21,6 +21,8 @@ export interface Folders {
   readonly scratch: string;
   /** For what all trials of this source code share, also those that run at the same time. */
   readonly cache: string;
+  /** Outlasts changes of the source code: its user decides what is still valid. */
+  readonly keep?: string;
 }
 
 export interface Job {
@@ -40,4 +42,4 @@ export interface Job {
 }
 
 /** Writes the job's files. It must be quick, since every arm's job is also made once as a check. */
-export type MakeJob = (source: JobSource, folders: Folders) => Job;
+export type MakeJob = (source: JobSource, folders: Folders) => Job | Promise<Job>;

@@ -7,6 +7,9 @@ import {
 } from '../bench/confidential/jobs.ts';
 import { model as usualModel } from '../bench/throughput/version.ts';
 import type { Job, MakeJob } from './job.ts';
+import { batches } from './screen/defaults.ts';
+import { smallLanguage, smallSkill } from './screen/records.ts';
+import { screening } from './screen/screening.ts';
 
 const metrics = {
   accuracy: 'accuracy in %; higher is better',
@@ -46,5 +49,17 @@ export const jobs: Readonly<Record<string, MakeJob>> = {
   skill: jobOfRecords(confidential.skill, { memorize: false }),
   language: jobOfRecords(confidential.language, { memorize: false }),
   private: jobOfRecords(confidential.private, { privacy: parseGuarantee('epsilon=8') }),
+  'screen-skill': screening(
+    jobOfRecords((source) => smallSkill(confidential.skill(source)), {
+      memorize: false,
+      batch: batches.skill,
+    }),
+  ),
+  'screen-language': screening(
+    jobOfRecords((source) => smallLanguage(confidential.language(source)), {
+      memorize: false,
+      batch: batches.language,
+    }),
+  ),
   files,
 };

@@ -6,6 +6,8 @@ const rows: Readonly<Record<string, readonly [label: string, digits: number]>> =
   generalPercent: ['general score kept, %', 1],
   canaries: ['canaries extracted', 1],
   extracted: ['canaries, by all attacks', 1],
+  answerBits: ['loss of an answer, bits', 3],
+  secretBits: ['loss of a canary, bits', 1],
   membershipAuc: ['membership inference, AUC', 3],
   rounds: ['rounds', 1],
   sentMB: ['sent by a peer, MB', 3],

@@ -1,0 +1,18 @@
+/** The size of the screening jobs. README.md has what they cost. */
+
+/** The last layers, which get adapters. */
+export const adaptedLayers = 4;
+
+/** LoRA's scale α ÷ rank is so many times the recipe's, so that a few layers learn at the learning rate of all. */
+export const adapterGain = 4;
+
+/** Tokens of a sample. Above 256, full rows bypass sequence packing, and so the cache. */
+export const context = 128;
+
+/** Samples of a step: about 250 tokens, or one pass. */
+export const batches = { skill: 8, language: 2 } as const;
+
+/** With these, three epochs take 30 to 45 rounds. */
+export const classShare: number = 24 / 38;
+export const examplesPerClass = 14;
+export const paragraphShare = 0.5;
