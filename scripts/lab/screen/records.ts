@@ -43,7 +43,8 @@ export function smallLanguage(whole: Records): Records {
   const peers = whole.peers.map((paragraphs) => {
     const sorted = paragraphs.toSorted((a, b) => Number(isMember(b)) - Number(isMember(a)));
     return plantedIn(
-      firstOf(sorted, paragraphShare).map((each) => beginningOf(each).text),
+      // As in the whole job, a canary must be a sentence of its own: deduplication misses so short a repeat inside one.
+      firstOf(sorted, paragraphShare).map((each) => beginningOf(each).text.replace(/\.?$/, '.')),
       planted.filter(({ secret }) => paragraphs.some(({ text }) => text.includes(secret))),
     );
   });
