@@ -7,7 +7,9 @@ import {
 } from '../bench/confidential/jobs.ts';
 import { model as usualModel } from '../bench/throughput/version.ts';
 import type { Job, MakeJob } from './job.ts';
+import { type Measure, type MeasureName, measures } from './measures.ts';
 import { batches } from './screen/defaults.ts';
+import { forcedMeasures } from './screen/measures.ts';
 import { smallLanguage, smallSkill } from './screen/records.ts';
 import { screening } from './screen/screening.ts';
 
@@ -15,6 +17,19 @@ const metrics = {
   accuracy: 'accuracy in %; higher is better',
   bitsPerByte: 'bits per byte; lower is better',
 } as const;
+
+/** Teacher forcing where it applies: it needs a packed model, and a whole paragraph may exceed the run's context. */
+function cheapMeasures(records: Records): NonNullable<Job['measures']> {
+  const forced = forcedMeasures(records, (opened) => opened);
+  const names: MeasureName[] =
+    records.metric === 'accuracy' ? ['task', 'canaries', 'membership'] : ['membership'];
+  return Object.fromEntries(
+    names.map((name): [MeasureName, Measure] => [
+      name,
+      async (subject) => (subject.trained.peers[0].own.opened.packed ? forced : measures)[name]?.(subject),
+    ]),
+  );
+}
 
 export const jobOfRecords =
   (draw: (source: Source) => Records, request: Job['request']): MakeJob =>
@@ -27,6 +42,7 @@ export const jobOfRecords =
       request: { model, ...request },
       metric: metrics[records.metric],
       records,
+      ...(source.isTuning && { measures: cheapMeasures(records) }),
     };
   };
 
