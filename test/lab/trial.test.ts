@@ -100,3 +100,24 @@ for (const name of ['skill', 'language'])
     for (const figure of ['score.0', 'score.1', 'canaries', 'membershipAuc'])
       assert.ok(figures[figure] >= 0, figure);
   });
+
+test('the engine follows each rule of schedule and replay', async (t) => {
+  const job = await birds(t, 1);
+  const changes = [
+    '',
+    'schedule.warmupSteps=off',
+    'schedule.exposureMax=off',
+    'replay.weight=off',
+    'replay.weight=2',
+    'replay.samples=1',
+    'replay.every=2',
+    'replay.clipShare=0.01',
+  ];
+  const roots = new Map();
+  for (const change of changes) {
+    const words = `memorize=false side=pooled rounds=100 roundsMax=3 ${change}`;
+    const [root] = (await run(t, job, words, { measures: [] })).stateRoots;
+    assert.equal(roots.get(root), undefined, change);
+    roots.set(root, change);
+  }
+});

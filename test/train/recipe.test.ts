@@ -109,7 +109,12 @@ test('a peer trains with every ingredient off, and keeps its overrides until the
   );
   async function eventsWith(set) {
     const events = [];
-    await (await train({ ...request, set, onEvent: (event) => events.push(event) })).peer.finished;
+    const ended = new AbortController();
+    function onEvent(event) {
+      events.push(event);
+      if (event.kind === 'ended') ended.abort();
+    }
+    await (await train({ ...request, set, onEvent, signal: ended.signal })).peer.finished;
     return Object.groupBy(events, ({ kind }) => kind);
   }
   const first = await eventsWith(set);
