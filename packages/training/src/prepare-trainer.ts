@@ -29,7 +29,7 @@ import type { TrainingTrouble } from './trouble.ts';
 export interface PreparedTrainer
   extends Pick<
     TrainerParts,
-    'learner' | 'summed' | 'replay' | 'trainer' | 'stepParts' | 'lots' | 'protection'
+    'recipe' | 'learner' | 'summed' | 'replay' | 'trainer' | 'stepParts' | 'lots' | 'protection'
   > {
   readonly device: DeviceChoice;
   /** An engine that does not train gets θ_local and optimizer state only to keep those of its checkpoint. */
@@ -197,6 +197,7 @@ export async function prepareTrainer(
   if (onDevice && !isTimed && placed.device) rememberDevice(init, placed.device);
   return {
     ...placed,
+    recipe,
     trainer,
     device: placed.device ?? init.device,
     protection,

@@ -15,7 +15,6 @@ import {
 } from '@murmuration/parameters';
 import { handOver } from '@murmuration/parameters/internal';
 import type { Recipe } from '@murmuration/recipe';
-import { recipeIn } from './graph/recipe-facts.ts';
 import type { RunModel } from './graph/run-model.ts';
 import type { LocalTrainer, PoolTrainer, TrainProgress } from './local-trainer.ts';
 import type { OptimizerMemory } from './optimizers/optimizer.ts';
@@ -40,6 +39,7 @@ import type { TrainingTrouble } from './trouble.ts';
 
 export interface TrainerParts {
   readonly init: Pick<TrainingInit, 'run' | 'runId' | 'self'>;
+  readonly recipe: Recipe;
   readonly runModel: RunModel;
   readonly data: RunData;
   /** Absent when there is nothing to train on, or a trainer does it. */
@@ -216,9 +216,6 @@ export class ServedTrainer {
     const { init, runModel, data, learner, trainer, stepParts, lots, protection, report, tell } = this.#parts;
     const { run } = init;
     const { counters } = this.#state;
-    // A caller may pass only the run as `init`.
-    const choice = { privacy: protection, ...(data.report?.training?.masked && { memorize: false }) };
-    const recipe = recipeIn({ ...choice, ...init }, this.#parts);
     const context: TrainingContext = {
       run: stepParts ? partedRun(run, stepParts) : run,
       tokensPerByte: data.tokensPerByte,
@@ -227,7 +224,7 @@ export class ServedTrainer {
       tell,
       // A site's own samples must not change the common optimizer.
       reset: (again) => (this.#parts.summed ? learner?.discard() : this.#reset(again)),
-      rateShareAt: (round) => this.#rateShareAt(round, recipe),
+      rateShareAt: (round) => this.#rateShareAt(round),
       shareOf: (samples) => this.#weighMoments(samples),
       timeUse: this.#parts.schedule.timeUse,
     };
@@ -254,10 +251,12 @@ export class ServedTrainer {
     return trainer ? trainer.waits.around(training, () => learner.discard()) : training;
   }
 
-  #rateShareAt(round: number, { privacy, schedule: { exposureMax } }: Recipe): number {
+  #rateShareAt(round: number): number {
+    const { recipe } = this.#parts;
+    const [{ rateFactor }, { exposureMax }] = [recipe.privacy, recipe.schedule];
     const { run } = this.#parts.init;
     const { counters } = this.#state;
-    if (privacy.rateFactor) return privateRateShare(run, privacy.rateFactor);
+    if (rateFactor) return privateRateShare(run, rateFactor);
     const text = this.#parts.data.report?.training;
     if (!text || !exposureMax) return 1;
     if (counters.dataSince?.tokens !== text.tokens)
