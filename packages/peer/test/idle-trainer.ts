@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
-import { createRandom } from '../../base/src/random.ts';
+import { createRandom } from '@murmuration/base';
 
 const random = createRandom('idle');
 const socket = connect(process.env.MURMURATION_TRAINER as string);
