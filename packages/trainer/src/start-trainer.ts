@@ -356,7 +356,11 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
   const waiting = tellWaiting(patientMs, (seconds) =>
     init.onWaiting?.({ seconds, isConnected: life.isConnected, isAtWork: false, output: log.path }),
   );
-  const { kind: _, evaluates, ...abilities } = await life.ready.finally(() => {
+  const {
+    kind: _,
+    evaluates,
+    ...abilities
+  } = await life.ready.finally(() => {
     signal?.removeEventListener('abort', abort);
     waiting.stop();
   });
