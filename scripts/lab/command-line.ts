@@ -36,7 +36,7 @@ jobs: ${Object.keys(jobs).join(', ')}
   --quick                   a few records, to see that it works
   --keep FOLDER             where finished trials are stored
   --stored                  print the stored trials, and train nothing
-  --json                    print JSON, with every trial
+  --json                    print JSON, with every trial (use npm run -s)
 
 See scripts/lab/README.md.`;
 

@@ -22,7 +22,8 @@ const lineOf = (label: string, value: string, difference = '', interval = '', ma
 
 function rowOf([name, { mean, difference }]: [string, Comparison['figures'][string]]): string {
   const [label, digits] = rows[name] ?? [name.replace('score.', '  of peer '), 3];
-  const signed = (value: number): string => `${value > 0 ? '+' : ''}${value.toFixed(digits)}`;
+  const signed = (value: number): string =>
+    `${value > 0 ? '+' : ''}${value !== 0 && Math.abs(value) < 10 ** -digits ? value.toExponential(0) : value.toFixed(digits)}`;
   if (!difference) return lineOf(label, mean.toFixed(digits));
   const { mean: center, margin } = difference;
   const interval =

@@ -1,11 +1,13 @@
 /** The laws of `set`, on a model that is deep enough for every preset. */
+
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { presets, rows } from '@murmuration/recipe';
-import { backUp, planTraining, restore, train } from '@murmuration/run';
+import { backUp, planJoin, planTraining, restore, train } from '@murmuration/run';
 import { savedIn } from '../../packages/run/src/train/start-peer.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { words } from './datasets.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -118,6 +120,7 @@ test('a peer trains with every ingredient off, and keeps its overrides until the
     return Object.groupBy(events, ({ kind }) => kind);
   }
   const first = await eventsWith(set);
+  assert.equal(first.documents[0].fineTuning.replay, 0);
   assert.equal(first.certified.length, 2);
   assert.equal(first['recipe-warning'].length, 5);
   assert.equal((await eventsWith({ 'loss.deduplicate': 'default' }))['recipe-warning'].length, 4);
@@ -126,6 +129,38 @@ test('a peer trains with every ingredient off, and keeps its overrides until the
   assert.equal(savedIn('restored').set['tags.share'], 0);
   await eventsWith(Object.fromEntries(keys.map((key) => [key, 'default'])));
   assert.ok(!('set' in savedIn('peer')));
+});
+
+virtualTest("a joiner's plan has the founder's overrides, but its own masks", async (t) => {
+  await writeInputs(t, 1);
+  const set = { 'loss.goldfishEvery': 0, 'tags.share': 1, 'replay.weight': 2 };
+  const { link, peer } = await train({ ...job, memorize: false, role: 'observer', set });
+  const planWith = (set) =>
+    planJoin(link, { ...peerOptions, directory: 'friend', data: job.data, memorize: false, set });
+  const { recipe } = await planWith({ 'replay.samples': 1 }).finally(() => peer.stop());
+  assert.deepEqual(
+    [...Object.keys(set), 'replay.samples', 'adapter.rank'].map((key) => Object.values(recipe[key])),
+    [
+      [4, 'preset no-memorize'],
+      [1 / 3, 'preset tags'],
+      [2, 'run'],
+      [1, 'owner'],
+      [8, 'run'],
+    ],
+  );
+  await assert.rejects(planWith({ 'merge.k': 8 }), /all peers share merge.k.* for a new run\.$/);
+});
+
+test('a plan warns of overrides that defeat the run', async (t) => {
+  await writeInputs(t, 1);
+  for (const [request, warning] of [
+    [{ privacy, set: { 'optimizer.clipNorm': 1e9 } }, /learns nothing/],
+    [{ set: { 'stopping.early': false } }, /need a last round/],
+  ]) {
+    const notices = [];
+    await planTraining({ ...job, ...request, onProgress: ({ message }) => notices.push(message) });
+    assert.match(notices.join(), warning);
+  }
 });
 
 test('the manual explains every key and preset', () => {

@@ -17,7 +17,11 @@ const nicknameSchema = z.string().superRefine((nickname, context) => {
 
 const ownOverridesSchema = overridesSchema.superRefine((set, context) => {
   for (const key of Object.keys(overridesIn(set, 'run')))
-    context.addIssue(`all peers share ${key}, so only a new run can set it`);
+    context.addIssue({
+      code: 'unrecognized_keys',
+      keys: [key],
+      message: `all peers share ${key}. Omit it, or pass it to \`murmur train\` for a new run.`,
+    });
 });
 
 const peerConfigSchema = z.strictObject({

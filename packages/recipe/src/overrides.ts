@@ -22,8 +22,8 @@ function problemOf(key: string, value: unknown): string | undefined {
 export const overridesSchema: z.ZodType<Overrides, Overrides> = z
   .record(z.string(), z.union([z.number(), z.boolean(), z.string()]))
   .superRefine((overrides, context) => {
-    for (const problem of Object.entries(overrides).flatMap((each) => problemOf(...each) ?? []))
-      context.addIssue(problem);
+    for (const message of Object.entries(overrides).flatMap((each) => problemOf(...each) ?? []))
+      context.addIssue({ code: 'unrecognized_keys', keys: [], message });
   });
 
 const refusal = (problem: string): RunConfigError =>
@@ -86,6 +86,8 @@ export function withOverrides(planned: RunConfig, given: Overrides | undefined):
 export function* recipeWarnings(run: RunConfig, owner: Owner, facts: Facts): Generator<string> {
   const values = explainRecipe(run, owner, facts);
   const usual = explainRecipe(run, { ...owner, set: {} }, facts);
+  if (owner.privacy && run.inner.clipNorm === rows.get('optimizer.clipNorm')?.off)
+    yield 'the noise of --privacy grows with optimizer.clipNorm, which is off, so the model learns nothing. Create a run that clips.';
   for (const [key, value] of Object.entries(run.recipe ?? {}))
     if (problemOf(key, value))
       yield `ignoring ${key} in the run's recipe, which this version cannot follow. Update murmur.`;

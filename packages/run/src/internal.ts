@@ -16,6 +16,7 @@ export { settledDataPaths } from './create/data-paths.ts';
 export { type InitializedRun, initRun } from './create/init-run.ts';
 export { isSetting } from './create/request.ts';
 export { resolveModelOptions } from './create/resolve-model.ts';
+export { roundsMax } from './create/schedule.ts';
 export {
   classWeightRange,
   type Setting,

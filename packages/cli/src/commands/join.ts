@@ -16,6 +16,7 @@ async function showPlan(link: RunLink, options: PeerOptions): Promise<void> {
           memorize: plan.memorize,
           privacy: plan.privacy,
           ...plan.review,
+          recipe: plan.recipe,
         }),
       );
     else printJoinPlan(plan);

@@ -11,7 +11,7 @@ import {
 } from '@murmuration/base';
 import { isStatisticsOnly, maskedTraffic } from '@murmuration/base/internal';
 import type { TrainingPlan } from '@murmuration/run';
-import { summedDataOf } from '@murmuration/run/internal';
+import { roundsMax, summedDataOf } from '@murmuration/run/internal';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
 import { anonymousInWords } from '../words/pool-in-words.ts';
 import { classesInWords, splitInWords } from '../words/samples-in-words.ts';
@@ -136,6 +136,7 @@ function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
     ],
     length: [
       trusted?.earlyStopping ? "until no peer's validation loss improves" : counted(rounds, 'round'),
+      trusted?.earlyStopping && rounds < roundsMax && `at most ${counted(rounds, 'round')}`,
       pools && `at least ${formatDuration(rounds * pools.roundMs)}`,
       pools && 'no early stopping',
     ],

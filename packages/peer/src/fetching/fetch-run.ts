@@ -184,6 +184,15 @@ export async function fetchTokenizer(
   await havePart(file, components, signal);
 }
 
+export function fetchGraph(
+  { model }: RunConfig,
+  components: FetchComponents,
+  signal: AbortSignal,
+): Promise<Uint8Array> {
+  checkSize('model graph', model.bytes, graphBytesMax);
+  return readPart({ part: 'model graph', cid: model.graph, bytes: model.bytes }, components, signal);
+}
+
 /**
  * Returns a run's settings and graph, and downloads its missing files into the store, waiting until a peer supplies
  * them. Throws `PeerError` `bad-run` if a file is too large or does not match the settings.
@@ -199,11 +208,7 @@ export async function fetchRun(
   for (const { part, bytes, bytesMax } of files) checkSize(part, bytes, bytesMax);
   components.onSettings?.(run);
   if (run.partOf) await haveTrunk(run, run.partOf, components, signal);
-  const graph = await readPart(
-    { part: 'model graph', cid: run.model.graph, bytes: run.model.bytes },
-    components,
-    signal,
-  );
+  const graph = await fetchGraph(run, components, signal);
   for (const file of files) {
     const { part, cid, bytes } = file;
     const { adoptSnapshot } = components.store;

@@ -6,14 +6,17 @@ import { checkTexts } from '@murmuration/datasets';
 import { noValidation } from '@murmuration/datasets/internal';
 import { removeTree } from '@murmuration/files';
 import { createNetwork, type OnSend } from '@murmuration/network';
+import { readModel } from '@murmuration/onnx';
+import { explainRecipe, type RecipeValue, recipeOf, recipeWarnings, withoutUnset } from '@murmuration/recipe';
 import { openStore, processUsing, type Store, StoreError } from '@murmuration/store';
+import { factsOf } from '@murmuration/training/internal';
 import { Admission } from '../connecting/admission.ts';
 import { rendezvousOf } from '../connecting/rendezvous.ts';
 import { visitorComponents } from '../connecting/try-network.ts';
 import { given } from '../create-peer.ts';
 import { previewBytesMax, previewSilenceMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
-import { fetchSettings, fetchTokenizer } from '../fetching/fetch-run.ts';
+import { fetchGraph, fetchSettings, fetchTokenizer } from '../fetching/fetch-run.ts';
 import { checkPatterns, settledPatterns } from '../files/saved-patterns.ts';
 import type { PeerInit } from '../peer.ts';
 import { type PeerConfig, parsePeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
@@ -31,6 +34,8 @@ export interface JoinPlan {
   readonly memorize?: boolean | undefined;
   /** The requested differential privacy guarantee, or else the saved one. */
   readonly privacy?: PeerConfig['privacy'];
+  /** The values that would apply to this peer, by the keys of `set`. */
+  readonly recipe?: Readonly<Record<string, RecipeValue>>;
   /** Columns that are not learned, and data that differential privacy protects already. */
   readonly warnings?: readonly string[];
 }
@@ -55,7 +60,7 @@ async function visit(
   config: PeerConfig,
   seed: Uint8Array,
   store: Store,
-): Promise<RunConfig> {
+): Promise<{ readonly run: RunConfig; readonly graph: Uint8Array }> {
   const { runId, amended = runId, secret, onSend } = init;
   const admission = new Admission({ allow: config.allow, store, onEvent: () => undefined });
   const route = { ...rendezvousOf(config), rendezvousServe: undefined, mdns: config.mdns };
@@ -70,7 +75,7 @@ async function visit(
   try {
     const run = await fetchSettings(amended, components, signal);
     await fetchTokenizer(run, components, signal);
-    return run;
+    return { run, graph: await fetchGraph(run, components, signal) };
   } catch (error) {
     if (!silence.signal.aborted) throw error;
     throw new PeerError(
@@ -84,7 +89,7 @@ async function visit(
   }
 }
 
-/** Warns and throws as an engine would. Without the graph, only fine-tuning is known to need conversations that fit the context. */
+/** Warns and throws as an engine would. Only fine-tuning is known to need conversations that fit the context. */
 async function checkData(
   config: PeerConfig,
   run: RunConfig,
@@ -117,12 +122,13 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
       ...given(init.config),
       ...lapsedConsent(init.config, saved),
       ...settledPatterns(init.config, saved),
+      set: withoutUnset({ ...saved?.set, ...init.config.set }),
     });
     checkMemorize({ ...config, memorize: init.config.memorize });
     // An allowlist admits only the directory's key, but its running peer must not meet a copy.
     const { seed } = (own && processUsing(own.directory) === undefined ? own : store).identity;
     const secret = init.secret ?? own?.runSecret;
-    const run = await visit({ ...init, secret }, config, seed, store);
+    const { run, graph } = await visit({ ...init, secret }, config, seed, store);
     checkAskedPrivacy(run, config);
     checkRunPlan(run, config);
     checkPatterns(run.data.kind, config);
@@ -134,13 +140,17 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
       : [];
     const { memorize, privacy } = config;
     const review = await reviewInRun(config, run, store, secret);
-    const studies = review.study && memorize !== false;
+    const [owner, ofGraph] = [{ ...config, self: own?.identity.peer }, factsOf(readModel(graph))];
+    const study = recipeOf(run, owner, ofGraph).loss.studyMaterial ? review.study : undefined;
+    const facts = { ...ofGraph, study };
+    warnings.push(...recipeWarnings(run, owner, facts));
     return {
       run,
       review,
       memorize,
       privacy,
-      warnings: warnings.filter((text) => !studies || text !== noValidation),
+      recipe: explainRecipe(run, owner, facts),
+      warnings: warnings.filter((text) => !study || text !== noValidation),
     };
   } finally {
     own?.close();

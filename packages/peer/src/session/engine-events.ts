@@ -1,12 +1,14 @@
 import { hasGivenWeights, tokenizerFileOf } from '@murmuration/base';
 import { saidLoss } from '@murmuration/protocol';
+import { recipeOf } from '@murmuration/recipe';
 import { eventOfReport } from '../events/event-of-report.ts';
 import type { TrainerStatus } from '../events/peer-status.ts';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 import { noteDataRead } from './data-read.ts';
 
-function emitOpened({ run, config: { memorize }, state, store, onEvent }: EngineScope): void {
+function emitOpened({ run, config, state, store, onEvent }: EngineScope): void {
   const { name, data, fineTuning } = run;
+  const { memorize } = config;
   const { frozen } = run.model;
   noteDataRead(store, state);
   const hasChatTemplate = tokenizerFileOf(data)?.chat !== undefined;
@@ -15,7 +17,11 @@ function emitOpened({ run, config: { memorize }, state, store, onEvent }: Engine
       kind: 'documents',
       ...state.documents,
       ...(fineTuning && {
-        fineTuning: { ...fineTuning, hasChatTemplate, ...(memorize !== undefined && { memorize }) },
+        fineTuning: {
+          replay: recipeOf(run, config).replay.weight,
+          hasChatTemplate,
+          ...(memorize !== undefined && { memorize }),
+        },
       }),
     });
   if (state.samples) onEvent({ kind: 'samples', ...state.samples });

@@ -30,6 +30,9 @@ export function* planWarnings(
     .map((name) => flagOf(request[name] === false ? `no-${name}` : name));
   if (ignored.length > 0) yield `ignoring ${ignored.join(', ')}, which the task "${task}" does not use.`;
   if (request.schedule === 'wsd' && trusted?.earlyStopping) yield needsLastRound('wsd', 'cosine');
+  const { 'schedule.kind': kind, 'stopping.early': early, 'stopping.rounds': last } = request.set ?? {};
+  if (trusted?.earlyStopping && (kind === 'wsd' || early === false) && last === undefined)
+    yield `these overrides need a last round, and this run has ${rounds} rounds. Add --set stopping.rounds=COUNT.`;
   if (request.privacyUnits && !request.privacy) yield 'ignoring --privacy-units, which needs --privacy.';
   if (!trusted && rounds === undefined && task !== 'pretrain')
     yield `this run cannot stop early, and ${runDefaults.rounds} rounds overfit small data. Pass --rounds.`;
