@@ -84,12 +84,6 @@ const common = {
     stored: ['rounds'],
     amendable: true,
   },
-  seed: {
-    schema: z.uint32().optional(),
-    argument: ['<number>', 0, 2 ** 32 - 1],
-    help: 'seed of the initial weights, validation split and sample order; never of keys or DP noise (default: random)',
-    stored: ['seed'],
-  },
   address: {
     schema: texts.optional(),
     argument: ['<multiaddr>'],
@@ -265,6 +259,12 @@ const localTraining = {
     argument: ['<count>', 1, 2 ** 31],
     help: 'length of the final decay of --schedule wsd (default: a fifth of --rounds)',
     amendable: true,
+  },
+  seed: {
+    schema: z.uint32().optional(),
+    argument: ['<number>', 0, 2 ** 32 - 1],
+    help: 'seed of the initial weights, validation split and sample order; never of keys or DP noise (default: random)',
+    stored: ['seed'],
   },
 } satisfies Group;
 
