@@ -1,7 +1,7 @@
 import { choiceNames, choicesOfRun, conflictIn } from './combinations.ts';
 import { maskedParametersMax } from './masked-size.ts';
 import { problemOfOrder, problemOfPlan } from './plan-checks.ts';
-import { formatFor } from './run-format.ts';
+import { earlierKMax, formatFor } from './run-format.ts';
 import { type RunConfig, signersMax } from './run-schema.ts';
 import { classNamesOf } from './sample-kinds.ts';
 
@@ -39,6 +39,8 @@ export function problemBetween(run: RunConfig): string | undefined {
 
 function problemOfFormat(run: RunConfig): string | undefined {
   const format = formatFor(run);
+  if (run.protocol < format && run.delta.k > earlierKMax)
+    return `delta.k: expected at most ${earlierKMax} before format ${format}, got ${run.delta.k}`;
   return run.protocol === format
     ? undefined
     : `protocol: expected ${format}, as the newest of these settings needs, got ${run.protocol}`;

@@ -40,7 +40,7 @@ type FormatSettings = {
 /** The largest number that settings before format 6 can have. */
 const earlierCountMax = 2 ** 31;
 /** The largest k before format 9. */
-const earlierKMax = 1_024;
+export const earlierKMax = 1_024;
 
 /** Whether a run has a blob or a count that earlier formats cannot carry. */
 function isLarge({ model, initial, delta }: FormatSettings): boolean {
