@@ -2,12 +2,14 @@
  * The path over WebGPU, on a driver that computes on the CPU (scripts/swiftshader.ts fetches it): for correctness; a
  * process of its own runs the suite, because a driver can end its process.
  */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { childOptions } from '@murmuration/training';
 import { bounded } from '../../../../../test/bounded.ts';
+import { isThorough } from '../../../../../test/thorough.ts';
 import { swiftshader } from './swiftshader.ts';
 
 test('WebGPU on SwiftShader computes what the CPU computes', {
