@@ -47,6 +47,7 @@ for (const [name, task, words, isPretrained] of [
       steps: run.round.steps,
       learningRate: run.inner.learningRate,
       k: run.delta.k,
+      recipe: { ...plan.recipe, 'optimizer.batch': { value: 5, origin: 'flag' } },
     });
     assert.deepEqual([model.isPretrained, opened.hasGivenWeights ?? false], [isPretrained, isPretrained]);
   });
