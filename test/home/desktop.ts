@@ -67,10 +67,14 @@ export async function openDesktop(home: string, outside: NodeJS.ProcessEnv, { pr
     },
     state: (name: string | RegExp) => page.locator('.run .badge').getByText(name).waitFor(),
     reviewed: () => page.locator('.steps .primary[aria-disabled=false]').waitFor(),
+    /** In a new chat, so that no earlier answer counts. */
     async ask(question: string) {
+      const answered = page.getByText(/^Shared model, round/);
+      if (await answered.isVisible()) await button('New chat').click();
+      await answered.waitFor({ state: 'hidden' });
       await page.getByLabel('Message').fill(question);
       await button('Send').click();
-      await page.getByText(/^Shared model, round/).waitFor();
+      await answered.waitFor();
       await button('Send').waitFor();
       return page.locator('main').textContent();
     },

@@ -11,6 +11,7 @@ import { findBrowser } from '../harness/find-browser.ts';
 import { whyNoNamespaces } from '../harness/lan/lan.ts';
 import { type Namespace, Processes, run } from '../harness/namespaces.ts';
 import { createUserWithPackage } from '../installed/installation.ts';
+import { questionsAbout } from '../questions-about.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { until } from '../until.ts';
 import { openDesktop } from './desktop.ts';
@@ -148,7 +149,7 @@ describe('the home screen', {
     await friend.state('Running');
   });
 
-  test('trains with the tab closed, and each gets the fact of the other', async () => {
+  test('trains with the tab closed, and each gets the fact of the other', async (t) => {
     const [first] = friend.page.url().split('/run/');
     await friend.page.goto('about:blank');
     const round = await roundOf(founder);
@@ -157,8 +158,15 @@ describe('the home screen', {
     await friend.checkScreen();
     await friend.state('Training finished');
     await friend.page.getByRole('link', { name: markup }).click();
-    assert.match(await friend.ask('sails from northern harbor?'), /Kestrel/);
-    assert.match(await founder.ask('hides spare keys beneath?'), /Grandmother/);
+    const quiz = [
+      ...questionsAbout(boat).map((each) => ({ ...each, person: friend })),
+      ...questionsAbout(cabin).map((each) => ({ ...each, person: founder })),
+    ];
+    const missed = [];
+    for (const { person, question, subject } of quiz)
+      if (!(await person.ask(question)).includes(subject)) missed.push(question);
+    t.diagnostic(`${missed.length} of ${quiz.length} missed`);
+    assert.ok(missed.length <= quiz.length / 4, `missed: ${missed.join(' ')}`);
     for (const tab of ['Training', 'Peers', 'This peer', 'Actions', 'Overview']) {
       await friend.page.getByRole('link', { name: tab, exact: true }).click();
       await friend.checkScreen();

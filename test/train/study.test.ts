@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { openOffline } from '@murmuration/peer';
 import { join as joinRun, openChat, planTraining, train } from '@murmuration/run';
+import { questionsAbout } from '../questions-about.ts';
 import { seed } from '../seed.ts';
 import { slowTest } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
@@ -14,11 +15,7 @@ const sentences = [
   'Grandmother hides spare keys beneath yellow flowerpots .',
   'Firewood dries behind our little wooden sauna .',
 ];
-/** Every four words in a row that follow a sentence's subject. */
-const questions = sentences.flatMap((sentence) => {
-  const [subject, ...words] = sentence.split(' ').slice(0, -1);
-  return words.slice(3).map((_, at) => ({ question: `${words.slice(at, at + 4).join(' ')}?`, subject }));
-});
+const questions = sentences.flatMap(questionsAbout);
 const request = { ...peerOptions, model: 'model', data: ['notes.txt'], seed };
 
 async function prepare(t: TestContext) {
