@@ -89,15 +89,18 @@ function combinationsOf(lists: readonly string[]): string[][] {
     );
 }
 
+const wordsOf = (text: string): string[] => text.trim().split(/\s+/);
+
 function namedArmOf(text: string): [name: string, words: string[]] {
   if (sides.some((side) => side === text)) return [text, [`side=${text}`]];
   const [, name = text, words = text] = /^([^=:]+):(.*)$/s.exec(text) ?? [];
-  return [name.trim(), words.trim().split(/\s+/)];
+  return [name.trim(), wordsOf(words)];
 }
 
 /** The baseline first. */
 export function armsOf(given: Readonly<Partial<Record<'with' | 'set' | 'arm', readonly string[]>>>): Arm[] {
-  const { with: common = [], set = [], arm = [] } = given;
+  const { set = [], arm = [] } = given;
+  const common = given.with?.flatMap(wordsOf) ?? [];
   const grid = combinationsOf(set).filter(({ length }) => length > 0);
   const all = [
     ['baseline', []] as const,

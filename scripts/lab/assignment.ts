@@ -6,6 +6,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { downloadModel } from '@murmuration/hub';
 import { digestOf } from '../bench/source.ts';
+import { hashFiles } from '../hash-files.ts';
 import type { Folders, Job, JobSource, MakeJob } from './job.ts';
 import { jobs } from './jobs.ts';
 import { checkTeam } from './team.ts';
@@ -22,8 +23,12 @@ type Message = { readonly round: number } | { readonly outcome: Outcome };
 export const jobOf = async ({ job, source }: Omit<Assignment, 'trial'>, folders: Folders): Promise<Job> =>
   (jobs[job] as MakeJob)(source, folders);
 
+/** Data count by their content, so that a fresh copy loses no trial. A model's weights would take too long. */
+const hashedBytesMax = 2 ** 26;
+
 function stampOf(path: string): unknown {
   const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats?.isFile() && stats.size <= hashedBytesMax) return hashFiles('', [path]);
   if (!stats?.isDirectory()) return [path, stats?.size, stats?.mtimeMs];
   return readdirSync(path)
     .sort()

@@ -27,7 +27,7 @@ jobs: ${Object.keys(jobs).join(', ')}
 
   --set KEY=A,B             an arm for each value; several --set multiply
   --arm 'NAME: KEY=A KEY=B' one more arm; also --arm alone, --arm pooled
-  --with KEY=VALUE          applies to the baseline and to all arms
+  --with 'KEY=VALUE …'      applies to the baseline and to all arms
   --seeds N                 seeds 1 to N (default: ${options.seeds.default})
   --model NAME              a folder, or a model on the Hugging Face Hub
   --test PATH               for files: test data, once or for each peer

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, utimesSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { experimentOf } from '../../scripts/lab/command-line.ts';
 import { runExperiment } from '../../scripts/lab/experiment.ts';
@@ -8,10 +8,7 @@ import { birdsIn, folderOf } from './setting.ts';
 
 async function labOf(t: TestContext) {
   const { model, paths, test: tested } = await birdsIn(folderOf(t));
-  const common = ['peers=2', 'memorize=false', 'replay.weight=0', 'roundsMax=12'].flatMap((word) => [
-    '--with',
-    word,
-  ]);
+  const common = ['--with', 'peers=2 memorize=false replay.weight=0', '--with', 'roundsMax=12'];
   const args = [
     'files',
     ...paths,
@@ -53,6 +50,7 @@ test('an equal arm differs by exactly 0, a crippled one is worse, and only chang
   }
   for (const line of tableOf(report.metric, report.arms).split('\n')) assert.ok(line.length <= 80, line);
   assert.deepEqual([await run(...grid), started.length], [report, 6]);
+  utimesSync(paths[1], 1, 1);
   assert.deepEqual((await run('--stored')).arms, [baseline]);
   appendFileSync(paths[1], '\n');
   assert.deepEqual((await run('--stored')).arms[0].trials, [null, null]);
