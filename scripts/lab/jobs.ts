@@ -8,7 +8,7 @@ import {
 import { model as usualModel } from '../bench/throughput/version.ts';
 import type { Job, MakeJob } from './job.ts';
 import { type Measure, type MeasureName, measures } from './measures.ts';
-import { batches } from './screen/defaults.ts';
+import { adapterGains, batches } from './screen/defaults.ts';
 import { forcedMeasures } from './screen/measures.ts';
 import { smallLanguage, smallSkill } from './screen/records.ts';
 import { screening } from './screen/screening.ts';
@@ -70,12 +70,14 @@ export const jobs: Readonly<Record<string, MakeJob>> = {
       memorize: false,
       batch: batches.skill,
     }),
+    adapterGains.skill,
   ),
   'screen-language': screening(
     jobOfRecords((source) => smallLanguage(confidential.language(source)), {
       memorize: false,
       batch: batches.language,
     }),
+    adapterGains.language,
   ),
   files,
 };

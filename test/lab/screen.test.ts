@@ -99,7 +99,15 @@ test('teacher forcing on cached layers finds the answers, canaries and members t
     rounds: 8,
     learningRate: 0.001,
   };
-  const both = await trainedOn(t, screening(jobOfRecords(() => records, {})), '', { request });
+  const both = await trainedOn(
+    t,
+    screening(
+      jobOfRecords(() => records, {}),
+      4,
+    ),
+    '',
+    { request },
+  );
   for (const [name, figure, expected] of [
     ['task', 'score.0', 50],
     ['canaries', 'canaries', 1],

@@ -3,8 +3,11 @@
 /** The last layers, which get adapters. */
 export const adaptedLayers = 4;
 
-/** LoRA's scale α ÷ rank is so many times the recipe's, so that a few layers learn at the learning rate of all. */
-export const adapterGain = 4;
+/**
+ * LoRA's scale α ÷ rank is so many times the recipe's. Four layers need more to learn a skill at the learning rate of
+ * thirty. With more, they overfit a language's few paragraphs, which the whole job does not.
+ */
+export const adapterGains = { skill: 4, language: 1 } as const;
 
 /** Tokens of a sample. Above 256, full rows bypass sequence packing, and so the cache. */
 export const context = 128;

@@ -16,7 +16,7 @@ import type { Adapt } from '../engine.ts';
 import type { Folders, MakeJob } from '../job.ts';
 import { openActivationCache } from './activation-cache.ts';
 import { withCachedLayers } from './cached-layers.ts';
-import { adaptedLayers, adapterGain, context } from './defaults.ts';
+import { adaptedLayers, context } from './defaults.ts';
 import { forcedMeasures } from './measures.ts';
 import { withPrunedVocabulary } from './pruned-vocabulary.ts';
 
@@ -75,7 +75,7 @@ function cachingIn(folder: string): Adapt {
 
 /** Of a job with records and a pretrained model. */
 export const screening =
-  (make: MakeJob): MakeJob =>
+  (make: MakeJob, adapterGain: number): MakeJob =>
   async (source, folders) => {
     if (!source.isTuning)
       throw new Error(
