@@ -82,7 +82,13 @@ export function withOverrides(planned: RunConfig, given: Overrides | undefined):
   return run;
 }
 
-/** What an owner must know: overrides without effect, and those that change how its data are protected. */
+function protectsLess(key: string, value: Value, before: Value): boolean {
+  const { scope, off } = rows.get(key) ?? {};
+  const trainsMore = key === 'loss.newWordEvery' ? value < before : value > before;
+  return scope === 'owner' ? trainsMore || value === off : scope === 'capped' && trainsMore;
+}
+
+/** What an owner must know: overrides without effect, and those that protect its data less. */
 export function* recipeWarnings(run: RunConfig, owner: Owner, facts: Facts): Generator<string> {
   const values = explainRecipe(run, owner, facts);
   const usual = explainRecipe(run, { ...owner, set: {} }, facts);
@@ -92,11 +98,10 @@ export function* recipeWarnings(run: RunConfig, owner: Owner, facts: Facts): Gen
     if (problemOf(key, value))
       yield `ignoring ${key} in the run's recipe, which this version cannot follow. Update murmur.`;
   for (const [key, value] of Object.entries(withoutUnset(owner.set ?? {}))) {
-    const [scope, before = value] = [rows.get(key)?.scope, usual[key]?.value];
-    const isRisky = scope === 'capped' ? value > before : scope === 'owner' && value !== before;
+    const before = usual[key]?.value;
     if (!values[key] && value !== rows.get(key)?.off)
       yield `--set ${key} has no effect on this peer, whose recipe does not use it.`;
-    else if (isRisky && !owner.privacy)
-      yield `with --set ${key}=${value}, the model may memorize more of your data than with ${before}. To undo it, pass --set ${key}=${unset}.`;
+    else if (before !== undefined && !owner.privacy && protectsLess(key, value, before))
+      yield `with --set ${key}=${value}, the model may memorize more of your data than by default. To undo it, pass --set ${key}=${unset}.`;
   }
 }

@@ -61,6 +61,19 @@ test('an owner who changes its own masks is warned', () => {
   assert.deepEqual(others, []);
 });
 
+test('a stricter mask draws no warning', () => {
+  for (const [key, stricter, weaker] of [
+    ['loss.goldfishEvery', 2, 8],
+    ['loss.newWordEvery', 5, 2],
+    ['schedule.exposureMax', 1, 5],
+    ['tags.share', 0.1, 0.5],
+    ['tags.maskPrompts', true, false],
+  ]) {
+    const count = (value) => [...recipeWarnings(run, { ...careful, set: { [key]: value } }, facts)].length;
+    assert.deepEqual([count(stricter), count(weaker)], [0, 1], key);
+  }
+});
+
 test('a run with the local rules of a later version opens, and its peer warns', () => {
   const recipe = { 'loss.later': 'x', 'replay.samples': 1e6, 'replay.weight': 2 };
   const later = decodeRunConfig(encodeRunConfig(parseRunConfig({ ...run, protocol: 9, recipe })));
