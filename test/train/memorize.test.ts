@@ -255,6 +255,8 @@ test('join --dry-run refuses what join refuses, quotes prompts, and follows the 
     const dry = (...flags) =>
       runMurmur('join', link, '--data', 'notes.txt', '--no-mdns', '--dry-run', ...flags);
     assert.match((await dry('--no-memorize')).stdout, /^Run: .*\nYour data:/);
+    const unmasked = await dry('--no-memorize', '--json', '--set', 'loss.goldfishEvery=off');
+    assert.match(JSON.parse(unmasked.stdout).warnings.join(), /may memorize more/);
     const { stdout, stderr } = await dry('--privacy', 'epsilon=8', '--data', 'many.jsonl');
     assert.match(stdout, /ε 8, δ/, stderr);
     const both = await dry('--no-memorize', '--memorize');

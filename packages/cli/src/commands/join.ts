@@ -16,6 +16,7 @@ async function showPlan(link: RunLink, options: PeerOptions): Promise<void> {
           memorize: plan.memorize,
           privacy: plan.privacy,
           ...plan.review,
+          warnings: [...new Set([...(plan.review.warnings ?? []), ...(plan.warnings ?? [])])],
           recipe: plan.recipe,
         }),
       );

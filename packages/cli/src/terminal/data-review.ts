@@ -78,6 +78,9 @@ export function printJoinPlan({ run, review, memorize, privacy, warnings = [] }:
   else if (review.study) say('Without either flag, a new peer in a terminal asks, and any other memorizes.');
   printSurvey({ warnings: warnings.filter((warning) => !review.warnings?.includes(warning)) });
   if (run.data.kind !== 'text') say('Your data were not checked: a dry run reads only text.');
+  say(
+    'These are the settings of the link. If the run has been amended since, ask for a new link to review it.',
+  );
   say('Nothing derived from your data was sent, and nothing was saved.');
 }
 
