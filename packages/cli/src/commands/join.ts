@@ -9,6 +9,7 @@ async function showPlan(link: RunLink, options: PeerOptions): Promise<void> {
   const { untilInterrupted } = await import('../terminal/signals.ts');
   await untilInterrupted(async (signal) => {
     const plan = await planJoin(link, { ...peerRequestOf(options), signal });
+    const warnings = [...new Set([...(plan.review.warnings ?? []), ...(plan.warnings ?? [])])];
     if (options.json)
       console.log(
         JSON.stringify({
@@ -16,7 +17,7 @@ async function showPlan(link: RunLink, options: PeerOptions): Promise<void> {
           memorize: plan.memorize,
           privacy: plan.privacy,
           ...plan.review,
-          warnings: [...new Set([...(plan.review.warnings ?? []), ...(plan.warnings ?? [])])],
+          ...(warnings.length > 0 && { warnings }),
           recipe: plan.recipe,
         }),
       );
