@@ -5,7 +5,7 @@ export const adaptedLayers = 4;
 
 /**
  * LoRA's scale α ÷ rank is so many times the recipe's. Four layers need more to learn a skill at the learning rate of
- * thirty. With more, they overfit a language's few paragraphs, which the whole job does not.
+ * thirty. With more, they overfit a language's few paragraphs further than the whole job does.
  */
 export const adapterGains = { skill: 4, language: 1 } as const;
 
