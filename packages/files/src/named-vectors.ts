@@ -1,10 +1,19 @@
 import { createHash } from 'node:crypto';
 import { closeSync, statSync } from 'node:fs';
-import { type Cid, EngineError, type NamedBlob, nameBlob, nameVector as nameWith } from '@murmuration/base';
+import {
+  type Cid,
+  EngineError,
+  GiB,
+  type NamedBlob,
+  nameBlob,
+  nameVector as nameWith,
+  vectorBytes,
+} from '@murmuration/base';
 import { diskError } from './disk-error.ts';
 import { openWhenFree } from './held-files.ts';
 import { invalidStateFile } from './invalid-state-file.ts';
 import { readInto } from './read-into.ts';
+import { saveFile } from './save-file.ts';
 
 /** SHA-256 by the platform, several times as fast as portable code. */
 export const sha256 = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
@@ -40,4 +49,15 @@ export function readNamed(path: string, length: number, name: Cid): Uint8Array<A
 /** Reads a vector of `length` values that must have this name. Throws as `readNamed`. */
 export function readVector(path: string, length: number, name: Cid): Float32Array {
   return new Float32Array(readNamed(path, length * Float32Array.BYTES_PER_ELEMENT, name).buffer);
+}
+
+/** Writes what `readVector` reads. One write takes less than 2 GiB. */
+export function saveVector(path: string, parameters: Float32Array): void {
+  const bytes = vectorBytes(parameters);
+  saveFile(
+    path,
+    Array.from({ length: Math.ceil(bytes.length / GiB) }, (_, at) =>
+      bytes.subarray(at * GiB, (at + 1) * GiB),
+    ),
+  );
 }

@@ -17,6 +17,7 @@ import {
   noLocalPart,
 } from '@murmuration/engine';
 import { makeFolder, removeTree } from '@murmuration/files';
+import { saveVector } from '@murmuration/files/internal';
 import { type Block, genesisBlockId, readLedgerEntry } from '@murmuration/protocol';
 import { openStore, type Store, StoreError } from '@murmuration/store';
 import { engineInitOf } from './engine-init.ts';
@@ -24,7 +25,6 @@ import { PeerError } from './errors.ts';
 import { settledPatterns } from './files/saved-patterns.ts';
 import { chosenRound } from './history/chosen-round.ts';
 import type { RebuiltRound } from './history/read-round.ts';
-import { saveParameters } from './history/write-round.ts';
 import { blocksAfter, isCertified } from './ledger/blocks-after.ts';
 import { runOrTrunkOf } from './parts/part-state.ts';
 import { savedConfig } from './peer-config.ts';
@@ -135,7 +135,7 @@ async function toRebuilt(engine: Engine, { parameters, ...round }: RebuiltRound)
   const path = join(folder, 'parameters');
   try {
     makeFolder(folder, 0o700);
-    saveParameters(path, parameters);
+    saveVector(path, parameters);
     return await toKept(engine, { ...round, path });
   } finally {
     removeTree(folder);
