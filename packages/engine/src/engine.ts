@@ -3,7 +3,7 @@
 import type { Cid, ComputeSettings, FactError } from '@murmuration/base';
 import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
 import type { Evaluator, ExportOptions } from '@murmuration/evaluator';
-import type { OwnText, SiteAnswers } from '@murmuration/evaluator/internal';
+import type { LocalModels, OwnText, SiteAnswers } from '@murmuration/evaluator/internal';
 import type { EncodedDelta, ReplicatedParameters } from '@murmuration/parameters';
 import type {
   DeviceChoice,
@@ -99,4 +99,9 @@ export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator {
 }
 
 /** What `createEngine` returns, beyond its public interface. */
-export type FullEngine = Omit<Engine, keyof PoolTrainer> & PoolTrainer & OwnText & SiteAnswers & SiteTrainer;
+export type FullEngine = Omit<Engine, keyof PoolTrainer> &
+  PoolTrainer &
+  OwnText &
+  LocalModels &
+  SiteAnswers &
+  SiteTrainer;

@@ -5,6 +5,7 @@ import { type Answers, recallOf } from './answers.ts';
 import { joinedTokensMin } from './defaults.ts';
 import type { Evaluation } from './evaluator.ts';
 import type { HeldParameters } from './held-parameters.ts';
+import type { SampleLoss } from './local-models.ts';
 
 /** Returns the mean loss of a batch. */
 export interface LossProgram {
@@ -15,6 +16,8 @@ export interface LossProgram {
 export function createEvaluation(init: {
   program(): Promise<LossProgram>;
   onBatch?(batch: EvaluationBatch): void;
+  /** For each batch that is not joined with others. */
+  readonly onLoss?: ((loss: SampleLoss) => void) | undefined;
   /** In its place, for a quiz. */
   readonly answer?: ((inputs: Inputs) => Promise<Answers>) | undefined;
   /** With sequence packing, short batches of text wait for more. */
@@ -57,7 +60,11 @@ export function createEvaluation(init: {
         hash.update(new Uint8Array(data.buffer, data.byteOffset, data.byteLength));
       init.onBatch?.(next.value);
       if (init.join && !next.value.isQuiz) waiting.push(next.value);
-      else sum += await summedLoss(next.value);
+      else {
+        const nats = await summedLoss(next.value);
+        sum += nats;
+        init.onLoss?.({ nats, size: unit === 'tokens' ? next.value.bytes : weight });
+      }
       if (totalOf((batch) => batch.inputs.tokens?.data.length ?? 0) >= joinedTokensMin) await flush();
       weights += weight;
       bytes += next.value.bytes;

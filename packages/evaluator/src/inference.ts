@@ -21,6 +21,7 @@ import type { Evaluation } from './evaluator.ts';
 import { type ForwardPasses, joinedRows, passesInTrainer, passesOnCpu } from './forward-passes.ts';
 import { createGeneration, type GenerationOptions } from './generation.ts';
 import type { HeldParameters } from './held-parameters.ts';
+import type { SampleLoss } from './local-models.ts';
 import { fixedBatch } from './metrics/fixed-batch.ts';
 import { createMeasuringPass } from './metrics/measuring-pass.ts';
 import { importanceFor } from './metrics/permutation-importance.ts';
@@ -35,6 +36,8 @@ export interface Inference {
     parameters: HeldParameters,
     request: Omit<EvaluationRequest, 'batch' | 'isPadded' | 'onSkipped' | 'onRemarks'> & {
       readonly withImportance?: boolean | undefined;
+      /** Evaluates the samples one by one. */
+      readonly onLoss?: (loss: SampleLoss) => void;
     },
   ): Promise<Evaluation>;
   forward(parameters: HeldParameters, inputs: Inputs, output: string): Promise<Float32Array>;
@@ -125,8 +128,8 @@ export function createInference(
   }
 
   return {
-    async evaluate(parameters, { withImportance, ...request }) {
-      const batch = fixedBatch(runModel) ?? Math.min(run.batch, evaluationBatchMax);
+    async evaluate(parameters, { withImportance, onLoss, ...request }) {
+      const batch = fixedBatch(runModel) ?? (onLoss ? 1 : Math.min(run.batch, evaluationBatchMax));
       let skipped: SkippedSamples | undefined;
       const onSkipped = (all: SkippedSamples): void => {
         skipped = all;
@@ -149,7 +152,8 @@ export function createInference(
         onBatch: ({ inputs, weight }) => permutations?.add(inputs, weight),
         program: async () => measurement,
         answer: answerWith && ((inputs) => answerWith(passes, parameters, inputs)),
-        join: packed && passes === cpu ? (all) => joinedRows(all, packed.ignored) : undefined,
+        onLoss,
+        join: packed && passes === cpu && !onLoss ? (all) => joinedRows(all, packed.ignored) : undefined,
         parameters,
         batches,
         part: request.part,

@@ -1,6 +1,7 @@
 /** For our other packages only: any release may change these. */
 
 export { answerFiles } from './evaluate-file.ts';
+export type { LocalModels, SampleLoss } from './local-models.ts';
 export { type PredictionHead, predictionHeadOf } from './metrics/prediction-head.ts';
 export { risksOf } from './metrics/survival-tally.ts';
 export type { GeneratedAnswers } from './own-text/generated-answers.ts';

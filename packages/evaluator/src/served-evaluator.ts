@@ -1,6 +1,8 @@
 import { textSettingsOf } from '@murmuration/base';
 import { peerSeedsOf, replacingFields } from '@murmuration/base/internal';
 import { type EvaluationRequest, shareFiles } from '@murmuration/datasets';
+import { nameVector } from '@murmuration/files';
+import { saveVector } from '@murmuration/files/internal';
 import { copyVector, currentLocal, type Head, nameOfVector, valuesAt } from '@murmuration/parameters';
 import type { RunModel, TrainerParts, TrainingState } from '@murmuration/training';
 import {
@@ -15,6 +17,7 @@ import type { GenerationOptions } from './generation.ts';
 import { gradientsOfLearner, gradientsOfTrainer, type HeldOutGradients } from './held-out-gradient.ts';
 import { CopyOnWrite, type HeldParameters } from './held-parameters.ts';
 import { createInference } from './inference.ts';
+import type { LocalModels, SampleLoss } from './local-models.ts';
 import { type ChosenText, type OwnText, ownText } from './own-text/own-text.ts';
 import { type SiteAnswers, siteAnswers } from './sites/site-answers.ts';
 import type { ExportOptions } from './write-exported-model.ts';
@@ -25,7 +28,7 @@ export interface EvaluatorParts
   readonly init: TrainingInit;
 }
 
-interface ServedEvaluator extends Evaluator, SiteAnswers, OwnText {
+interface ServedEvaluator extends Evaluator, SiteAnswers, OwnText, LocalModels {
   generate(prompt: string, options: GenerationOptions): Promise<string>;
   exportOnnx(path: string, options?: ExportOptions): Promise<void>;
   /** Must be called before θ changes. */
@@ -130,7 +133,7 @@ export function serveEvaluator(
           { seed: peerSeedsOf(init).samples, position: state().trainer?.position ?? 0 },
         ),
       initial: () => firstParameters(init, runModel),
-      withCommon: (use) => using('common', use),
+      using,
       guessWith: inference.guessWith,
     }),
     ...siteAnswers(init.run, parts, {
@@ -149,6 +152,19 @@ export function serveEvaluator(
         return { ...evaluation, ...(kept !== undefined && { kept }) };
       });
     },
+    async evaluateSamples(parameters, bytesMax) {
+      const losses: SampleLoss[] = [];
+      const request = { ...requestOf({ part: 'held-out' }), bytesMax };
+      await using(parameters, (held) =>
+        inference.evaluate(held, { ...request, onLoss: (loss) => losses.push(loss) }),
+      );
+      return losses;
+    },
+    saveParameters: (path, parameters) =>
+      using(parameters, async ({ values }) => {
+        saveVector(path, values);
+        return nameVector(values).cid;
+      }),
     evaluateKept: async () => using('common', keptBy),
     evaluateSets: async (sets) => using('common', (held) => inference.evaluateSets(held, sets)),
     forward: async (inputs, output) => using('common', (held) => inference.forward(held, inputs, output)),

@@ -51,6 +51,8 @@ const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
   evaluateAnswers: 'parameters',
   evaluateRecitation: 'parameters',
   evaluateSets: 'parameters',
+  evaluateSamples: 'parameters',
+  saveParameters: 'parameters',
   answerQuery: 'parameters',
   forward: 'parameters',
   generate: 'parameters',

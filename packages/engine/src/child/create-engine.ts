@@ -58,6 +58,8 @@ const callNames: { readonly [Call in EngineCall]: true } = {
   evaluateAnswers: true,
   evaluateRecitation: true,
   evaluateSets: true,
+  evaluateSamples: true,
+  saveParameters: true,
   answerQuery: true,
   rowsDigest: true,
   forward: true,

@@ -19,11 +19,15 @@ export interface ChosenText extends TextSettings {
   readonly part?: MeasuredPart;
 }
 
-/** Of the certified parameters. */
+/** Of the certified parameters, by default. */
 export interface OwnText {
   /** `undefined` for text that the peer does not train on. */
   evaluateRecitation(
-    options: ChosenText & { readonly examples?: number; readonly isBrief?: boolean },
+    options: ChosenText & {
+      readonly examples?: number;
+      readonly isBrief?: boolean;
+      readonly parameters?: 'common' | 'local';
+    },
   ): Promise<Recitation | undefined>;
   /** Loads a second copy of the model. `undefined` without conversations, or if the copy exceeds the memory or `weightBytesMax`. */
   evaluateAnswers(
@@ -38,17 +42,25 @@ export interface OwnText {
 interface OwnTextComponents extends Pick<Inference, 'guessWith'> {
   examples(text: ChosenText): Promise<TextExamples> | undefined;
   initial(): Float32Array;
-  withCommon<Result>(use: (parameters: HeldParameters) => Promise<Result>): Promise<Result>;
+  using<Result>(
+    parameters: 'common' | 'local',
+    use: (parameters: HeldParameters) => Promise<Result>,
+  ): Promise<Result>;
 }
 
 export function ownText(
   opened: OpenedRun & { readonly init: TrainingInit },
-  { examples: examplesOf, initial, withCommon, guessWith }: OwnTextComponents,
+  { examples: examplesOf, initial, using, guessWith }: OwnTextComponents,
 ): OwnText {
   const { tokenizer, init } = opened;
   return {
-    evaluateRecitation: ({ examples: least = reciting.passagesMin, isBrief = false, ...text }) =>
-      withCommon(async (held) => {
+    evaluateRecitation: ({
+      examples: least = reciting.passagesMin,
+      isBrief = false,
+      parameters = 'common',
+      ...text
+    }) =>
+      using(parameters, async (held) => {
         const examples = await examplesOf(text);
         if (!examples?.trained.length) return undefined;
         const passages = passagesOf(examples, tokenizer, Math.max(least, reciting.passagesMax));
@@ -57,7 +69,7 @@ export function ownText(
       }),
 
     evaluateAnswers: ({ examples, tokensMax, weightBytesMax, ...text }) =>
-      withCommon(async (held) => {
+      using('common', async (held) => {
         const exchanges = exchangesOf((await examplesOf(text))?.conversations ?? [], examples, tokensMax);
         const shape = exchanges.length > 0 && checkpointAt(opened, held.values);
         const storage = shape && storageWithin(shape, init, weightBytesMax);
