@@ -3,7 +3,15 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { MiB } from '@murmuration/base';
-import { type AmendmentPlan, acceptAmendment, amend, backUp, exclude, restore } from '@murmuration/run';
+import {
+  type AmendmentPlan,
+  acceptAmendment,
+  amend,
+  backUp,
+  exclude,
+  restore,
+  trainPersonal,
+} from '@murmuration/run';
 import { requestOf, savedForm } from '../../packages/run/src/review/start-form.ts';
 import { savedIn } from '../../packages/run/src/train/start-peer.ts';
 import { diskBytes } from '../world/machine.ts';
@@ -166,6 +174,8 @@ export const actions: Record<
       await backUp({ directory: owner.directory, file: owner.backup, replaces: true });
       owner.witness.declinesInBackup = declines;
     }),
+  /** Trains on the owner's data without noise, of which nothing may reach the run. */
+  personalize: (owner) => owner.command(() => trainPersonal({ directory: owner.directory, threads: 1 })),
   /** The data directory is lost; the machine's privacy ledger is not. */
   async restore(owner) {
     const { directory, witness, machine, group } = owner;

@@ -63,6 +63,7 @@ export function generate(seed: number): Sequence {
   if (features.includes('study') && seed % 8 === 2) episodes.push([`reconsider ${pick(owners)}`]);
   if (seed % 9 === 1) episodes.push([`move ${pick(owners)} folder`]);
   if (seed % 13 === 2) episodes.push([`start ${pick(owners)} again`]);
+  if (seed % 29 === 13) episodes.push([`personalize ${pick(owners)}`]);
   if (seed % 17 === 4) {
     const who = pick(owners);
     episodes.push([`move ${who} diary`, `start ${who} answer`].slice(0, 1 + random.below(2)));

@@ -65,6 +65,14 @@ test('a friend who changes the choice is not replayed, after a crash of the foun
   assert.doesNotMatch(trace.join(), /"generative-replay","count":1/);
 });
 
+test("a private friend's personal model stays out of the run, through a crash and a roll-back", async () => {
+  const { exercised } = await holds(
+    'privacy+amend+mixed 1: start founder; start friend; wait 14; personalize friend; crash friend; start friend; amend founder back; wait 14; personalize friend',
+  );
+  for (const name of ['personalize', 'epsilon', 'noise', 'secrets'])
+    assert.ok(exercised.includes(name), name);
+});
+
 test('a distant newcomer gets to contribute to a fast run', () =>
   holds('fast 2: start founder; wait 4; join friend far'));
 

@@ -23,6 +23,7 @@ export const actionVariants = {
   hold: [''],
   backup: [''],
   restore: [''],
+  personalize: [''],
 } as const;
 export type Action = keyof typeof actionVariants;
 

@@ -114,6 +114,10 @@ const groups = {
     exposureMin: local('peer', upTo(1_000), 0),
     recall: local('peer', upTo(1), 0),
   },
+  personal: {
+    rateShare: local('capped', positive.max(10), 1),
+    epochsMax: local('capped', upTo(100), 0),
+  },
 } as const satisfies Record<string, Record<string, Row>>;
 
 type Groups = typeof groups;

@@ -130,6 +130,17 @@ export type { RunRules, RunStatus } from './monitor/status.ts';
 export type { Warning } from './monitor/warnings.ts';
 export type { LearningCurves, RunPicture, RunWatch, WatchedPeer } from './monitor/watch-run.ts';
 
+// Personal: the shared model after local fine-tuning, and whether joining paid off.
+
+export {
+  compareModels,
+  type ModelComparison,
+  type PersonalModel,
+  type PersonalOptions,
+  type PersonalProgress,
+  trainPersonal,
+} from './personal/personal.ts';
+
 // Audit: the ledger, evaluation results, and what a peer has sent.
 
 export type { ContributionLine, PeerSummary } from './audit/contributions.ts';

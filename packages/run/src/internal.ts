@@ -36,5 +36,6 @@ export type { StartForm } from './review/start-form.ts';
 export { startPeer } from './train/open-training.ts';
 export { savedData } from './train/saved-data.ts';
 export { resultSections } from './use/all-sites/result-sections.ts';
+export { checkMayExport } from './use/export/exported-state.ts';
 export { metricRows } from './use/metrics-in-words.ts';
 export { outcomeRows } from './use/outcome-in-words.ts';

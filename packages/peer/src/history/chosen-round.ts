@@ -2,14 +2,15 @@ import type { RunConfig } from '@murmuration/base';
 import { isStatisticsOnly } from '@murmuration/base/internal';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
+import { personalState } from '../personal/personal-state.ts';
 import type { StateChoice } from '../releases/kept-state.ts';
 import { type RebuiltRound, readRound } from './read-round.ts';
 
-/** The model of the round that was chosen by number, if one was. Throws `PeerError` `no-round`, also for a run that trains none, and `bad-settings`. */
+/** The model of the round that was chosen by number, or the personal one, if one was. Throws `PeerError` `no-round`, also for a run that trains none, and `bad-settings`. */
 export async function chosenRound(
   store: Store,
   run: RunConfig,
-  { round, best, release, modelPart }: StateChoice,
+  { round, best, release, modelPart, personal }: StateChoice,
 ): Promise<RebuiltRound | undefined> {
   if (isStatisticsOnly(run))
     throw new PeerError(
@@ -17,6 +18,12 @@ export async function chosenRound(
         'Show its results with `murmur eval --all-sites`, or create a new run with training = true.',
       { code: 'no-round', directory: store.directory },
     );
+  if (personal && (round !== undefined || best || release || modelPart !== undefined))
+    throw new PeerError(
+      'Cannot combine the personal model with a round, a release or a part: it continues the latest round. Pass only one of them.',
+      { code: 'bad-settings' },
+    );
+  if (personal) return personalState(store, run);
   if (round === undefined) return undefined;
   if (best || release || modelPart !== undefined)
     throw new PeerError(

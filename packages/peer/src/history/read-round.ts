@@ -1,6 +1,6 @@
 /** The common θ after any round that a store can rebuild. It only reads, so the peer may be running. */
 
-import { EngineError } from '@murmuration/base';
+import { type Cid, EngineError } from '@murmuration/base';
 import { nameVector } from '@murmuration/files';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
@@ -12,6 +12,8 @@ import { blocksOf, storedRuns } from './stored-runs.ts';
 
 export interface RebuiltRound extends CertifiedRound {
   readonly parameters: Float32Array;
+  /** Of a personal model: the hash that the ledger records for its round. */
+  readonly shared?: Cid;
 }
 
 /** `lost` if a block or a delta is missing: an older source would need it too. */

@@ -32,6 +32,18 @@ export function checkWay(directory: string, way: Way): void {
   if (policy && ways && !ways.includes(way)) throw forbidden(policy, 'ways', `"${way}" is not allowed`);
 }
 
+/** Of a model that has had steps on the peer's data without noise. Throws `PeerError` `forbidden`. */
+export function checkUnprotectedModel(directory: string): void {
+  const policy = readPolicy(directory);
+  if (!policy) return;
+  const { privacy, ways } = policy.values;
+  const problem = 'the personal model is trained on your data';
+  if (privacy)
+    throw forbidden(policy, 'privacy', `${problem} without differential privacy, so it may not leave`);
+  if (ways && !ways.includes('train'))
+    throw forbidden(policy, 'ways', `${problem}, and "train" is not allowed`);
+}
+
 function checkRunId(policy: Policy, runId: Cid): void {
   const { runs } = policy.values;
   if (runs && !runs.includes(runId)) throw forbidden(policy, 'runs', `run ${runId} is not approved`);

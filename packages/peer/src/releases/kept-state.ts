@@ -14,6 +14,8 @@ export interface StateChoice {
   readonly release?: boolean | undefined;
   /** Of a model with parts: the offered state of the part with this name, or `trunk` for the trunk alone. */
   readonly modelPart?: string | undefined;
+  /** This peer's personal model, as `trainPersonal` stored it last. */
+  readonly personal?: boolean | undefined;
 }
 
 /** A file with the shared model's parameters after a round. */

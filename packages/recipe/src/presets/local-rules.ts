@@ -6,7 +6,7 @@ import type { Preset } from '../record.ts';
 
 export const presets = {
   /** The moments of a fresh optimizer are noise at first. */
-  default: { schedule: { warmupSteps: 10 } },
+  default: { schedule: { warmupSteps: 10 }, personal: { rateShare: 0.5, epochsMax: 1 } },
   /** Three general samples have about 90 tokens. */
   'fine-tuning': { replay: { samples: 3, clipShare: 0 } },
   /** The benchmark `confidential` checks these together. */

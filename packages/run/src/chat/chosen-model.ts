@@ -6,7 +6,9 @@ import { partOperations } from '../parts/open-parts.ts';
 import type { NewestModel, NewestModelOptions, Polling } from '../use/newest-model.ts';
 
 /** `signal` cancels only the opening. */
-export interface ModelChoice extends Following, Pick<NewestModelOptions, 'best' | 'round' | 'exact'> {
+export interface ModelChoice
+  extends Following,
+    Pick<NewestModelOptions, 'best' | 'round' | 'personal' | 'exact'> {
   /** The data directory of a run. */
   readonly directory?: string | undefined;
   /** Another model instead: a Hugging Face name or folder, a GGUF file, or an export. */
@@ -33,6 +35,7 @@ export async function openChosenModel(choice: ModelChoice, polling?: Polling): P
     part,
     best,
     round,
+    personal,
     exact,
     threads = generationThreads(),
     onProgress,
@@ -43,10 +46,13 @@ export async function openChosenModel(choice: ModelChoice, polling?: Polling): P
     throw new RunError(`threads: must be a whole number of at least 1, got ${threads}`, {
       code: 'bad-option',
     });
-  if (round !== undefined && (model ?? part) !== undefined)
-    throw new RunError('Cannot combine `round` with `model` or `part`. Pass only one of them.', {
-      code: 'bad-option',
-    });
+  if ((round !== undefined || personal) && (model ?? part) !== undefined)
+    throw new RunError(
+      `Cannot combine \`${personal ? 'personal' : 'round'}\` with \`model\` or \`part\`. Pass only one of them.`,
+      {
+        code: 'bad-option',
+      },
+    );
   const { followModel } = await import('../use/newest-model.ts');
   if (model !== undefined) {
     const { path } = await resolveModel(model, { kind: 'generation' }, choice);
@@ -57,8 +63,8 @@ export async function openChosenModel(choice: ModelChoice, polling?: Polling): P
       code: 'bad-option',
     });
   const { hasParts } = await partOperations();
-  if (part === undefined && (best || round !== undefined || !(await hasParts(directory))))
-    return followModel({ directory }, { best, round, exact, threads }, polling);
+  if (part === undefined && (best || personal || round !== undefined || !(await hasParts(directory))))
+    return followModel({ directory }, { best, round, personal, exact, threads }, polling);
   const { routeModel } = await import('../parts/routed-model.ts');
   const onDownload = (name: string, share: number): void =>
     onProgress?.({ kind: 'downloading', name, share });

@@ -8,6 +8,7 @@ import { RunError } from '../errors.ts';
 const storeFile =
   /^(key|vote-key|secret|exclusions|releases|ending|amendment|limits|page-(key|address|port)|mark|heartbeat|stop-request|(lock|lock-commands|ledger\.sqlite)(-(wal|shm|journal))?|(best|evaluated)-\d+)((\.\d+\.\d+)?\.tmp)?$/;
 const serviceFile = /^(lock(-journal)?|stop-request|peer\.log(\.1)?)$/;
+const personalFile = /^(lock(-journal)?|(model|alone)(\.json)?(\.partial)?)$/;
 const blobFile = /^(b[a-z2-7]{58}(\..*)?|(source|round)-\d+(\.tmp)?)$/;
 
 /** By names, since the user may have chosen a folder that has `downloads`, or have put `key-backup.tar` there. */
@@ -19,6 +20,10 @@ export function removeStore(directory: string): void {
   if (isFolder('parts') && existsSync(at('parts/ledger.sqlite'))) removeStore(at('parts'));
   else if (isFolder('parts') && readdirSync(at('parts')).length === 0) removeTree(at('parts'));
   for (const name of ['engine', 'alone']) removeTree(at(name));
+  if (isFolder('personal')) {
+    if (existsSync(at('personal/lock'))) removeTree(at('personal/engine'));
+    removeMatching(at('personal'), (name) => personalFile.test(name));
+  }
   const shards = isFolder('blobs') ? readdirSync(at('blobs')).map((name) => join('blobs', name)) : [];
   for (const folder of [...shards, 'blobs', 'snapshots', 'downloads', 'amended'].filter(isFolder))
     removeMatching(at(folder), (name) => blobFile.test(name));

@@ -145,7 +145,7 @@ export async function readCommonModel(
     function followAmendments(): void {
       if ((store.runId ?? runId) === runId) return;
       if (rebuilt) {
-        if (recordedRound(store, rebuilt.round)?.tensors !== rebuilt.tensors)
+        if (recordedRound(store, rebuilt.round)?.tensors !== (rebuilt.shared ?? rebuilt.tensors))
           throw noRound(store, rebuilt.round);
         return;
       }

@@ -17,7 +17,7 @@ import { type EvaluateOptions, withOffline } from './use-model.ts';
 
 /** The options of `evaluateSets`. */
 export type EvaluateSetsOptions = ModelPlace &
-  Pick<EvaluateOptions, 'best' | 'round' | 'modelPart' | 'threads'> & {
+  Pick<EvaluateOptions, 'best' | 'round' | 'personal' | 'modelPart' | 'threads'> & {
     /** Files, or names of built-in sets; by default the run's sets. */
     readonly sets?: readonly string[];
     readonly onProgress?: (progress: SetProgress) => void;

@@ -37,6 +37,8 @@ export interface NewestModelOptions {
   readonly best?: boolean | undefined;
   /** This certified round instead of the newest; 0 is the initial model. */
   readonly round?: number | undefined;
+  /** With a data directory: its personal model, as `trainPersonal` stored it last. */
+  readonly personal?: boolean | undefined;
   /**
    * Disables quantization. By default, large models' frozen matrices use 8 bits, which generates nearly twice as fast
    * but can change the output.
@@ -116,10 +118,12 @@ async function openFile(file: string, { threads, exact }: Computing): Promise<Ne
   return { name, newest: async () => model, close: () => model.writer.close() };
 }
 
+type Following = Computing & Polling & Pick<NewestModelOptions, 'personal'>;
+
 /** Follows the folder of a peer. */
 class FollowedModel implements NewestModel {
   readonly #common: CommonModel;
-  readonly #how: Computing & Polling;
+  readonly #how: Following;
   #ready: (ReadyModel & { readonly round: number }) | undefined;
   /** Where only adapters change, the model that takes newer ones. */
   #adaptable: RememberingModel | undefined;
@@ -128,15 +132,14 @@ class FollowedModel implements NewestModel {
   /** Settles when the loads so far have ended. */
   #loads: Promise<unknown> = Promise.resolve();
   #hasBase = false;
-  /** Of the newest model at the last look. */
 
-  constructor(common: CommonModel, how: Computing & Polling) {
+  constructor(common: CommonModel, how: Following) {
     this.#common = common;
     this.#how = how;
   }
 
   get name(): string {
-    return this.#common.run.name;
+    return `${this.#common.run.name}${this.#how.personal ? '-personal' : ''}`;
   }
 
   newest(): Promise<ReadyModel> {
@@ -218,14 +221,15 @@ class FollowedModel implements NewestModel {
  */
 export async function followModel(
   place: ModelPlace,
-  { threads = 1, best, round, exact = false }: NewestModelOptions = {},
+  { threads = 1, best, round, personal, exact = false }: NewestModelOptions = {},
   { lookEveryMs }: Polling = { lookEveryMs: 500 },
 ): Promise<NewestModel> {
   // Whoever has none hears that before anything else.
   await loadRuntime();
   if ('file' in place) return openFile(place.file, { threads, exact });
   const { readCommonModel } = await import('./common-model.ts');
-  const model = new FollowedModel(await readCommonModel(place.directory, { best, round }), {
+  const model = new FollowedModel(await readCommonModel(place.directory, { best, round, personal }), {
+    personal,
     threads,
     exact,
     lookEveryMs,

@@ -22,6 +22,8 @@ export interface EvaluateOptions extends TextSettings, FileSettings {
   readonly best?: boolean | undefined;
   /** This certified round instead of the newest; 0 is the initial model. */
   readonly round?: number | undefined;
+  /** The personal model, as `trainPersonal` stored it last. */
+  readonly personal?: boolean | undefined;
   /** Of a model with parts: the part to measure, whose weights the directory has. */
   readonly modelPart?: string | undefined;
   readonly threads?: number;

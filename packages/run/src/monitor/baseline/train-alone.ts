@@ -7,37 +7,34 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Cid, type RunConfig, second, unitOf } from '@murmuration/base';
-import { originOf, skippedRoundsOf } from '@murmuration/base/internal';
 import type { ReadingProgress } from '@murmuration/datasets';
-import type { Engine } from '@murmuration/engine';
-import { createFullEngine, type FullEngine, forgetLastDelta } from '@murmuration/engine/internal';
+import { type FullEngine, forgetLastDelta } from '@murmuration/engine/internal';
 import { removeTree } from '@murmuration/files';
+import { lastStatus, measuredBytes, measuredCurve, measureLoss, type PeerConfig } from '@murmuration/peer';
 import {
-  engineInitOf,
-  lastStatus,
-  measuredBytes,
-  measuredCurve,
-  measureLoss,
-  type PeerConfig,
-  parsePeerConfig,
-  savedConfig,
-} from '@murmuration/peer';
-import { allowsTag, checkLeftOut, runAt, type StoredRun, storedChain } from '@murmuration/peer/internal';
-import { genesisBlockId } from '@murmuration/protocol';
+  allowsTag,
+  type LocalModel,
+  localModelAt,
+  recordLocalModel,
+  runAt,
+  type StoredRun,
+  storedChain,
+} from '@murmuration/peer/internal';
 import { lockFolder, processUsing, type Store } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
-import { RunError } from '../../errors.ts';
 import { runOf } from '../../run-of.ts';
 import {
   type AloneLine,
   addAlone,
   aloneFolder,
+  aloneRounds,
   doneBy,
   hasAlone,
   isTrained,
   readAlone,
   writeAlone,
 } from './alone-file.ts';
+import { lonePeerOf, openLoneEngine } from './lone-engine.ts';
 import { LoneRun } from './lone-run.ts';
 import { type OwnWork, OwnWorkReader } from './own-work.ts';
 import { type SetCurves, SetCurvesReader, untilRollBack } from './set-curves.ts';
@@ -70,8 +67,6 @@ export interface TrainAloneOptions {
   onNews?(news: AloneNews): void;
 }
 
-/** The lowest priority that there is: whatever else runs goes first. */
-const niceness = 19;
 const lookEveryMs = 0.5 * second;
 /** A peer measures the last round of a run after its end; so long after it nothing more is expected. */
 const afterEndMs = 15 * second;
@@ -82,18 +77,29 @@ interface Alone {
   readonly run: RunConfig;
   readonly runId: Cid;
   readonly config: PeerConfig;
-  readonly engine: Engine;
+  readonly engine: FullEngine;
   readonly lone: LoneRun;
   readonly signal: AbortSignal;
   readonly lines: AloneLine[];
   /** For each set the next round that the common model was measured in: reading all of them takes long. */
   readonly upcoming: Map<string | undefined, number>;
+  /** Saves the last checkpoint once it has caught up, instead of waiting for the peer. */
+  readonly finishes: boolean;
 }
 
 const lastTrained = ({ lines }: Pick<Alone, 'lines'>): { readonly round: number; readonly steps: number } =>
   lines.findLast(isTrained) ?? { round: 0, steps: 0 };
 
 const engineFolder = (directory: string): string => join(aloneFolder(directory), 'engine');
+
+/** In the engine's folder, so that they are discarded with it. */
+const checkpointPath = (directory: string, name: 'best' | 'last'): string =>
+  join(engineFolder(directory), name);
+
+async function keep({ store, engine, lone }: Alone, name: 'best' | 'last'): Promise<void> {
+  const path = checkpointPath(store.directory, name);
+  recordLocalModel({ path, tensors: await engine.saveParameters(path, lone.parameters) });
+}
 
 const workAfter = (store: Store, lines: readonly AloneLine[]): OwnWorkReader =>
   new OwnWorkReader(store, { self: store.identity.peer, round: lines.findLast(isTrained)?.round ?? 0 });
@@ -143,6 +149,8 @@ async function measure(alone: Alone, next: OwnWork | undefined): Promise<boolean
         return { loss: 0, sample: 0 };
       },
     );
+    const isBest = aloneRounds(alone.lines, undefined, sample).every((earlier) => loss < earlier.loss);
+    if (set === undefined && isBest) await keep(alone, 'best');
     note(alone, { round, loss, sample, ...(set !== undefined && { set }) });
   }
   return due.length > 0;
@@ -175,6 +183,10 @@ async function follow(alone: Alone, tell: (news: AloneNews) => void): Promise<bo
       tell({ kind: 'trained', round: next.round, newest: store.lastHeight() ?? next.round });
       continue;
     }
+    if (alone.finishes) {
+      if (alone.lines.some(isTrained)) await keep(alone, 'last');
+      break;
+    }
     if (idleSinceMs === undefined) tell({ kind: 'waiting' });
     idleSinceMs ??= performance.now();
     if (!goesOn(store, idleSinceMs)) break;
@@ -183,49 +195,26 @@ async function follow(alone: Alone, tell: (news: AloneNews) => void): Promise<bo
   return false;
 }
 
-async function openEngine(
-  { store, config, ...named }: Pick<Alone, 'store' | 'run' | 'runId' | 'config'>,
-  { threads = 1, signal, onNews }: TrainAloneOptions,
-): Promise<FullEngine> {
-  const { directory } = store;
-  const { follows: _, sites: _sites, pools: _pools, ...settings } = named.run;
-  const [run, runId] = [
-    { ...settings, rounds: settings.rounds - skippedRoundsOf(named.run) },
-    originOf(named),
-  ];
-  const graph = await store.getBlob(run.model.graph);
-  if (config.data.length === 0 || !graph)
-    throw new RunError(`The peer in ${directory} has no training data. Start it with --data first.`, {
-      code: 'no-data',
-      directory,
-    });
-  checkLeftOut({ getSetting: store.getSetting, putSetting: () => undefined }, { ...config, saved: config });
-  // The baseline never leaves the machine, so it needs no noise, and it leaves the GPU and the trainer to the peer.
-  const baseline = { ...config, privacy: null, trainer: null, device: 'cpu', threads, niceness } as const;
-  return createFullEngine({
-    ...engineInitOf({ run, runId, graph }, store, baseline),
-    directory: engineFolder(directory),
-    unit: config.privacy?.unit,
-    signal,
-    onReading: (progress) => onNews?.({ kind: 'reading', progress }),
-  });
-}
-
 /** Returns whether the engine must be opened again. */
-async function trainIn(store: Store, options: TrainAloneOptions): Promise<boolean> {
-  const { signal = new AbortController().signal, onNews = () => undefined } = options;
+async function trainIn(store: Store, options: TrainAloneOptions, finishes: boolean): Promise<boolean> {
+  const { threads = 1, signal = new AbortController().signal, onNews = () => undefined } = options;
   const { directory } = store;
-  const config = parsePeerConfig({ ...savedConfig(store), directory });
   const saved = readAlone(directory);
   const before = untilRollBack(saved, store).length < saved.length ? [] : saved;
   if (before.length === 0) removeTree(engineFolder(directory));
   else forgetLastDelta(engineFolder(directory));
   const { run, runId } = runOfWork(store, workAfter(store, before).next());
-  const engine = await openEngine({ store, run, runId, config }, options);
+  const peer = lonePeerOf(store, { run, runId });
+  const { config } = peer;
+  const { engine, state } = await openLoneEngine(peer, {
+    directory: engineFolder(directory),
+    threads,
+    signal,
+    onReading: (progress) => onNews({ kind: 'reading', progress }),
+  });
   const pause = (): void => void engine.pause().catch(() => undefined);
   signal.addEventListener('abort', pause, { once: true });
   try {
-    const state = await engine.open(genesisBlockId(originOf({ run, runId })));
     const lines = [...doneBy(before, state.head.height)];
     const done = lines.filter(isTrained);
     const lost = done.length === 0 && hasAlone(directory);
@@ -239,7 +228,7 @@ async function trainIn(store: Store, options: TrainAloneOptions): Promise<boolea
       { engine, signal, note: (line) => note({ store, lines }, line) },
     );
     return await follow(
-      { store, run, runId, config, engine, lone, signal, lines, upcoming: new Map() },
+      { store, run, runId, config, engine, lone, signal, lines, upcoming: new Map(), finishes },
       onNews,
     );
   } finally {
@@ -249,7 +238,7 @@ async function trainIn(store: Store, options: TrainAloneOptions): Promise<boolea
 }
 
 /** As `trainAlone` says. */
-export async function trainBeside(options: TrainAloneOptions): Promise<AloneResult> {
+export async function trainBeside(options: TrainAloneOptions, finishes = false): Promise<AloneResult> {
   const { directory, signal } = options;
   return readStore(directory, async (store) => {
     const { run } = await runOf(store);
@@ -257,7 +246,7 @@ export async function trainBeside(options: TrainAloneOptions): Promise<AloneResu
     mkdirSync(folder, { recursive: true });
     const lock = lockFolder(folder);
     try {
-      while (await trainIn(store, options));
+      while (await trainIn(store, options, finishes));
     } catch (error) {
       // Whoever stops it while text is read has stopped it, too.
       if (!signal?.aborted) throw error;
@@ -266,4 +255,12 @@ export async function trainBeside(options: TrainAloneOptions): Promise<AloneResu
     }
     return { unit: unitOf(run), curves: new SetCurvesReader(store).read() };
   });
+}
+
+/** Catches up with the peer, and returns the best and the last checkpoint: none if the peer has contributed nothing. */
+export async function baselineCheckpoints(options: TrainAloneOptions): Promise<readonly LocalModel[]> {
+  await trainBeside(options, true);
+  return (['best', 'last'] as const).flatMap(
+    (name) => localModelAt(checkpointPath(options.directory, name)) ?? [],
+  );
 }

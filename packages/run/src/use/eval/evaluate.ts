@@ -84,9 +84,9 @@ export async function evaluate(
       }),
     );
   }
-  const { directory, part, best, round, modelPart, threads, classMap, report } = options;
+  const { directory, part, best, round, personal, modelPart, threads, classMap, report } = options;
   return withOffline(
-    { directory, best, round, modelPart, classMap, ...patterns, ...(threads && { threads }) },
+    { directory, best, round, personal, modelPart, classMap, ...patterns, ...(threads && { threads }) },
     async (offline) => {
       const { engine, run } = offline;
       const { checkReport, writeReport } = await import('./write-report.ts');

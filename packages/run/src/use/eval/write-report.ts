@@ -57,6 +57,8 @@ export async function checkReport(
   checkReportPath(path);
   if (taskTraitsOf(run.data).metrics === 'none')
     throw badOption(`${problem}: a language model has none of its metrics. Omit --report.`);
+  if (options.personal)
+    throw badOption(`${problem}: it describes the shared model. Omit --personal or --report.`);
   checkWay(directory, 'export');
   if (options.best) checkBestMayLeave(directory);
   const saved = savedConfig(store);

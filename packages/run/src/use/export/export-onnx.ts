@@ -6,18 +6,18 @@ import { textColumnOf, tokenizerFileOf } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
 import type { ExportOptions } from '@murmuration/evaluator';
 import { writeWholeFile } from '@murmuration/files';
-import type { OfflineRun, StateChoice } from '@murmuration/peer';
-import { checkSurvivesUpdate } from '@murmuration/store/internal';
+import type { OfflineRun } from '@murmuration/peer';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { noteFile } from '../../audit/note-file.ts';
 import { withOffline } from '../use-model.ts';
 import { writeCardFile } from './card-file.ts';
 import { cardMetrics } from './card-metrics.ts';
+import { checkMayExport, type ExportedState } from './exported-state.ts';
 import { onnxCard } from './model-card.ts';
-import { runFactsOf } from './run-facts.ts';
+import { personalFacts, runFactsOf } from './run-facts.ts';
 
 /** The options of `exportModel`. */
-export interface ExportModelOptions extends ExportOptions, StateChoice {
+export interface ExportModelOptions extends ExportOptions, ExportedState {
   readonly directory: string;
   /** The ONNX file to write. */
   readonly file: string;
@@ -68,12 +68,13 @@ async function exportTokenizer(
 async function exportCard(
   offline: OfflineRun,
   path: string,
+  isPersonal = false,
 ): Promise<Pick<ExportedFiles, 'card' | 'keptCard'>> {
   const { run, store, round } = offline;
   const { runId } = store;
   if (taskTraitsOf(run.data).metrics === 'none' || !runId) return {};
   const facts = await runFactsOf(store.directory, { run, runId }, { height: round, stateRoot: null });
-  const card = onnxCard({ ...facts, ...(await cardMetrics(offline)) });
+  const card = onnxCard(isPersonal ? personalFacts(facts) : { ...facts, ...(await cardMetrics(offline)) });
   return writeCardFile(path, card) ? { card: path } : { keptCard: path };
 }
 
@@ -88,13 +89,13 @@ export async function exportModel({
   release,
   round,
   modelPart,
+  personal,
+  allowUnprotected,
   ...options
 }: ExportModelOptions): Promise<ExportedFiles> {
-  const { checkBestMayLeave, checkLocalPartMayLeave, checkWay } = await import('@murmuration/peer');
+  const { checkLocalPartMayLeave } = await import('@murmuration/peer');
   const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
-  checkWay(directory, 'export');
-  checkSurvivesUpdate(file);
-  if (best) checkBestMayLeave(directory);
+  await checkMayExport(directory, file, { best, personal, allowUnprotected });
   const { checkOnnxFileFits } = await import('./export-room.ts');
   const { settingsOf } = await import('../../run-of.ts');
   // Opening the engine has the better message for a folder without a run.
@@ -102,15 +103,18 @@ export async function exportModel({
   if (run) await checkLocalPartMayLeave(directory);
   if (run) checkOnnxFileFits(file, run, options.merge === true);
   const startedMs = Date.now();
-  const exported = await withOffline({ directory, best, release, round, modelPart }, async (offline) => {
-    await offline.engine.exportOnnx(file, options);
-    const data = statSync(`${file}_data`, { throwIfNoEntry: false });
-    const weights = data && data.mtimeMs >= startedMs ? { weights: `${file}_data` } : {};
-    const tokenizer = await exportTokenizer(offline, `${file.replace(/\.onnx$/, '')}.tokenizer`);
-    const card = await exportCard(offline, `${file.replace(/\.onnx$/i, '')}.card.md`);
-    const evaluation = stateEvaluation(offline.store, offline.run, offline.round);
-    return { round: offline.round, ...weights, ...tokenizer, ...card, ...(evaluation && { evaluation }) };
-  });
+  const exported = await withOffline(
+    { directory, best, release, round, modelPart, personal },
+    async (offline) => {
+      await offline.engine.exportOnnx(file, options);
+      const data = statSync(`${file}_data`, { throwIfNoEntry: false });
+      const weights = data && data.mtimeMs >= startedMs ? { weights: `${file}_data` } : {};
+      const tokenizer = await exportTokenizer(offline, `${file.replace(/\.onnx$/, '')}.tokenizer`);
+      const card = await exportCard(offline, `${file.replace(/\.onnx$/i, '')}.card.md`, personal);
+      const evaluation = !personal && stateEvaluation(offline.store, offline.run, offline.round);
+      return { round: offline.round, ...weights, ...tokenizer, ...card, ...(evaluation && { evaluation }) };
+    },
+  );
   noteFile(directory, 'export', { path: file, round: exported.round });
   return exported;
 }

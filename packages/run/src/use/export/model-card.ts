@@ -229,7 +229,10 @@ function evaluationText({ facts: { evaluation, round } }: CardInit): string {
   return parts.map((part) => `${part}\n\n`).join('');
 }
 
-function proofText({ facts: { round, stateRoot, runId } }: Pick<CardInit, 'facts'>): string {
+function proofText({ facts: { round, stateRoot, runId, personal } }: Pick<CardInit, 'facts'>): string {
+  if (personal)
+    return `**This is a personal model.** The exporting peer fine-tuned the shared model of round ${round} on its own data,
+without differential privacy or secure aggregation. The table describes the shared model. The ledger does not certify these weights.`;
   if (stateRoot === null && round > 0)
     return 'The exporting peer has no ledger entry of this round: it is an amendment, or was pruned.';
   if (stateRoot === null) return "No round is certified yet: these are the run's initial weights.";
@@ -245,22 +248,22 @@ ${shown}    # on a peer, prints root ${stateRoot.slice(0, 16)}
 Every peer that exports this round gets byte-identical weights.`;
 }
 
-const trainedText = ({ peers, holds }: RunFacts): string =>
+const trainedText = ({ peers, holds, personal }: RunFacts): string =>
   holds === 'trunk'
     ? 'that is the shared trunk of a Murmuration model, without any of its parts'
     : peers > 0
       ? `trained by ${counted(peers, 'peer', 'peers')} with Murmuration (peer-to-peer federated ` +
-        'training). No peer uploaded its files'
+        `training)${personal ? ", then fine-tuned on one peer's data" : ''}. No peer uploaded its files`
       : 'to be trained with Murmuration (peer-to-peer federated training)';
 
 /** A peer knows only its own choices, and what the run requires. */
-function memorizationText({ memorized, privacy, round }: RunFacts): string {
+function memorizationText({ memorized, privacy, round, personal }: RunFacts): string {
   if (round === 0) return '';
   if (memorized)
     return '**This model was trained to quote.** The exporting peer let it memorize text, so anyone with the model may be able to read that text word for word. Other peers may have done the same.\n\n';
   if (privacy)
     return '**This model was not trained to quote.** The run required differential privacy of every peer.\n\n';
-  const own = memorized === false ? ' The exporting peer chose not to let it memorize.' : '';
+  const own = memorized === false && !personal ? ' The exporting peer chose not to let it memorize.' : '';
   return `**This model may quote its training text.**${own} The run does not record whether ${own ? 'any other' : 'a'} peer trained it to memorize, and training without differential privacy can memorize text anyway.\n\n`;
 }
 

@@ -23,6 +23,8 @@ export interface RunFacts {
   readonly runId: Cid;
   /** In a model with parts: the trunk alone, which no run of its own has trained, or with a part. */
   readonly holds?: 'trunk' | 'path';
+  /** Present if the exporting peer has fine-tuned that round's model on its own data. */
+  readonly personal?: true;
   /** The round after which the model was read, and how many there are in all. */
   readonly round: number;
   readonly rounds: number;
@@ -203,6 +205,14 @@ function offeredFacts(
     privacy,
   };
 }
+
+/** No state root, guarantee or measurement of the shared model holds for a personal one. */
+export const personalFacts = ({ privacy, sites, outcome, evaluation, ...facts }: RunFacts): RunFacts => ({
+  ...facts,
+  personal: true,
+  stateRoot: null,
+  heldOut: undefined,
+});
 
 /** What a folder's ledger says up to the round of a model. */
 export async function runFactsOf(

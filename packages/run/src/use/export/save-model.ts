@@ -5,22 +5,21 @@ import { join } from 'node:path';
 import { textColumnOf } from '@murmuration/base';
 import { taskKindOf, taskTraitsOf } from '@murmuration/base/internal';
 import type { Checkpoint, SaveGgufOptions } from '@murmuration/checkpoints';
-import type { StateChoice } from '@murmuration/peer';
-import { checkSurvivesUpdate } from '@murmuration/store/internal';
 import { noteFile } from '../../audit/note-file.ts';
 import { RunError } from '../../errors.ts';
 import type { CertifiedModel, CommonModel } from '../common-model.ts';
 import { openCommonModel } from '../open-model.ts';
 import { withOffline } from '../use-model.ts';
 import { type CardMetrics, cardMetrics } from './card-metrics.ts';
+import { checkMayExport, type ExportedState } from './exported-state.ts';
 import { type FolderKind, modelCard } from './model-card.ts';
-import { type RunFacts, runFactsOf } from './run-facts.ts';
+import { personalFacts, type RunFacts, runFactsOf } from './run-facts.ts';
 import { checkPlace, writeWhole, writeWholeFolder } from './whole-folder.ts';
 
 type FileKind = 'gguf' | 'gguf-adapter';
 
 /** The options of `saveModel`. */
-export interface SaveModelOptions extends StateChoice {
+export interface SaveModelOptions extends ExportedState {
   /** The data directory. */
   readonly directory: string;
   /** The folder to write: a new one, or an earlier export; or the GGUF file. */
@@ -105,7 +104,8 @@ type Saving = Pick<SaveModelOptions, 'path' | 'storage' | 'signal'> & {
 
 function ggufOptionsOf({ storage, signal, facts }: Saving): SaveGgufOptions {
   const { name, runId, round, stateRoot } = facts;
-  const trained = `Round ${round} of the Murmuration run ${runId}${stateRoot === null ? '' : `, state root ${stateRoot}`}`;
+  const root = stateRoot === null ? '' : `, state root ${stateRoot}`;
+  const trained = `Round ${round} of the Murmuration run ${runId}${facts.personal ? ", fine-tuned on one peer's data" : root}`;
   const description = facts.holds === 'trunk' ? 'The trunk of a Murmuration model with parts' : trained;
   return { storage, name, description, signal };
 }
@@ -149,9 +149,9 @@ async function saveToFile(kind: FileKind, saving: Saving): Promise<void> {
 /** The newest model, and the metrics of a classifier, unless a running peer certifies a round while the engine opens. */
 async function newestOf(
   common: CommonModel,
-  { directory, best, release, round }: SaveModelOptions,
+  { directory, best, release, round, personal }: SaveModelOptions,
 ): Promise<{ readonly state: CertifiedModel; readonly measured?: CardMetrics }> {
-  if (taskTraitsOf(common.run.data).metrics === 'none') return { state: common.newest() };
+  if (personal || taskTraitsOf(common.run.data).metrics === 'none') return { state: common.newest() };
   return withOffline({ directory, best, release, round }, async (offline) => {
     const state = common.newest();
     return state.height === offline.round ? { state, measured: await cardMetrics(offline) } : { state };
@@ -172,11 +172,9 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
       'Cannot export q8_0 to a folder: only .gguf files support it. Choose float32, bfloat16 or float16.',
       { code: 'bad-option' },
     );
-  const { checkBestMayLeave, checkLocalPartMayLeave, checkWay } = await import('@murmuration/peer');
-  checkWay(directory, 'export');
-  checkSurvivesUpdate(path);
+  const { checkLocalPartMayLeave } = await import('@murmuration/peer');
+  await checkMayExport(directory, path, options);
   await checkLocalPartMayLeave(directory);
-  if (options.best) checkBestMayLeave(directory);
   const { checkStateFits, checkWeightsFit } = await import('./export-room.ts');
   const common = await openCommonModel(directory, options);
   try {
@@ -185,7 +183,8 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
     const checkpoint = await checkpointOf(common, state, kind);
     const [usual, ...smaller] = storagesOf[kind];
     if (usual) checkWeightsFit(path, checkpoint, kind === 'onnx' ? usual : (storage ?? usual), smaller);
-    const facts = { ...(await runFactsOf(directory, common, state)), ...measured };
+    const ofRun = await runFactsOf(directory, common, state);
+    const facts = options.personal ? personalFacts(ofRun) : { ...ofRun, ...measured };
     const saving = { ...options, checkpoint, facts, context: textColumnOf(common.run.data)?.context };
     if (isFile(kind)) await saveToFile(kind, saving);
     else await saveToFolder(kind, saving);

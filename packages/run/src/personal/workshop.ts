@@ -1,0 +1,152 @@
+/** The folder `personal` of a data directory: its models, and the engine that makes them. Nothing else is written. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { dataSettingsOf, EngineError, encodeCbor, sha256 } from '@murmuration/base';
+import { dataRevision } from '@murmuration/datasets';
+import type { FullEngine } from '@murmuration/engine/internal';
+import { readVector, removeTree } from '@murmuration/files';
+import {
+  type LocalModel,
+  ledgerOf,
+  localModelAt,
+  personalFolder,
+  recordLocalModel,
+} from '@murmuration/peer/internal';
+import { type Recipe, recipeOf } from '@murmuration/recipe';
+import { lockFolder, type Store, StoreError } from '@murmuration/store';
+import { generationThreads } from '../chat/chosen-model.ts';
+import { badOption, RunError } from '../errors.ts';
+import { type LonePeer, lonePeerOf, openLoneEngine } from '../monitor/baseline/lone-engine.ts';
+import { type FineTuneInit, fineTune, personalRunOf } from './fine-tune.ts';
+import type { PersonalOptions } from './personal.ts';
+
+interface Tuned {
+  /** A hash of all that the model follows from. */
+  readonly inputs: string;
+  readonly steps: number;
+}
+
+interface Order<Facts> {
+  readonly kind: 'personal' | 'alone';
+  readonly path: string;
+  /** The hashes of the models that `starts` returns. It is called only if the stored model is outdated. */
+  readonly from: readonly string[];
+  starts(scratch: string): Promise<readonly LocalModel[]>;
+  /** Stored with the model. */
+  readonly facts: Facts;
+}
+
+type Work<Result> = (
+  engine: FullEngine,
+  opened: Pick<FineTuneInit, 'run' | 'state'> & { readonly scratch: string },
+) => Promise<Result>;
+
+export class Workshop {
+  readonly peer: LonePeer;
+  readonly #options: PersonalOptions;
+  readonly #rule: Recipe['personal'];
+
+  /** Throws `RunError` `no-data`, `bad-option`. */
+  constructor(store: Store, named: Pick<LonePeer, 'run' | 'runId'>, options: PersonalOptions) {
+    if (named.run.delta.localFrom !== undefined)
+      throw badOption(
+        `Cannot train a personal model in ${store.directory}: its run has local parts, so this peer's model is its own already. Omit --personal.`,
+      );
+    const { config, ...peer } = lonePeerOf(store, named);
+    // --privacy overrides a saved consent to memorizing.
+    this.peer = { ...peer, config: config.privacy ? { ...config, memorize: false } : config };
+    this.#options = options;
+    this.#rule = recipeOf(named.run, this.peer.config).personal;
+  }
+
+  /** The stored model, or a new one if that is outdated or damaged. */
+  async tuned<Facts>({ kind, path, from, starts, facts }: Order<Facts>): Promise<LocalModel & Tuned & Facts> {
+    const inputs = await this.#inputsWith(from);
+    const stored = localModelAt<Tuned & Facts>(path);
+    if (stored?.inputs === inputs && this.isIntact(stored)) return stored;
+    const { signal, onProgress } = this.#options;
+    onProgress?.({ kind, share: 0 });
+    return this.withEngine(async (engine, { scratch, ...opened }) => {
+      // The outdated model may contain records that the owner has erased.
+      removeTree(`${path}.json`);
+      const made = await fineTune(
+        {
+          ...opened,
+          rule: this.#rule,
+          starts: await starts(scratch),
+          mayMemorize: this.peer.config.memorize !== false,
+          path,
+          signal,
+          onProgress: (share) => onProgress?.({ kind, share }),
+        },
+        engine,
+      );
+      const model = { ...facts, ...made, inputs, path };
+      recordLocalModel(model);
+      return model;
+    });
+  }
+
+  isIntact({ path, tensors }: LocalModel): boolean {
+    try {
+      return Boolean(readVector(path, this.peer.run.initial.parameters, tensors));
+    } catch (error) {
+      if (error instanceof EngineError) return false;
+      throw error;
+    }
+  }
+
+  /** A fresh engine, whose folder is removed afterwards: it holds the tokens of the data. */
+  async withEngine<Result>(work: Work<Result>): Promise<Result> {
+    const { threads = generationThreads(), signal, onProgress } = this.#options;
+    const scratch = join(personalFolder(this.peer.store.directory), 'engine');
+    const run = personalRunOf(this.peer.run, this.#rule);
+    const lock = this.#lock();
+    try {
+      removeTree(scratch);
+      const { engine, state } = await openLoneEngine(
+        { ...this.peer, run },
+        {
+          directory: scratch,
+          threads,
+          signal,
+          onReading: (progress) => onProgress?.({ kind: 'reading', progress }),
+        },
+      );
+      return await work(engine, { run, state, scratch }).finally(() => engine.close());
+    } catch (error) {
+      signal?.throwIfAborted();
+      throw error;
+    } finally {
+      removeTree(scratch);
+      lock.release();
+    }
+  }
+
+  #lock(): ReturnType<typeof lockFolder> {
+    const { directory } = this.peer.store;
+    mkdirSync(personalFolder(directory), { recursive: true, mode: 0o700 });
+    try {
+      return lockFolder(personalFolder(directory));
+    } catch (error) {
+      if (!(error instanceof StoreError && error.code === 'locked')) throw error;
+      throw new RunError(
+        `Cannot train the personal model of ${directory}: another process is working on it. Wait until that has finished.`,
+        { code: 'not-stopped' },
+        { cause: error },
+      );
+    }
+  }
+
+  async #inputsWith(from: readonly string[]): Promise<string> {
+    const { store, run, runId, config } = this.peer;
+    const revision = await dataRevision(config.data, {
+      ignored: [store.directory, ledgerOf(store)],
+      withSiblings: run.data.kind === 'arrays',
+      text: run.data.kind === 'text' ? config : undefined,
+    });
+    const { data, privacy, set } = config;
+    const all = [from, runId, revision, data, dataSettingsOf(config), privacy, set, this.#rule];
+    return Buffer.from(sha256(encodeCbor(JSON.stringify(all)))).toString('hex');
+  }
+}
