@@ -69,6 +69,10 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
       summary: 'show the validation loss by round, and the best round',
       load: async () => (await import('./commands/best.ts')).addBest,
     },
+    compare: {
+      summary: 'show whether joining paid off on your own data',
+      load: async () => (await import('./commands/compare.ts')).addCompare,
+    },
     alone: {
       summary: 'train a local-only baseline to compare with the shared model',
       load: async () => (await import('./commands/alone.ts')).addAlone,

@@ -40,6 +40,7 @@ import {
   withTextOptions,
 } from './options.ts';
 import { partOption } from './part-option.ts';
+import { havePersonal, personalOption } from './personal-option.ts';
 import { warnOfStatistics } from './warn-of-statistics.ts';
 
 interface EvalOptions extends TextSettings, FileSettings, Pick<DataOptions, 'mapClass'> {
@@ -48,6 +49,7 @@ interface EvalOptions extends TextSettings, FileSettings, Pick<DataOptions, 'map
   readonly model?: string;
   readonly best: boolean;
   readonly round?: number;
+  readonly personal?: boolean;
   readonly part?: string;
   readonly data?: string[];
   readonly evaluation?: string[];
@@ -131,7 +133,7 @@ const progressInWords = ({ name, number, count, share }: SetProgress): string =>
 /** In a model with parts, the one for each of the data; nothing for any other model. */
 async function partsFor(options: EvalOptions, line: TimedLine): Promise<readonly string[]> {
   const { store: directory, model, best, part, data = [], threads, exclude, include } = options;
-  if (model || best || options.round !== undefined) return [];
+  if (model || best || options.personal || options.round !== undefined) return [];
   const { chooseParts, downloadPart, hasParts } = await partOperations();
   const onDownload = (what: string, share: number): void =>
     line.show(`downloading ${what}, ${Math.floor(100 * share)} %`);
@@ -175,6 +177,7 @@ async function runEval(options: EvalOptions): Promise<void> {
     model,
     best,
     round,
+    personal,
     data,
     evaluation,
     all,
@@ -192,8 +195,18 @@ async function runEval(options: EvalOptions): Promise<void> {
   const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
   const place = model
     ? { file: (await downloadModels({ model })).model }
-    : { directory: store, best, round, modelPart, threads, report, classMap: dataSettingsIn(how).classMap };
+    : {
+        directory: store,
+        best,
+        round,
+        personal,
+        modelPart,
+        threads,
+        report,
+        classMap: dataSettingsIn(how).classMap,
+      };
   if (!model) await warnOfStatistics(store);
+  await havePersonal({ store, personal });
   const line = createTimedLine('evaluating');
   const tell = (result: unknown): void => line.giveWay(() => console.log(JSON.stringify(result)));
   const measure = (
@@ -263,6 +276,7 @@ export function addEval(program: Command): void {
       'evaluate this language model instead: a Hugging Face name or folder, a GGUF file, or an exported ' +
         'ONNX file',
     )
+    .addOption(personalOption())
     .addOption(partOption("for --data the one that fits it best, for --evaluation this peer's own"))
     .option(
       '-d, --data <path>',

@@ -8,6 +8,7 @@ import {
   saveModel,
   settingsOf,
 } from '@murmuration/run';
+import { checkMayExport } from '@murmuration/run/internal';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { withDownloads } from '../terminal/download-bars.ts';
@@ -16,12 +17,12 @@ import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { withBest, withJson, withStore } from './options.ts';
 import { partOption } from './part-option.ts';
+import { havePersonal, type PersonalChoice, personalOption, withConsent } from './personal-option.ts';
 import { warnOfStatistics } from './warn-of-statistics.ts';
 
 const storages = ['float32', 'bfloat16', 'float16', 'q8_0'] as const;
 
-interface ExportCommandOptions {
-  readonly store: string;
+interface ExportCommandOptions extends PersonalChoice {
   readonly json: boolean;
   readonly best: boolean;
   readonly round?: number;
@@ -53,7 +54,7 @@ function dtypeOption(): Option {
 }
 
 export function addExport(program: Command): void {
-  withJson(withBest(withStore(program.command('export'))))
+  withJson(withConsent(withBest(withStore(program.command('export'))).addOption(personalOption())))
     .argument('[path]', 'output folder, or a file that ends in .onnx or .gguf', 'model.onnx')
     .description(
       'Export the shared model as a Hugging Face folder (safetensors), PEFT LoRA adapters, a GGUF file, ' +
@@ -110,6 +111,11 @@ async function runExport(path: string, options: ExportCommandOptions): Promise<v
   if (options.best && options.release)
     throw new CliError('Cannot combine --best and --release. Pass only one of them.', { code: 'bad-option' });
   await havePart(options);
+  if (options.personal) {
+    // A refusal comes before minutes of training.
+    await checkMayExport(options.store, path, options);
+    await havePersonal(options);
+  }
   if (/\.onnx$/i.test(path)) return exportFile(path, options);
   await untilInterrupted(async (signal) => {
     const kind = kindOf(path, options);
@@ -120,6 +126,8 @@ async function runExport(path: string, options: ExportCommandOptions): Promise<v
         round: options.round,
         release: options.release,
         modelPart: options.part,
+        personal: options.personal,
+        allowUnprotected: options.allowUnprotected,
         path,
         kind,
         storage: options.dtype,
@@ -153,10 +161,20 @@ function kindOf(
   return adapter ? 'peft' : 'transformers';
 }
 
-const savedInWords = ({ path, name, holds, round, rounds, evaluation }: SavedModel): readonly string[] => [
-  holds
+const whose = (isPersonal?: boolean): string => (isPersonal ? 'your personal' : 'the');
+
+const savedInWords = ({
+  path,
+  name,
+  holds,
+  round,
+  rounds,
+  evaluation,
+  personal,
+}: SavedModel): readonly string[] => [
+  holds && !personal
     ? `wrote ${path}: a dense model of ${holds === 'trunk' ? 'the trunk alone' : `the trunk and the part ${name} after round ${round}`}`
-    : `wrote ${path}: the model after round ${round} of ${rounds}`,
+    : `wrote ${path}: ${whose(personal)} model after round ${round} of ${rounds}`,
   ...(evaluation ? [releaseInWords(evaluation)] : []),
 ];
 
@@ -170,7 +188,7 @@ function releaseInWords({ release, newestRelease }: StateEvaluation): string {
 
 async function exportFile(
   file: string,
-  { store, json, merge, best, release, part, ...options }: ExportCommandOptions,
+  { store, json, merge, best, release, part, personal, allowUnprotected, ...options }: ExportCommandOptions,
 ): Promise<void> {
   const stray = (['adapter', 'onnx', 'ollama', 'dtype'] as const).find((name) => options[name]);
   if (stray)
@@ -178,14 +196,26 @@ async function exportFile(
       code: 'bad-option',
     });
   const { round, evaluation, keptCard, ...others } = await whileSaying(`writing ${file}`, () =>
-    exportModel({ directory: store, file, merge, best, release, round: options.round, modelPart: part }),
+    exportModel({
+      directory: store,
+      file,
+      merge,
+      best,
+      release,
+      round: options.round,
+      modelPart: part,
+      personal,
+      allowUnprotected,
+    }),
   );
   await warnOfStatistics(store);
   if (json) {
     console.log(JSON.stringify({ file, ...others, keptCard, round, evaluation }));
     return;
   }
-  console.log(`wrote ${[file, ...Object.values(others)].join(' and ')}: the model after round ${round}`);
+  console.log(
+    `wrote ${[file, ...Object.values(others)].join(' and ')}: ${whose(personal)} model after round ${round}`,
+  );
   const range = part === undefined && pixelRangeOf((await settingsOf(store)).data);
   if (range) sayWrapped(pixelRangeInWords(range), 0);
   if (keptCard)

@@ -5,6 +5,7 @@ import { whileSaying } from '../terminal/timed-line.ts';
 import { downloadModels } from './download-models.ts';
 import { wholeNumber, withBest, withStore } from './options.ts';
 import { partOption } from './part-option.ts';
+import { havePersonal, type PersonalChoice, personalOption } from './personal-option.ts';
 
 /** Which model writes: that of a folder, or of a file. */
 export const withModel = (command: Command): Command =>
@@ -14,6 +15,7 @@ export const withModel = (command: Command): Command =>
       'use this model instead: a Hugging Face name (owner/name) or folder, a GGUF file, or the output ' +
         'of `murmur export`',
     )
+    .addOption(personalOption())
     .addOption(partOption('the one with the lowest loss on the prompt'))
     .option(
       '--exact',
@@ -28,8 +30,7 @@ export const withNewestModel = (command: Command): Command =>
     ),
   );
 
-export interface ModelOptions {
-  readonly store: string;
+export interface ModelOptions extends PersonalChoice {
   readonly model?: string;
   readonly best: boolean;
   readonly round?: number;
@@ -46,6 +47,7 @@ export async function openWith<Opened>(
   options: NewestModelOptions,
   open: (choice: ChatOptions) => Promise<Opened>,
 ): Promise<Opened> {
+  await havePersonal(options);
   const { store: directory, ...choice } = await downloadModels(options, { kind: 'generation' });
   const bars = createDownloadBars();
   function onProgress(progress: Progress): void {

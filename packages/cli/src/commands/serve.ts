@@ -9,6 +9,7 @@ import { printable } from '../words/text-width.ts';
 import { type Listening, parseListening } from './listening.ts';
 import { type NewestModelOptions, openModel, withNewestModel } from './newest-model.ts';
 import { collect, withJson } from './options.ts';
+import { withConsent } from './personal-option.ts';
 
 interface ServeOptions extends NewestModelOptions {
   readonly listen: Listening;
@@ -53,11 +54,13 @@ function answerTeller(): (answer: Answered) => void {
 }
 
 /** What other machines are told is noted, and may be forbidden. */
-async function openBook(store: string): Promise<OpenedBook> {
+async function openBook({ store, personal, allowUnprotected }: ServeOptions): Promise<OpenedBook> {
   const { checkLocalPartMayLeave, checkWay } = await import('@murmuration/peer');
   const { openSentBook } = await import('@murmuration/store');
   checkWay(store, 'serve');
   await checkLocalPartMayLeave(store);
+  const { checkPersonalMayLeave } = await import('@murmuration/peer/internal');
+  if (personal) await checkPersonalMayLeave(store, allowUnprotected);
   return openSentBook(store);
 }
 
@@ -67,8 +70,7 @@ async function serve(options: ServeOptions, command: Command): Promise<void> {
   const { checkListening, isLoopback } = await import('@murmuration/web');
   if (options.best && options.model === undefined)
     (await import('@murmuration/peer')).checkBestMayLeave(options.store);
-  const book =
-    options.model === undefined && !isLoopback(listen.host) ? await openBook(options.store) : undefined;
+  const book = options.model === undefined && !isLoopback(listen.host) ? await openBook(options) : undefined;
   // Reading a large model takes a while: whoever needs another port hears that before.
   const port = await checkListening(listen.host, listen.port).then(
     () => listen.port,
@@ -116,7 +118,7 @@ async function serve(options: ServeOptions, command: Command): Promise<void> {
 }
 
 export function addServe(program: Command): void {
-  withJson(withNewestModel(program.command('serve')))
+  withJson(withConsent(withNewestModel(program.command('serve'))))
     .description(
       'Serve an OpenAI-compatible inference API for the shared model as of the latest certified round, ' +
         'or for another model.',

@@ -69,6 +69,10 @@ export function betterRoundInWords({ outcome, heldOut, privacy }: PeerStatus): s
   return `round ${heldOut.best.round} had a ${formatShare(1 - heldOut.best.loss / heldOut.loss)} lower loss on your validation split: to use that model, pass --best`;
 }
 
+/** A volunteer's deltas are not in the ledger, and a local part is personal already. */
+const hasBaseline = ({ delta }: RunConfig, { trains, volunteer, heldOut }: PeerStatus): boolean =>
+  trains === true && heldOut !== undefined && !volunteer && delta.localFrom === undefined;
+
 const untilSummed = (peer: Peer): Promise<void> =>
   new Promise((resolve) => {
     const stopListening = peer.on(() => {
@@ -133,5 +137,8 @@ export function tellNextSteps(
         : 'the model is ready. Next';
     view.tell(`${next}${serves ? ', in another terminal' : ''}:`);
     for (const command of commands) view.give(`  ${command}`);
+    if (!hasBaseline(run, peer.status())) return;
+    view.tell('to fine-tune a personal model, and see whether joining paid off:');
+    view.give(`  ${commandLine(['compare', ...placeOf(store)])}`);
   });
 }
