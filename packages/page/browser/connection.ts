@@ -25,6 +25,8 @@ export interface ChatMessage {
 
 /** A part of an answer, and the round of the model that generated it. */
 export interface ChatPiece {
+  /** In a piece without text, while the personal model is being fine-tuned. */
+  readonly progress?: number;
   readonly text: string;
   readonly round: number;
 }
@@ -33,7 +35,11 @@ export interface Connection {
   /** Asks for an action; rejects with `ActionError`. */
   act<Answer = Record<string, string>>(name: string, asked: object): Promise<Answer>;
   /** Streams a model's answer; throws `ActionError`. */
-  chat(model: ChatModel, messages: readonly ChatMessage[], signal: AbortSignal): AsyncIterable<ChatPiece>;
+  chat(
+    model: ChatModel | 'personal',
+    messages: readonly ChatMessage[],
+    signal: AbortSignal,
+  ): AsyncIterable<ChatPiece>;
   close(): void;
 }
 

@@ -1,4 +1,5 @@
 /** What people can do from the page. Each action gets what the page has asked for, as JSON, and answers with JSON. */
+import type { ModelComparison, PersonalProgress } from '@murmuration/run';
 import type { Route } from '@murmuration/web';
 import { createEventStream, Refusal, readJson, sendJson } from '@murmuration/web';
 
@@ -10,14 +11,23 @@ export interface ChatMessage {
 export interface ChatRequest {
   /** The last one is the user's. */
   readonly messages: readonly ChatMessage[];
-  /** `base` is the run's model before the first round. */
-  readonly model: 'newest' | 'base';
+  /** `base` is the run's model before the first round. `personal` is fine-tuned on first use. */
+  readonly model: 'newest' | 'base' | 'personal';
 }
 
 /** A part of an answer, and the certified round of the model that generated it. */
 export interface ChatPiece {
   readonly text: string;
   readonly round: number;
+  /** While the personal model is being fine-tuned, in pieces without text: the share that is done. */
+  readonly progress?: number;
+}
+
+/** The answer of the action `compare`: empty until it is started, and then one of these. */
+export interface ComparisonState {
+  readonly progress?: Exclude<PersonalProgress, { kind: 'reading' }>;
+  readonly result?: ModelComparison;
+  readonly problem?: string;
 }
 
 export type ExportFormat = 'transformers' | 'gguf' | 'ollama' | 'adapter';
@@ -62,7 +72,8 @@ const isMessage = (value: unknown): value is ChatMessage =>
 function chatRequestOf({ messages, model = 'newest' }: Readonly<Record<string, unknown>>): ChatRequest {
   const invalid = (param: string, problem: string): Refusal =>
     new Refusal(`${param}: ${problem}`, { status: 400, code: 'invalid_value', param });
-  if (model !== 'newest' && model !== 'base') throw invalid('model', 'expected "newest" or "base".');
+  if (model !== 'newest' && model !== 'base' && model !== 'personal')
+    throw invalid('model', 'expected "newest", "base" or "personal".');
   if (!Array.isArray(messages) || !messages.every(isMessage))
     throw invalid(
       'messages',

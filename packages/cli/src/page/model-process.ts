@@ -63,7 +63,7 @@ export function createModelProcess(store: string): ModelProcess {
 }
 
 /** A model that writes takes less than one that trains. */
-async function hasRoom(store: string): Promise<boolean> {
+export async function hasRoom(store: string): Promise<boolean> {
   const { status, pid } = await statusOf(store);
   const { memory } = (pid !== null && status?.status) || {};
   const { memoryBytesMax = Number.POSITIVE_INFINITY } = readWish(store)?.limits ?? {};

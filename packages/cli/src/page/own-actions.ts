@@ -2,6 +2,7 @@
 import type { Actions } from '@murmuration/page';
 import { currentLink, formatRunWord, limitsOf, ownTexts, policyOf, sumSent } from '@murmuration/run';
 import { rulesInWords } from '../words/policy-in-words.ts';
+import { createComparison } from './comparison.ts';
 import { openExports } from './exports.ts';
 import { limitsAsked } from './limits-asked.ts';
 import { createModelProcess } from './model-process.ts';
@@ -13,6 +14,7 @@ export async function openOwnActions(
   exportStem: string = store,
 ): Promise<Actions & { close(): void }> {
   const model = createModelProcess(store);
+  const comparison = createComparison(store);
   const exports = await openExports(store, exportStem);
   return {
     does: {
@@ -30,6 +32,7 @@ export async function openOwnActions(
         const report = await policyOf(store);
         return { path: report.path, rules: rulesInWords(report) };
       },
+      compare: comparison.ask,
       sample: () => model.sample(),
       ...(leave && {
         async leave() {
@@ -43,6 +46,7 @@ export async function openOwnActions(
     exports: exports.choices,
     close() {
       model.close();
+      comparison.close();
       exports.close();
     },
   };

@@ -1,8 +1,14 @@
-/** The worker's side of `worker.ts`. It holds one copy of the model, which is the base model or the newest one in turn. */
+/** The worker's side of `worker.ts`. It holds one copy of the model, which is the base model, the newest or the personal one in turn. */
 import { randomUUID } from 'node:crypto';
 import { FactError } from '@murmuration/base';
 import type { ChatPiece, ChatRequest } from '@murmuration/page';
-import { type NewestModel, openNewestModel, type ReadyModel } from '@murmuration/run';
+import {
+  compareModels,
+  type NewestModel,
+  openNewestModel,
+  type ReadyModel,
+  trainPersonal,
+} from '@murmuration/run';
 import {
   chatOperations,
   generationThreads,
@@ -24,6 +30,11 @@ interface Generation extends WriteOptions {
   readonly prompt: Prompt;
 }
 
+interface Listening {
+  readonly signal: AbortSignal;
+  onPiece(piece: ChatPiece): void;
+}
+
 /** As `murmur chat`, but greedy, or with the same seed: the answers of two rounds differ only by training. */
 async function generationOf(model: ReadyModel, { messages }: ChatRequest): Promise<Generation> {
   const { createTalk } = await chatOperations();
@@ -36,8 +47,8 @@ async function generationOf(model: ReadyModel, { messages }: ChatRequest): Promi
 
 async function generate(
   model: NewestModel,
-  task: Exclude<Task, { kind: 'export' }>,
-  { signal, onPiece }: { readonly signal: AbortSignal; onPiece(piece: ChatPiece): void },
+  task: Exclude<Task, { kind: 'export' | 'compare' }>,
+  { signal, onPiece }: Listening,
 ): Promise<object> {
   const ready = await (task.kind === 'chat' && task.model === 'base' && model.base
     ? model.base()
@@ -89,14 +100,38 @@ export async function runTasks(store: string): Promise<void> {
     });
   const send = (message: FromWorker): void => void process.send?.(message);
   const open = new Map<number, AbortController>();
-  let model: NewestModel | undefined;
+  let loaded: { readonly model: NewestModel; readonly personal: boolean } | undefined;
   let last: Promise<void> = Promise.resolve();
+
+  /** The newest and the personal model both have the base model. */
+  async function modelFor(
+    wanted: ChatRequest['model'],
+    { signal, onPiece }: Listening,
+  ): Promise<NewestModel> {
+    const personal = wanted === 'personal';
+    if (loaded && (wanted === 'base' || loaded.personal === personal)) return loaded.model;
+    await loaded?.model.close();
+    loaded = undefined;
+    if (personal)
+      await trainPersonal({
+        directory: store,
+        signal,
+        onProgress: (each) =>
+          each.kind !== 'reading' && onPiece({ text: '', round: 0, progress: each.share }),
+      });
+    const model = await openNewestModel({ directory: store }, { threads: generationThreads(), personal });
+    loaded = { model, personal };
+    return model;
+  }
 
   async function run(id: number, task: Task, signal: AbortSignal): Promise<object> {
     signal.throwIfAborted();
     if (task.kind === 'export') return save(store, task);
-    model ??= await openNewestModel({ directory: store }, { threads: generationThreads() });
-    return generate(model, task, { signal, onPiece: (piece) => send({ id, piece }) });
+    if (task.kind === 'compare')
+      return compareModels({ directory: store, signal, onProgress: (progress) => send({ id, progress }) });
+    const wanted = task.kind === 'chat' ? task.model : 'newest';
+    const options = { signal, onPiece: (piece: ChatPiece) => send({ id, piece }) };
+    return generate(await modelFor(wanted, options), task, options);
   }
 
   process.on('message', ({ id, task }: ToWorker) => {

@@ -6,6 +6,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { minute } from '@murmuration/base';
 import type { ChatPiece, ChatRequest } from '@murmuration/page';
+import type { PersonalProgress } from '@murmuration/run';
 import { Refusal, type RefusalFacts } from '@murmuration/web';
 import { entryFile } from '../entry-file.ts';
 import { CliError } from '../errors.ts';
@@ -17,6 +18,7 @@ const tasksMax = 32;
 export type Task =
   | ({ readonly kind: 'chat' } & ChatRequest)
   | { readonly kind: 'write'; readonly prompt: string }
+  | { readonly kind: 'compare' }
   | ({ readonly kind: 'export' } & ExportRequest);
 
 /** Without a task it cancels the one of that id. */
@@ -27,6 +29,7 @@ export interface ToWorker {
 
 export type FromWorker = { readonly id: number } & (
   | { readonly piece: ChatPiece }
+  | { readonly progress: PersonalProgress }
   | { readonly result: object }
   | { readonly error: string; readonly facts: RefusalFacts }
 );
@@ -34,6 +37,7 @@ export type FromWorker = { readonly id: number } & (
 export interface TaskOptions {
   readonly signal?: AbortSignal;
   onPiece?(piece: ChatPiece): void;
+  onProgress?(progress: PersonalProgress): void;
 }
 
 export interface Worker {
@@ -63,6 +67,7 @@ export function createWorker(store: string): Worker {
   function receive(message: FromWorker): void {
     const task = tasks.get(message.id);
     if ('piece' in message) task?.onPiece?.(message.piece);
+    else if ('progress' in message) task?.onProgress?.(message.progress);
     else if ('result' in message) task?.resolve(message.result);
     else task?.reject(new Refusal(message.error, message.facts));
   }

@@ -7,20 +7,27 @@ import { type Answer, chatModels, isPending } from './use-chat.ts';
 interface ReplyProps extends Pick<ViewProps, 'words'> {
   readonly model: ChatModel;
   readonly answer: Answer;
+  readonly isPersonal: boolean;
 }
 
-function Reply({ model, answer, words: { texts, say, number } }: ReplyProps): preact.JSX.Element {
-  const { text, round, state, problem } = answer;
-  const newest = round === undefined ? texts.chat.newest : say(texts.chat.after, { round: number(round) });
+function Reply({
+  model,
+  answer,
+  isPersonal,
+  words: { texts, say, number, share },
+}: ReplyProps): preact.JSX.Element {
+  const { text, round, state, problem, progress } = answer;
+  const { activities, models } = texts.comparison;
+  const shared = round === undefined ? texts.chat.newest : say(texts.chat.after, { round: number(round) });
   const pending = {
     waiting: '…',
-    writing: texts.chat.loading,
+    writing: progress === undefined ? texts.chat.loading : `${activities.personal} ${share(progress)}`,
     done: problem ? '' : texts.chat.empty,
     stopped: '–',
   }[state];
   return (
     <div class={`reply ${model}`} aria-busy={isPending(answer)}>
-      <h3>{model === 'base' ? texts.chat.base : newest}</h3>
+      <h3>{model === 'base' ? texts.chat.base : isPersonal ? models.personal : shared}</h3>
       <p class={text ? 'written' : 'quiet'} dir="auto">
         {text || pending}
       </p>
@@ -58,6 +65,11 @@ export function Chat({ heard, words, chat }: ViewProps): preact.JSX.Element {
     <article class="chat">
       <div class="title">
         <h2>{isChat ? texts.chat.title : texts.chat.completionTitle}</h2>
+        {heard.picture.status?.heldOut && !isBusy && (
+          <button type="button" aria-pressed={chat.isPersonal} onClick={chat.switchModel}>
+            {texts.comparison.models.personal}
+          </button>
+        )}
         {turns.length > 0 && !isBusy && (
           <button
             type="button"
@@ -80,7 +92,13 @@ export function Chat({ heard, words, chat }: ViewProps): preact.JSX.Element {
               {turn.message}
             </p>
             {chatModels.map((model) => (
-              <Reply key={model} model={model} answer={turn[model]} words={words} />
+              <Reply
+                key={model}
+                model={model}
+                answer={turn[model]}
+                isPersonal={chat.isPersonal}
+                words={words}
+              />
             ))}
           </div>
         ))}

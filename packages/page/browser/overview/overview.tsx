@@ -2,6 +2,7 @@ import { useMemo } from 'preact/hooks';
 import { isStudy, type ViewProps } from '../view-props.ts';
 import { AmendmentsCard } from './amendments-card.tsx';
 import { Chat } from './chat.tsx';
+import { ComparisonCard } from './comparison-card.tsx';
 import { EditionCard } from './edition-card.tsx';
 import { Headline } from './headline.tsx';
 import { JoinCard } from './join-card.tsx';
@@ -57,6 +58,9 @@ export function Overview(props: ViewProps): preact.JSX.Element {
         {picture.status?.volunteer?.state !== 'queued' && <PeersCard {...props} />}
         {picture.does.includes('chat') && unit === 'tokens' && <Chat {...props} />}
       </div>
+      {(picture.status?.phase === 'ended' || picture.status?.trusted?.converged) && (
+        <ComparisonCard {...props} />
+      )}
       <AmendmentsCard {...props} />
       {picture.edition && <EditionCard {...props} edition={picture.edition} />}
     </section>

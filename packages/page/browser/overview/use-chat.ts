@@ -5,6 +5,8 @@ export interface Answer {
   readonly text: string;
   /** Of the model that answers; known with its first token. */
   readonly round?: number;
+  /** Of the personal model's fine-tuning, before its first answer. */
+  readonly progress?: number | undefined;
   readonly state: 'waiting' | 'writing' | 'done' | 'stopped';
   readonly problem?: string;
 }
@@ -18,6 +20,10 @@ export type Turn = { readonly message: string } & Readonly<Record<ChatModel, Ans
 export interface ChatState {
   readonly turns: readonly Turn[];
   readonly isBusy: boolean;
+  /** Whether the personal model answers in place of the newest one. */
+  readonly isPersonal: boolean;
+  /** Starts a new conversation with the other one. */
+  switchModel(): void;
   send(message: string): Promise<void>;
   stop(): void;
   clear(): void;
@@ -38,6 +44,7 @@ const historyOf = (turns: readonly Turn[], model: ChatModel): readonly ChatMessa
 /** A conversation with the newest model and with the base model. */
 export function useChat(connection: Connection): ChatState {
   const [turns, change] = useState<readonly Turn[]>([]);
+  const [isPersonal, choose] = useState(false);
   const running = useRef<AbortController>(null);
   const update = (model: ChatModel, next: (answer: Answer) => Partial<Answer>): void =>
     change((all) =>
@@ -50,8 +57,11 @@ export function useChat(connection: Connection): ChatState {
     const messages = [...historyOf(turns, model), { role: 'user', content: message } as const];
     update(model, () => ({ state: 'writing' }));
     try {
-      for await (const { text, round } of connection.chat(model, messages, signal))
-        update(model, (answer) => ({ text: answer.text + text, round }));
+      const asked = isPersonal && model === 'newest' ? 'personal' : model;
+      for await (const { text, round, progress } of connection.chat(asked, messages, signal))
+        update(model, (answer) =>
+          progress === undefined ? { text: answer.text + text, round, progress } : { progress },
+        );
     } catch (error) {
       if (!signal.aborted) update(model, () => ({ problem: (error as Error).message }));
     } finally {
@@ -62,6 +72,11 @@ export function useChat(connection: Connection): ChatState {
   return {
     turns,
     isBusy: chatModels.some((model) => isPending(turns.at(-1)?.[model])),
+    isPersonal,
+    switchModel() {
+      choose(!isPersonal);
+      change([]);
+    },
     async send(message) {
       const controller = new AbortController();
       running.current = controller;

@@ -264,6 +264,35 @@ export const en = {
     loading: 'Loading the model…',
     empty: 'No answer.',
   },
+  comparison: {
+    title: 'Did joining pay off?',
+    how: 'Fine-tunes the shared model on your data, and compares this personal model with one that is trained on your data alone. The first comparison takes about as long as this peer has trained. Nothing leaves this computer.',
+    start: 'Compare',
+    activities: {
+      personal: 'Fine-tuning your personal model…',
+      baseline: 'Training the local-only baseline…',
+      alone: 'Fine-tuning the local-only baseline…',
+      evaluating: 'Evaluating the four models…',
+    },
+    models: {
+      base: 'Base model',
+      alone: 'Trained alone',
+      shared: 'Shared model',
+      personal: 'Personal model',
+    },
+    verdicts: {
+      paid: 'Joining paid off.',
+      'not-paid': 'Joining did not pay off on your own data.',
+      unclear: 'Your held-out data are too few to tell whether joining paid off.',
+    },
+    lower:
+      "Your personal model's loss is {gap} lower than that of the one trained alone (95 % confidence interval).",
+    higher:
+      "Your personal model's loss is {gap} higher than that of the one trained alone (95 % confidence interval).",
+    measured: 'After round {round}. Held-out samples: {count}.',
+    unprotected:
+      'Neither differential privacy nor secure aggregation protects your data in the personal model.',
+  },
   formats: {
     transformers: 'Hugging Face folder, for Transformers',
     gguf: 'GGUF file, for llama.cpp',

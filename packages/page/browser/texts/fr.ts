@@ -266,6 +266,35 @@ export const fr: Texts = {
     loading: 'Chargement du modèle…',
     empty: 'Pas de réponse.',
   },
+  comparison: {
+    title: 'Participer en valait-il la peine ?',
+    how: "Affine le modèle partagé sur vos données, puis compare ce modèle personnel à un modèle entraîné sur vos seules données. La première comparaison dure à peu près autant que l'entraînement de ce pair. Rien ne quitte cet ordinateur.",
+    start: 'Comparer',
+    activities: {
+      personal: 'Affinage de votre modèle personnel…',
+      baseline: 'Entraînement de la référence locale…',
+      alone: 'Affinage de la référence locale…',
+      evaluating: 'Évaluation des quatre modèles…',
+    },
+    models: {
+      base: 'Modèle de base',
+      alone: 'Entraîné seul',
+      shared: 'Modèle partagé',
+      personal: 'Modèle personnel',
+    },
+    verdicts: {
+      paid: 'Participer en valait la peine.',
+      'not-paid': "Participer n'a rien apporté sur vos propres données.",
+      unclear: 'Vos données de validation sont trop peu nombreuses pour conclure.',
+    },
+    lower:
+      'La perte de votre modèle personnel est inférieure de {gap} à celle du modèle entraîné seul (intervalle de confiance à 95 %).',
+    higher:
+      'La perte de votre modèle personnel est supérieure de {gap} à celle du modèle entraîné seul (intervalle de confiance à 95 %).',
+    measured: 'Après le tour {round}. Exemples de validation : {count}.',
+    unprotected:
+      "Ni la confidentialité différentielle ni l'agrégation sécurisée ne protègent vos données dans le modèle personnel.",
+  },
   formats: {
     transformers: 'Dossier Hugging Face, pour Transformers',
     gguf: 'Fichier GGUF, pour llama.cpp',

@@ -1,4 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
+import { ComparisonCard } from '../overview/comparison-card.tsx';
 import type { ViewProps } from '../view-props.ts';
 import { Chart } from './chart.tsx';
 import { Evaluations } from './evaluations.tsx';
@@ -120,6 +121,7 @@ export function LearningView(props: ViewProps): preact.JSX.Element {
         words={words}
       />
       <Measurements {...props} rows={rows} />
+      <ComparisonCard {...props} />
       <Evaluations {...props} />
       {picture.does.includes('sample') && picture.run.unit === 'tokens' && !picture.run.model.isChat && (
         <Sample {...props} />
