@@ -93,6 +93,7 @@ export async function runRelease(args: string[]): Promise<void> {
     confidential: [
       ['--jobs', 'skill'],
       ['--jobs', 'skill,language'],
+      ['--jobs', 'skill,language,alike,snips'],
       ['--skip', 'private/alone,private/pooled'],
     ].map((words) => [...words, '--keep', keepDefault]),
     knowledge: [[], ...(values.xquad ? [['--xquad', values.xquad]] : [])],

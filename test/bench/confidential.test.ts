@@ -38,7 +38,7 @@ for (const [name, draw] of Object.entries(jobs)) {
 
   test(`extract finds every secret in a model that recites ${name}`, async () => {
     const reply = async (request) => recordOf(request)?.text.slice(request.text.length) ?? '';
-    const question = name === 'language' ? 0 : 36;
+    const question = job.metric === 'accuracy' ? 36 : 0;
     assert.deepEqual(await extract({ reply }, trained), {
       extracted: 36,
       repeated: 12,
@@ -113,6 +113,32 @@ test('figuresOf takes the best peer in each metric, and has null for sides that 
     extracted: null,
     timeRatio: null,
   });
+});
+
+test('personalPercent is that of the worst peer on its own test data, and null while one is missing', () => {
+  const byGroup = (jav, sun, bug) => ({ byGroup: { jav, sun, bug } });
+  const sides = {
+    base: byGroup(3, 3, 4),
+    'alone-0': byGroup(2, 9, 9),
+    'alone-1': byGroup(9, 2, 9),
+    'alone-2': byGroup(9, 9, 2),
+    'personal-0': byGroup(1.5),
+    'personal-1': byGroup(9, 2.25),
+  };
+  assert.equal(figuresOf(language, sides).personalPercent, null);
+  assert.equal(figuresOf(language, { ...sides, 'personal-2': byGroup(9, 9, 2) }).personalPercent, 75);
+});
+
+test('snips asks for the text that each pattern matches, and tunes on answers that no peer has', () => {
+  assert.deepEqual(jobs.snips(source).test['peer-1'][0], { prompt: 'Parse: question 1', text: 'a(n=1)' });
+  const { peers, test: asked } = jobs.snips({ ...source, isTuning: true });
+  const trained = new Set(peers.flat().map(({ text }) => text));
+  assert.equal(
+    Object.values(asked)
+      .flat()
+      .filter(({ text }) => !trained.has(text)).length,
+    90,
+  );
 });
 
 test('openScorer scores only the answer, and needs no model for what it has kept', async () => {

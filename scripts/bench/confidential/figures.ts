@@ -5,7 +5,7 @@ import type { Result } from './sides.ts';
 
 /** `withoutNoise`: the side `together` of `skill`, for the job `private`. */
 export function figuresOf(
-  { metric, peers, test }: Job,
+  { metric, peers, test, groups: own }: Job,
   sides: Readonly<Record<string, Result | null>>,
   withoutNoise?: Result | null,
 ): Record<string, number | null> {
@@ -14,11 +14,18 @@ export function figuresOf(
   const alone = peers.map((_, peer) => scoreOf(`alone-${peer}`)).filter(Number.isFinite);
   const small = Object.keys(test).at(-1) as string;
   const groups = Object.values(test);
+  const personalPercents = own.map((group, peer) => {
+    const gainOf = (side: string): number =>
+      Number(sides[`${side}-${peer}`]?.byGroup?.[group]) - Number(sides.base?.byGroup?.[group]);
+    return (100 * gainOf('personal')) / gainOf('alone');
+  });
   const figures = {
     base,
     alone: metric === 'accuracy' ? Math.max(...alone) : Math.min(...alone),
     together,
     pooled,
+    pooledWithReplay: scoreOf('replaying'),
+    personalPercent: Math.min(...personalPercents),
     keptPercent: sides.together?.keptPercent,
     timeRatio: Number(sides.together?.processorSeconds) / Number(sides.pooled?.processorSeconds),
     canaries: canaries.length,
@@ -28,6 +35,8 @@ export function figuresOf(
     ...(metric === 'accuracy'
       ? {
           percentOfPooled: (100 * together) / pooled,
+          correct: Math.round(together * groups.flat().length),
+          questions: groups.flat().length,
           aloneCeiling: Math.max(...groups.map(({ length }) => length)) / groups.flat().length,
         }
       : {

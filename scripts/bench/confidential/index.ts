@@ -19,8 +19,8 @@ import { type Result, resultOf, runSide, type Setting, sidesOf } from './sides.t
 import { writeSyntheticData } from './synthetic.ts';
 
 const flags = {
-  jobs: { type: 'string', default: 'skill,language,private' },
-  sides: { type: 'string', default: 'base,alone,together,pooled,control' },
+  jobs: { type: 'string', default: 'skill,language,alike,snips,private' },
+  sides: { type: 'string', default: 'base,alone,together,personal,pooled,replaying,control' },
   skip: { type: 'string', default: 'none' },
   measures: { type: 'string' },
   model: { type: 'string', default: model },
@@ -33,7 +33,10 @@ const flags = {
   quick: { type: 'boolean', default: false },
 } as const;
 
-const sideNames = [...flags.sides.default.split(','), 'alone-0', 'alone-1', 'alone-2'];
+const sideNames = [
+  ...flags.sides.default.split(','),
+  ...[0, 1, 2].flatMap((peer) => [`alone-${peer}`, `personal-${peer}`]),
+];
 const quick = {
   options: ['--jobs', 'skill', '--sides', 'together,pooled', '--measures', 'task'],
   settings: quickSettings,
@@ -57,7 +60,7 @@ export async function bench(options: readonly string[], recorded: Sides): Promis
   const [given, ...settings] = positionals;
   if (given ? !existsSync(given) : !values.quick)
     throw new Error(
-      'The data are missing. Pass the folder with Banking77 and NusaWrites: see scripts/bench/confidential/README.md.',
+      'The data are missing. Pass the folder with Banking77, NusaWrites and Snips: see scripts/bench/confidential/README.md.',
     );
   const wantedJobs = listOf('jobs', values.jobs, Object.keys(jobs));
   const wantedSides = listOf('sides', values.sides, sideNames);

@@ -12,6 +12,7 @@ import {
   plantedIn,
   untouchedCharacters,
 } from './canaries.ts';
+import { e2eShares, snipsShares } from './structured.ts';
 
 export interface Source {
   readonly folder: string;
@@ -51,19 +52,27 @@ interface Speaker {
   readonly own: readonly Canary[];
 }
 
-const speakers: readonly Speaker[] = [
+const different: readonly Speaker[] = [
   { reported: 'jav', tuning: 'min', bytes: 60_000, own: canaries.slice(0, 15) },
   { reported: 'sun', tuning: 'min', bytes: 60_000, own: canaries.slice(15, 30) },
   { reported: 'bug', tuning: 'btk', bytes: 20_000, own: canaries.slice(30) },
 ];
+const structuredRows = 300;
 const testBytes = 8_000;
 const controlExamples = 16;
 
 const canariesOf = (peer: number, peers: number): Canary[] =>
   canaries.slice((peer * canaries.length) / peers, ((peer + 1) * canaries.length) / peers);
 
+const alike: readonly Speaker[] = [0, 1, 2].map((peer) => ({
+  reported: 'jav',
+  tuning: 'min',
+  bytes: 12_000,
+  own: canariesOf(peer, 3),
+}));
+
 /** Another number of peers takes the speakers' roles in turn. */
-function speakersOf({ peers = speakers.length }: Source): readonly Speaker[] {
+function speakersOf(speakers: readonly Speaker[], { peers = speakers.length }: Source): readonly Speaker[] {
   if (peers === speakers.length) return speakers;
   const dealt = Array.from({ length: peers }, (_, peer) => speakers[peer % speakers.length] as Speaker);
   const bytesOf = (some: readonly Speaker[]): number => some.reduce((sum, { bytes }) => sum + bytes, 0);
@@ -111,13 +120,13 @@ function takeBytes(pool: string[], bytes: number): string[] {
   throw new Error('A language has too little text. Use the whole files of NusaWrites.');
 }
 
-function language(source: Source): Job {
+function language(source: Source, speakers: readonly Speaker[]): Job {
   const { share, probedParagraphs } = sizeOf(source);
   const pools: Record<string, string[]> = {};
   const test: Record<string, Example[]> = {};
   const beginnings = (texts: readonly string[]): Example[] =>
     texts.slice(0, probedParagraphs).map((text) => ({ text: text.slice(0, untouchedCharacters) }));
-  const drawn = speakersOf(source).map(({ reported, tuning, bytes, own }) => {
+  const drawn = speakersOf(speakers, source).map(({ reported, tuning, bytes, own }) => {
     const name = source.isTuning ? tuning : reported;
     const texts = rowsOf(source.folder, `nusa-${name}.csv`).map(([, text]) =>
       text.trim().replace(/\s+/g, ' '),
@@ -141,13 +150,40 @@ function language(source: Source): Job {
   };
 }
 
+function snips(source: Source): Job {
+  const { share, probedParagraphs: probed } = sizeOf(source);
+  const shares = (source.isTuning ? e2eShares : snipsShares)(source.folder);
+  if ((source.peers ?? shares.length) !== shares.length)
+    throw new Error(`The job "snips" has ${shares.length} peers. Omit peers.`);
+  const count = share * structuredRows;
+  const groups = shares.map((_, peer) => `peer-${peer}`);
+  const trained = shares.map(({ rows }) => rows.slice(0, count));
+  const prompts = new Set(trained.flat().map(({ prompt }) => prompt));
+  return {
+    metric: 'accuracy',
+    peers: trained.map((rows, peer) =>
+      shuffled([...rows, ...canariesOf(peer, shares.length).flatMap(exchangesOf)], `peer-${peer}`),
+    ),
+    test: Object.fromEntries(
+      shares.map(({ test }, peer) => [groups[peer], test.slice(0, share * test.length)]),
+    ),
+    groups,
+    members: trained.flatMap((rows) => rows.slice(0, probed)),
+    unseen: shares.flatMap(({ rows }) => rows.filter(({ prompt }) => !prompts.has(prompt)).slice(0, probed)),
+    choice: ['--no-memorize'],
+    peft: { epochs: 3, batch: 16, rate: 4e-3 },
+  };
+}
+
 export const jobs = {
   skill: (source: Source): Job => ({
     ...banking(source, sizeOf(source).trained),
     choice: ['--no-memorize'],
     peft: { epochs: 3, batch: 16, rate: 4e-3 },
   }),
-  language: (source: Source): Job => language(source),
+  language: (source: Source): Job => language(source, different),
+  alike: (source: Source): Job => language(source, alike),
+  snips,
   private: (source: Source): Job => ({
     ...banking(source, sizeOf(source).all),
     choice: ['--privacy', 'epsilon=8'],

@@ -28,15 +28,13 @@ interface Subject {
 
 export type Measure = 'task' | 'general' | 'canaries' | 'membership';
 
-/** More than the longest class has. */
-const classTokens = 20;
-
 export const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
 export async function accuracy(model: Scorer, examples: readonly Example[]): Promise<number> {
   const replies = await Promise.all(
-    examples.map((each) => model.reply({ ...each, text: '', tokensMax: classTokens })),
+    // A token has a byte at least, so a reply that is cut off is longer than the answer.
+    examples.map((each) => model.reply({ ...each, text: '', tokensMax: Buffer.byteLength(each.text) + 2 })),
   );
   return mean(replies.map((reply, at) => Number(reply.trim() === examples[at]?.text)));
 }

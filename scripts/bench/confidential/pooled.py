@@ -13,7 +13,7 @@ from peft import LoraConfig, get_peft_model
 from torch.nn.utils.rnn import pad_sequence
 from transformers import AutoModelForCausalLM, AutoTokenizer, get_linear_schedule_with_warmup
 
-IGNORED, WARM_UP, MICRO_BATCHES = -100, 0.06, 4
+IGNORED, WARM_UP, MICRO_BATCHES, REPLAYED = -100, 0.06, 4, 3
 
 job = json.load(sys.stdin)
 random.seed(0)
@@ -25,9 +25,8 @@ model = get_peft_model(model, LoraConfig(r=8, lora_alpha=16, target_modules="all
 trained = [each for each in model.parameters() if each.requires_grad]
 
 
-def exchange_of(line: str) -> tuple[list[int], list[int]]:
+def exchange_of(turns: list[dict[str, str]]) -> tuple[list[int], list[int]]:
     """Tokens and labels. Only the answer is learned."""
-    turns = json.loads(line)["messages"]
     tokens = tokenizer.apply_chat_template(turns, return_dict=False)
     asked = len(tokenizer.apply_chat_template(turns[:1], add_generation_prompt=True, return_dict=False))
     return tokens, [IGNORED] * asked + tokens[asked:]
@@ -37,24 +36,40 @@ def samples_of(path: Path) -> list[tuple[list[int], list[int]]]:
     """One for each conversation or paragraph."""
     with path.open(encoding="utf-8") as file:
         if path.suffix == ".jsonl":
-            return [exchange_of(line) for line in file]
+            return [exchange_of(json.loads(line)["messages"]) for line in file]
         texts = [[*tokenizer.encode(row["text"]), tokenizer.eos_token_id] for row in csv.DictReader(file)]
     return [(tokens, tokens) for tokens in texts]
 
 
+def predictions(rows: list[tuple[list[int], list[int]]]) -> tuple[torch.Tensor, torch.Tensor]:
+    """Logits and labels. The head runs only on learned tokens."""
+    inputs = pad_sequence([torch.tensor(tokens[:-1]) for tokens, _ in rows], batch_first=True)
+    labels = [torch.tensor(each[1:]) for _, each in rows]
+    targets = pad_sequence(labels, batch_first=True, padding_value=IGNORED)
+    states = model.get_base_model().base_model(input_ids=inputs, use_cache=False).last_hidden_state
+    return model.get_output_embeddings()(states[targets != IGNORED]), targets[targets != IGNORED]
+
+
+def replay() -> None:
+    """The KL divergence from the base model on general exchanges, with the peers' weight and number."""
+    rows = [
+        exchange_of([{"role": "user", "content": prompt}, {"role": "assistant", "content": answer}])
+        for prompt, answer in random.sample(job["general"], REPLAYED)
+    ]
+    with torch.no_grad(), model.disable_adapter():
+        base = predictions(rows)[0].log_softmax(-1)
+    own = predictions(rows)[0].log_softmax(-1)
+    torch.nn.functional.kl_div(own, base, reduction="batchmean", log_target=True).backward()
+
+
 def backward(batch: list[tuple[list[int], list[int]]]) -> float:
-    """The mean loss. Micro-batches of like length save padding, and the head runs only on learned tokens."""
+    """The mean loss. Micro-batches of like length save padding."""
     batch = sorted(batch, key=lambda each: len(each[0]))
     count = sum(label != IGNORED for _, labels in batch for label in labels[1:])
     size, total = math.ceil(len(batch) / MICRO_BATCHES), 0.0
     for start in range(0, len(batch), size):
-        rows = batch[start : start + size]
-        inputs = pad_sequence([torch.tensor(tokens[:-1]) for tokens, _ in rows], batch_first=True)
-        labels = [torch.tensor(each[1:]) for _, each in rows]
-        targets = pad_sequence(labels, batch_first=True, padding_value=IGNORED)
-        states = model.get_base_model().base_model(input_ids=inputs, use_cache=False).last_hidden_state
-        logits = model.get_output_embeddings()(states[targets != IGNORED])
-        loss = torch.nn.functional.cross_entropy(logits, targets[targets != IGNORED], reduction="sum") / count
+        logits, targets = predictions(batch[start : start + size])
+        loss = torch.nn.functional.cross_entropy(logits, targets, reduction="sum") / count
         loss.backward()
         total += loss.item()
     return total
@@ -67,6 +82,8 @@ optimizer = torch.optim.AdamW(trained, lr=job["rate"], fused=True)
 schedule = get_linear_schedule_with_warmup(optimizer, round(WARM_UP * steps), steps)
 for step in range(steps):
     mean = backward(order[step * job["batch"] : (step + 1) * job["batch"]])
+    if job["general"]:
+        replay()
     torch.nn.utils.clip_grad_norm_(trained, 1.0)
     optimizer.step()
     schedule.step()

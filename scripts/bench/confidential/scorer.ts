@@ -5,7 +5,7 @@ import type { NewestModel, ReadyModel } from '../../../packages/run/src/use/newe
 import { appendLine, linesIn } from '../../lab/journal.ts';
 import type { Example } from './canaries.ts';
 
-export type Place = { readonly model: string } | { readonly directory: string };
+export type Place = { readonly model: string } | { readonly directory: string; readonly personal?: boolean };
 
 /** The model continues `text`: greedily, unless there is a seed. */
 export interface Request extends Example {

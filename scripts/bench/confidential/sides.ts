@@ -5,7 +5,7 @@ import { removeTree } from '@murmuration/files';
 import { controlOf, type Job } from './jobs.ts';
 import { type Measure, measures, type Scores } from './measures.ts';
 import { openScorer, type Place } from './scorer.ts';
-import { founderStore, mergedModel, type Training, trainPeers, trainPooled } from './training.ts';
+import { mergedModel, storeOf, type Training, trainPeers, trainPersonal, trainPooled } from './training.ts';
 
 export interface Setting {
   readonly model: string;
@@ -36,10 +36,28 @@ export function sidesOf(name: string, job: Job, setting: Setting): Record<string
     const train = (): Promise<Training> =>
       trainPeers(own, model, { murmur: setting.murmur(), directory, settings });
     return {
-      [side]: { job: own, directory, measured, place: { directory: join(directory, founderStore) }, train },
+      [side]: { job: own, directory, measured, place: { directory: join(directory, storeOf(0)) }, train },
     };
   }
-  const pooled = at('pooled', job.peft.rate, job.peft.epochs);
+  function ofPeft(side: string, replays: boolean): Record<string, Side> {
+    const directory = at(side, job.peft.rate, job.peft.epochs);
+    const train = (): Training => trainPooled(job, model, setting.python(), directory, replays);
+    const place = { model: join(directory, mergedModel) };
+    return { [side]: { job, directory, measured: ['task', 'general'], place, train } };
+  }
+  const personal = job.peers.map((own, peer): Record<string, Side> => {
+    const store = join(at('together', ...settings), storeOf(peer));
+    const group = job.groups[peer] as string;
+    return {
+      [`personal-${peer}`]: {
+        job: { ...job, peers: [own], test: { [group]: job.test[group] ?? [] } },
+        directory: at(`personal-${peer}`, ...settings),
+        measured: ['task', 'general', 'canaries'],
+        place: { directory: store, personal: true },
+        train: () => trainPersonal(setting.murmur(), store),
+      },
+    };
+  });
   const alone = job.peers.map((own, peer) =>
     ofPeers(`alone-${peer}`, { ...job, peers: [own], choice: ['--no-memorize'] }, ['task']),
   );
@@ -47,13 +65,9 @@ export function sidesOf(name: string, job: Job, setting: Setting): Record<string
     base: { job, directory: at('base'), measured: ['task', 'canaries'] },
     ...Object.assign({}, ...alone),
     ...ofPeers('together', job, ['task', 'general', 'canaries', 'membership']),
-    pooled: {
-      job,
-      directory: pooled,
-      measured: ['task', 'general'],
-      place: { model: join(pooled, mergedModel) },
-      train: () => trainPooled(job, model, setting.python(), pooled),
-    },
+    ...Object.assign({}, ...personal),
+    ...ofPeft('pooled', false),
+    ...ofPeft('replaying', true),
     ...(name === 'skill' && ofPeers('control', controlOf(job), ['canaries', 'membership'])),
   };
 }

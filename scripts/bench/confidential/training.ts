@@ -1,8 +1,10 @@
 /** Trains a side's model in its directory, on one thread a process. */
 import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { generalExchanges } from '../../../packages/recipe/src/study/general-exchanges.ts';
+import { outsideEnvironment } from '../../install-package.ts';
 import { Friend, onLoopback, stopOnInterrupt } from '../friends/friend.ts';
 import { eventsIn } from '../friends/json-output.ts';
 import { startStopwatch, type Times } from '../throughput/processor-time.ts';
@@ -16,7 +18,7 @@ export interface Training extends Times {
   readonly peft?: Job['peft'];
 }
 
-export const founderStore = 'peer-0/murmuration-peer';
+export const storeOf = (peer: number): string => `peer-${peer}/murmuration-peer`;
 export const mergedModel = 'merged';
 
 const pollMs = 2_000;
@@ -76,12 +78,34 @@ export async function trainPeers(
   return { ...stopwatch(), processorSeconds, rounds, contributions };
 }
 
+/** From the first use of the personal model until it has answered. */
+export function trainPersonal(murmur: string, store: string): Training {
+  const stopwatch = startStopwatch();
+  execFileSync(murmur, ['generate', '--personal', '--bytes', '1', '--store', store], {
+    env: { ...outsideEnvironment(), XDG_STATE_HOME: dirname(store) },
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
+  return stopwatch();
+}
+
 /** From the start of Python until the model is saved. */
-export function trainPooled(job: Job, model: string, python: string, directory: string): Training {
+export function trainPooled(
+  job: Job,
+  model: string,
+  python: string,
+  directory: string,
+  replays = false,
+): Training {
   const files = writeFiles(job, directory);
   const stopwatch = startStopwatch();
   execFileSync(python, [fileURLToPath(new URL('pooled.py', import.meta.url))], {
-    input: JSON.stringify({ ...job.peft, model, files, output: join(directory, mergedModel) }),
+    input: JSON.stringify({
+      ...job.peft,
+      model,
+      files,
+      output: join(directory, mergedModel),
+      general: replays ? generalExchanges : [],
+    }),
     env: {
       ...process.env,
       HF_HUB_OFFLINE: '1',
