@@ -26,7 +26,7 @@ export const usage = `usage: npm run lab -- JOB PATH… [OPTION…]
 jobs: ${Object.keys(jobs).join(', ')}
 
   --set KEY=A,B             an arm for each value; several --set multiply
-  --arm 'NAME: KEY=A KEY=B' one more arm; also --arm alone, --arm pooled
+  --arm 'NAME: KEY=A KEY=B' one more arm; also --arm alone, pooled or personal
   --with 'KEY=VALUE …'      applies to the baseline and to all arms
   --seeds N                 seeds 1 to N (default: ${options.seeds.default})
   --model NAME              a folder, or a model on the Hugging Face Hub

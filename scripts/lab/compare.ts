@@ -1,4 +1,5 @@
 /** Differences between an arm and the baseline, paired by seed. */
+import { studentQuantile } from '../../packages/run/src/personal/paired-difference.ts';
 import { mean } from '../bench/confidential/measures.ts';
 import type { Outcome } from './trial.ts';
 
@@ -18,16 +19,10 @@ export interface Comparison {
   readonly isIdentical: boolean;
 }
 
-const studentQuantiles = [12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365];
-
-/** The 97.5 % quantile of Student's t. Beyond the table, Fisher's expansion (Abramowitz and Stegun 26.7.5). */
-const quantileOf = (degrees: number): number =>
-  studentQuantiles[degrees - 1] ?? 1.96 + 2.372 / degrees + 2.823 / degrees ** 2 + 2.556 / degrees ** 3;
-
 export function estimateOf(values: readonly number[]): Estimate {
   const [count, center] = [values.length, mean(values)];
   const error = Math.sqrt(mean(values.map((value) => (value - center) ** 2)) / (count - 1));
-  return { mean: center, margin: count > 1 ? quantileOf(count - 1) * error : null, count };
+  return { mean: center, margin: count > 1 ? studentQuantile(count - 1) * error : null, count };
 }
 
 export function compare(

@@ -64,6 +64,8 @@ const files: MakeJob = ({ paths, test = [], model, peers = paths.length }) => {
 export const jobs: Readonly<Record<string, MakeJob>> = {
   skill: jobOfRecords(confidential.skill, { memorize: false }),
   language: jobOfRecords(confidential.language, { memorize: false }),
+  alike: jobOfRecords(confidential.alike, { memorize: false }),
+  snips: jobOfRecords(confidential.snips, { memorize: false }),
   private: jobOfRecords(confidential.private, { privacy: parseGuarantee('epsilon=8') }),
   'screen-skill': screening(
     jobOfRecords((source) => smallSkill(confidential.skill(source)), {

@@ -49,8 +49,10 @@ export interface Team {
   onRound?(round: number): void;
 }
 
+export type Trainee = Pick<LabPeer, 'index' | 'own'>;
+
 export interface Trained {
-  readonly peers: readonly [LabPeer, ...LabPeer[]];
+  readonly peers: readonly [Trainee, ...Trainee[]];
   /** θ after the last round. */
   readonly parameters: Float32Array;
   readonly stateRoot: string;
@@ -89,7 +91,10 @@ export async function checkTeam(team: Team, warn: (warning: string) => void): Pr
   await (await planOf({ ...team, request: { ...team.request, onProgress } })).preview();
 }
 
-async function openPeers(team: Team, tell: (trouble: TrainingTrouble) => void): Promise<Trained['peers']> {
+async function openPeers(
+  team: Team,
+  tell: (trouble: TrainingTrouble) => void,
+): Promise<[LabPeer, ...LabPeer[]]> {
   const { members, request, seed, adapt } = team;
   const { run: planned, classMap } = await (await planOf(team)).create();
   const run: RunConfig = {

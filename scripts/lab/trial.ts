@@ -4,15 +4,16 @@ import type { TrainRequest } from '@murmuration/run';
 import { mean } from '../bench/confidential/measures.ts';
 import type { Folders, Job } from './job.ts';
 import { type Figures, type MeasureName, measures } from './measures.ts';
+import { personalModelOf } from './personal.ts';
 import { scorersOf } from './scorers.ts';
 import { type Member, merged, type Team, type Trained, trainTeam } from './team.ts';
 
-export const sides = ['together', 'alone', 'pooled'] as const;
+export const sides = ['together', 'personal', 'alone', 'pooled'] as const;
 
 export interface Trial {
   readonly seed: number;
   readonly measures: readonly MeasureName[];
-  /** One run of all peers, which is the default; a run for each; or one peer with all data. */
+  /** One run of all peers, which is the default; the same with each peer's personal model; a run for each; or one peer with all data. */
   readonly side?: (typeof sides)[number];
   readonly request?: Partial<TrainRequest>;
   /** By the number of the peer. */
@@ -27,7 +28,7 @@ export interface Outcome {
   readonly events: readonly string[];
 }
 
-/** Over the runs of the side `alone`. Other figures are averaged. */
+/** Over the models of the sides `alone` and `personal`. Other figures are averaged. */
 const summed = new Set(['canaries', 'extracted', 'trainingSeconds', 'scoringSeconds']);
 
 function processorSeconds(): number {
@@ -43,6 +44,7 @@ export function teamsOf(job: Job, trial: Trial, scratch: string): Team[] {
     throw new Error(`There is no peer ${stray}. Name one from 0 to ${all.length - 1}, or set peers=N.`);
   const runs = {
     together: [all],
+    personal: [all],
     alone: all.map((member) => [member]),
     pooled: [[{ index: 0, data: job.data.flat() }]],
   }[side];
@@ -94,18 +96,23 @@ export async function runTrial(
 ): Promise<Outcome> {
   const runs: (Pick<Trained, 'stateRoot' | 'events'> & { readonly figures: Figures })[] = [];
   for (const team of teamsOf(job, trial, scratch)) {
-    const began = processorSeconds();
-    const trained = await trainTeam({ ...team, onRound });
-    const ended = processorSeconds();
-    const { rounds, bytes, peers, stateRoot, events } = trained;
-    const figures = {
-      ...(await scoresOf(job, trial, trained, { scratch: team.request.directory, cache })),
-      rounds,
-      sentMB: bytes / peers.length / 1e6,
-      trainingSeconds: ended - began,
-      scoringSeconds: processorSeconds() - ended,
-    };
-    runs.push({ figures, stateRoot, events });
+    let began = processorSeconds();
+    const shared = await trainTeam({ ...team, onRound });
+    const { rounds, bytes, peers, stateRoot, events } = shared;
+    for (const peer of trial.side === 'personal' ? peers : [undefined]) {
+      const trained = peer ? await personalModelOf(shared, peer, job) : shared;
+      const ended = processorSeconds();
+      const own = peer ? trained.peers[0].own.init : team.request;
+      const figures = {
+        ...(await scoresOf(job, trial, trained, { scratch: own.directory, cache })),
+        rounds,
+        sentMB: bytes / peers.length / 1e6,
+        trainingSeconds: ended - began,
+        scoringSeconds: processorSeconds() - ended,
+      };
+      runs.push({ figures, stateRoot, events });
+      began = processorSeconds();
+    }
   }
   return {
     figures: combined(runs.map(({ figures }) => figures)),
