@@ -44,6 +44,7 @@ function Reply({
 export function Chat({ heard, words, chat }: ViewProps): preact.JSX.Element {
   const { texts } = words;
   const { isChat } = heard.picture.run.model;
+  const { status } = heard.picture;
   const { turns, isBusy } = chat;
   const [message, type] = useState('');
   const log = useRef<HTMLDivElement>(null);
@@ -65,8 +66,8 @@ export function Chat({ heard, words, chat }: ViewProps): preact.JSX.Element {
     <article class="chat">
       <div class="title">
         <h2>{isChat ? texts.chat.title : texts.chat.completionTitle}</h2>
-        {heard.picture.status?.heldOut && !isBusy && (
-          <button type="button" aria-pressed={chat.isPersonal} onClick={chat.switchModel}>
+        {status?.heldOut && !isBusy && (
+          <button type="button" class="switch" aria-pressed={chat.isPersonal} onClick={chat.switchModel}>
             {texts.comparison.models.personal}
           </button>
         )}
@@ -83,6 +84,9 @@ export function Chat({ heard, words, chat }: ViewProps): preact.JSX.Element {
           </button>
         )}
       </div>
+      {chat.isPersonal && (status?.privacy || status?.secure) && (
+        <p class="quiet">{texts.comparison.unprotected}</p>
+      )}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the conversation */}
       <div class="turns" role="log" aria-label={texts.chat.title} ref={log} tabIndex={0}>
         {turns.length === 0 && <p class="quiet">{isChat ? texts.chat.how : texts.chat.completionHow}</p>}
