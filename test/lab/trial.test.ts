@@ -66,6 +66,18 @@ test('a private guest stops when its budget is spent, and the founder continues'
   assert.deepEqual([rounds, peers[1].own.engine.trainingState().counters.step], [4, 2]);
 });
 
+test("personal improves each peer's score after the same run, unless it has no epochs", async (t) => {
+  const job = await birds(t);
+  const words = 'memorize=false replay.weight=0 roundsMax=2';
+  const [shared, personal] = [await run(t, job, words), await run(t, job, `${words} side=personal`)];
+  const untrained = await run(t, job, `${words} side=personal personal.epochsMax=0`);
+  assert.deepEqual([...new Set(personal.stateRoots)], shared.stateRoots);
+  for (const score of ['score.0', 'score.1']) {
+    assert.ok(personal.figures[score] < shared.figures[score]);
+    assert.equal(untrained.figures[score], shared.figures[score]);
+  }
+});
+
 test('alone and pooled score every peer, on the same test data as together', async (t) => {
   const job = await birds(t);
   const words = 'memorize=false replay.weight=0 roundsMax=1 optimizer.learningRate=1e-12';

@@ -71,7 +71,10 @@ export async function fineTune(
     (await engine.evaluateRecitation({ parameters: 'local', isBrief: true }))?.isReciting;
 
   const losses: number[] = [];
-  for (const start of starts) losses.push(await load(engine, start).then(() => lossOf('common')));
+  for (const start of starts) {
+    await load(engine, start);
+    losses.push(await lossOf('common'));
+  }
   const loss = Math.min(...losses);
   await load(engine, starts[Math.max(0, losses.indexOf(loss))] as LocalModel);
   let best = { loss, steps: 0, tensors: await engine.saveParameters(path, 'common') };
