@@ -12,10 +12,13 @@ export const adapterGains = { skill: 4, language: 1 } as const;
 /** Tokens of a sample. Above 256, full rows bypass sequence packing, and so the cache. */
 export const context = 128;
 
-/** Samples of a step: about 250 tokens, or one pass. */
-export const batches = { skill: 8, language: 2 } as const;
+/**
+ * Samples of a step, which fit one pass. With two windows of text a run has half of the whole job's rounds, and then
+ * overrates a long run against a high learning rate.
+ */
+export const batches = { skill: 8, language: 1 } as const;
 
-/** With these, three epochs take 30 to 45 rounds. */
+/** With these, three epochs take 40 to 70 rounds. */
 export const classShare: number = 24 / 38;
 export const examplesPerClass = 14;
 export const paragraphShare = 0.5;
