@@ -8,6 +8,11 @@ export const helpFormat: HelpConfiguration = {
   minWidthToWrap: 20,
   /** Without arguments, so that each summary fits on its line. */
   subcommandTerm: (command: Command): string => command.name(),
+  /** The overview must fit a screen, so its one sentence follows the usage without a gap. */
+  formatHelp(command: Command, helper: Help): string {
+    const text = standard.formatHelp.call(helper, command, helper);
+    return command.parent ? text : text.replace('\n\n', '\n');
+  },
   /** A switch is off unless given, and one pair of parentheses holds default, choices and variable. */
   optionDescription: (option: Option): string =>
     standard
