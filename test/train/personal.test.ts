@@ -1,6 +1,6 @@
 /** The personal model, and the comparison that shows whether joining paid off. */
 import assert from 'node:assert/strict';
-import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseGuarantee } from '@murmuration/privacy';
 import {
@@ -11,6 +11,7 @@ import {
   exportModel,
   join,
   openChat,
+  predict,
   readSent,
   removeFolder,
   restore,
@@ -67,6 +68,12 @@ test(
     assertClose(losses.base, (await measured({ round: 0 })).bitsPerByte * Math.LN2);
     assert.ok(samples > 1 && gain < 0, 'such a peer only harms');
 
+    writeChats('test.jsonl', 'swan crane robin', 12);
+    const theirs = await compareModels({ directory, data: ['test.jsonl'] });
+    assert.equal(theirs.samples, 12);
+    assertClose(theirs.losses.shared, (await measured({}, 'test.jsonl')).bitsPerByte * Math.LN2);
+    assert.ok(theirs.losses.shared < theirs.losses.personal, "it forgets the friend's answers");
+
     const saved = await saveModel({ ...personal, path: 'out', kind: 'transformers' });
     assert.deepEqual([saved.personal, saved.stateRoot], [true, null]);
     const card = readFileSync('out/README.md', 'utf8');
@@ -96,6 +103,9 @@ test(
   scenario(async () => {
     await writeTexts();
     await finish({ ...chats, rounds: 3 });
+    writeChats('few.jsonl', 'owl', 2);
+    await assert.rejects(compareModels({ directory, data: ['few.jsonl'] }), /too few to tell.*has 2/);
+    assert.equal(existsSync('peer/alone'), false);
     assert.deepEqual([await trains(), await trains()], [true, false]);
     const first = stored();
     writeFileSync('peer/personal/model', 'damaged');
@@ -110,6 +120,8 @@ test(
     assert.equal(existsSync('peer/personal/engine'), false);
     assert.equal(await trains(), true);
     assert.notEqual(stored(), first);
+    renameSync('chats.jsonl', 'moved.jsonl');
+    await assert.rejects(trains(), /chats\.jsonl.*murmur start --data/);
   }),
 );
 
@@ -186,6 +198,11 @@ for (const [name, kind] of Object.entries(kinds))
         const { losses } = await compareModels({ directory });
         assert.ok(losses.personal < losses.shared, JSON.stringify(losses));
         assertClose(losses.alone, losses.personal, 0.05);
+        if (name !== 'table') return;
+        const predicted = [];
+        for (const choice of [{ directory }, personal])
+          await predict({ ...choice, data: ['test'] }, (rows) => predicted.push(rows[0]));
+        assert.notDeepEqual(predicted[0], predicted.at(-1));
       }
       if (kind.data !== images) return scenario(check)(t);
       // Virtual time does not wait for the image decoder.

@@ -122,8 +122,8 @@ test('a peer trains with every ingredient off, and keeps its overrides until the
   const first = await eventsWith(set);
   assert.equal(first.documents[0].fineTuning.replay, 0);
   assert.equal(first.certified.length, 2);
-  assert.equal(first['recipe-warning'].length, 5);
-  assert.equal((await eventsWith({ 'loss.deduplicate': 'default' }))['recipe-warning'].length, 4);
+  assert.equal(first['recipe-warning'].length, 6);
+  assert.equal((await eventsWith({ 'loss.deduplicate': 'default' }))['recipe-warning'].length, 5);
   await backUp({ directory: 'peer', file: 'key.murmur', keyOnly: true });
   await restore({ directory: 'restored', file: 'key.murmur' });
   assert.equal(savedIn('restored').set['tags.share'], 0);

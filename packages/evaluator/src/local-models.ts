@@ -10,6 +10,9 @@ export interface SampleLoss {
 export interface LocalModels {
   /** Writes a raw file that `install` reads, and returns its hash. */
   saveParameters(path: string, parameters: 'common' | 'local'): Promise<Cid>;
-  /** On the validation split, always in the same order. A graph with a fixed batch has an entry for each batch. */
-  evaluateSamples(parameters: 'common' | 'initial', bytesMax: number): Promise<readonly SampleLoss[]>;
+  /** Of `data`, split as by `evaluate`, always in the same order. A graph with a fixed batch has an entry for each batch. */
+  evaluateSamples(
+    parameters: 'common' | 'initial',
+    samples: { readonly data?: readonly string[]; readonly bytesMax: number },
+  ): Promise<readonly SampleLoss[]>;
 }

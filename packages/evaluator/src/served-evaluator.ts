@@ -152,9 +152,9 @@ export function serveEvaluator(
         return { ...evaluation, ...(kept !== undefined && { kept }) };
       });
     },
-    async evaluateSamples(parameters, bytesMax) {
+    async evaluateSamples(parameters, { bytesMax, ...text }) {
       const losses: SampleLoss[] = [];
-      const request = { ...requestOf({ part: 'held-out' }), bytesMax };
+      const request = { ...requestOf(text), bytesMax };
       await using(parameters, (held) =>
         inference.evaluate(held, { ...request, onLoss: (loss) => losses.push(loss) }),
       );

@@ -133,6 +133,7 @@ export type { LearningCurves, RunPicture, RunWatch, WatchedPeer } from './monito
 // Personal: the shared model after local fine-tuning, and whether joining paid off.
 
 export {
+  type CompareOptions,
   compareModels,
   type ModelComparison,
   type PersonalModel,

@@ -2,7 +2,7 @@ import { compareModels, type ModelComparison } from '@murmuration/run';
 import type { Command } from 'commander';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { counted } from '../words/format.ts';
-import { wholeNumber, withJson, withStore } from './options.ts';
+import { collect, wholeNumber, withJson, withStore } from './options.ts';
 import { type PersonalChoice, withProgress } from './personal-option.ts';
 
 const barWidth = 40;
@@ -17,7 +17,7 @@ const names = {
 const shown = ({ unit }: ModelComparison, loss: number): string =>
   (unit === 'tokens' ? loss / Math.LN2 : loss).toFixed(3);
 
-export function comparisonChart(comparison: ModelComparison): readonly string[] {
+function comparisonChart(comparison: ModelComparison): readonly string[] {
   const { losses } = comparison;
   const highest = Math.max(...Object.values(losses));
   return Object.entries(names).map(([key, name]) => {
@@ -27,9 +27,9 @@ export function comparisonChart(comparison: ModelComparison): readonly string[] 
   });
 }
 
-export function verdictInWords(comparison: ModelComparison): string {
+function verdictInWords(comparison: ModelComparison): string {
   const { verdict, gain, margin } = comparison;
-  const gap = `${shown(comparison, Math.abs(gain))}${margin === null ? '' : ` ± ${shown(comparison, margin)}`}`;
+  const gap = `${shown(comparison, Math.abs(gain))} ± ${shown(comparison, margin)}`;
   const difference =
     gain === 0
       ? 'Your personal model has the same loss as the one trained alone.'
@@ -42,8 +42,10 @@ export function verdictInWords(comparison: ModelComparison): string {
   return `${verdicts[verdict]} ${difference}`;
 }
 
-async function compare(options: PersonalChoice & { readonly json: boolean }): Promise<void> {
-  const comparison = await withProgress(options, compareModels);
+async function compare(
+  options: PersonalChoice & { readonly json: boolean; readonly data?: string[] },
+): Promise<void> {
+  const comparison = await withProgress(options, (usual) => compareModels({ ...usual, data: options.data }));
   if (options.json) return console.log(JSON.stringify(comparison));
   const { unit, samples, round, caveat } = comparison;
   const metric = unit === 'tokens' ? 'Bits per byte' : 'Loss';
@@ -53,7 +55,8 @@ async function compare(options: PersonalChoice & { readonly json: boolean }): Pr
   );
   console.log(`\n${comparisonChart(comparison).join('\n')}\n`);
   sayWrapped(verdictInWords(comparison), 0);
-  sayWrapped('To use the personal model, pass --personal to chat, serve, eval or export.', 0);
+  const commands = unit === 'tokens' ? 'chat, serve' : 'predict';
+  sayWrapped(`To use the personal model, pass --personal to ${commands}, eval or export.`, 0);
   if (caveat) sayWrapped(caveat, 0);
 }
 
@@ -63,6 +66,11 @@ export function addCompare(program: Command): void {
       'Show whether joining paid off: compare the base model, a model trained on your data alone, the shared ' +
         'model and your personal model on your validation split.',
     )
+    .option(
+      '-d, --data <path>',
+      'test data that no peer has trained on, instead of the validation split; repeatable',
+      collect,
+    )
     .option('--threads <count>', 'CPU threads (default: half of the cores)', wholeNumber(1, 256))
     .addHelpText(
       'after',
@@ -70,8 +78,8 @@ export function addCompare(program: Command): void {
 Example:
   murmur compare --store my-run
 
-The first call takes about as long as this peer has trained. Ctrl-C stops it,
-and the next call resumes. A difference has its 95 % confidence interval.
+The first call takes somewhat longer than this peer has trained. Ctrl-C stops
+it, and the next call resumes. A difference has its 95 % confidence interval.
 Nothing leaves this machine.`,
     )
     .action(compare);

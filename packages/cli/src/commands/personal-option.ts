@@ -43,7 +43,12 @@ export async function withProgress<Result>(
   work: (options: Parameters<typeof trainPersonal>[0]) => Promise<Result>,
 ): Promise<Result> {
   const stop = new AbortController();
-  const signals = stopOnSignals(() => stop.abort());
+  // A step can take longer than a stop usually may, and the baseline's checkpoint is saved after it.
+  const signals = stopOnSignals(
+    () => stop.abort(),
+    undefined,
+    () => true,
+  );
   const line = createTimedLine('opening the run');
   function onProgress(progress: PersonalProgress): void {
     const words = progressInWords(progress);
@@ -66,7 +71,7 @@ export async function havePersonal(choice: PersonalChoice): Promise<void> {
     ...(steps > 0
       ? []
       : [
-          `Note: local fine-tuning did not help, so your personal model is the shared model of round ${round}.`,
+          `Note: your personal model equals the shared model of round ${round}, since no local checkpoint was better.`,
         ]),
     ...(caveat ? [`Warning: ${caveat}`] : []),
   ];

@@ -2,6 +2,7 @@ import { type PredictionSummary, type PredictOptions, predict } from '@murmurati
 import { settledDataPaths } from '@murmuration/run/internal';
 import type { Command } from 'commander';
 import { collect, wholeNumber, withBest, withJson, withStore } from '../commands/options.ts';
+import { havePersonal, personalOption } from '../commands/personal-option.ts';
 import { warnOfStatistics } from '../commands/warn-of-statistics.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
@@ -26,6 +27,7 @@ async function runPredict({ store, json, out, ...options }: Options, signal: Abo
   const paths = settledDataPaths(options.data);
   const { tableFilesIn } = await import('@murmuration/datasets');
   await warnOfStatistics(store);
+  await havePersonal({ store, personal: options.personal });
 
   function predictInto(write: (text: string) => unknown): Promise<PredictionSummary> {
     const line = createTimedLine('predicting', { quiet: out === undefined });
@@ -46,7 +48,7 @@ async function runPredict({ store, json, out, ...options }: Options, signal: Abo
     ? predictInto(print)
     : withOutputFile(out, [...paths, ...tableFilesIn(paths).map(String)], predictInto));
   printError(
-    `Predicted ${counted(rows - failed, 'row')} with the model of round ${round}${out ? `: ${out}` : '.'}`,
+    `Predicted ${counted(rows - failed, 'row')} with the ${options.personal ? 'personal ' : ''}model of round ${round}${out ? `: ${out}` : '.'}`,
   );
   for (const warning of warnings) printError(`Warning: ${warning}`);
   if (failed === rows) process.exitCode = exitCodes.failure;
@@ -63,6 +65,7 @@ export function addPredict(program: Command): void {
       'table, image, or folder of tables, images or NumPy arrays; repeatable',
       collect,
     )
+    .addOption(personalOption())
     .option('--out <file>', 'file to write (default: standard output)')
     .option(
       '--id <column>',

@@ -15,7 +15,7 @@ function Result({ result, words: { texts, say, number, decimal } }: ResultProps)
   const { comparison: own } = texts;
   const shown = (loss: number): string => decimal(unit === 'tokens' ? loss / Math.LN2 : loss);
   const highest = Math.max(...Object.values(losses));
-  const gap = `${shown(Math.abs(gain))}${margin === null ? '' : ` ± ${shown(margin)}`}`;
+  const gap = `${shown(Math.abs(gain))} ± ${shown(margin)}`;
   return (
     <>
       <p>

@@ -266,7 +266,7 @@ export const en = {
   },
   comparison: {
     title: 'Did joining pay off?',
-    how: 'Fine-tunes the shared model on your data, and compares this personal model with one that is trained on your data alone. The first comparison takes about as long as this peer has trained. Nothing leaves this computer.',
+    how: 'Fine-tunes the shared model on your data, and compares this personal model with one that is trained on your data alone. The first comparison takes at least as long as this peer has trained. Nothing leaves this computer.',
     start: 'Compare',
     activities: {
       personal: 'Fine-tuning your personal model…',

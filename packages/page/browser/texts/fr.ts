@@ -268,7 +268,7 @@ export const fr: Texts = {
   },
   comparison: {
     title: 'Participer en valait-il la peine ?',
-    how: "Affine le modèle partagé sur vos données, puis compare ce modèle personnel à un modèle entraîné sur vos seules données. La première comparaison dure à peu près autant que l'entraînement de ce pair. Rien ne quitte cet ordinateur.",
+    how: "Affine le modèle partagé sur vos données, puis compare ce modèle personnel à un modèle entraîné sur vos seules données. La première comparaison dure au moins autant que l'entraînement de ce pair. Rien ne quitte cet ordinateur.",
     start: 'Comparer',
     activities: {
       personal: 'Affinage de votre modèle personnel…',

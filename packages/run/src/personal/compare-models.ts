@@ -4,15 +4,14 @@
  */
 import { join } from 'node:path';
 import { unitOf } from '@murmuration/base';
-import type { SampleLoss } from '@murmuration/evaluator/internal';
 import { type LocalModel, personalFolder, personalModelCaveat } from '@murmuration/peer/internal';
 import { generationThreads } from '../chat/chosen-model.ts';
 import { RunError } from '../errors.ts';
 import { baselineCheckpoints } from '../monitor/baseline/train-alone.ts';
-import { compared } from './defaults.ts';
+import { compared, comparedSamplesMin } from './defaults.ts';
 import { bytesOf, load } from './fine-tune.ts';
 import { gainOver, meanLoss, verdictOf } from './paired-difference.ts';
-import type { ModelComparison, PersonalOptions } from './personal.ts';
+import type { CompareOptions, ModelComparison, PersonalOptions } from './personal.ts';
 import { inWorkshop, personalModel, sharedModel } from './train-personal.ts';
 import type { Workshop } from './workshop.ts';
 
@@ -44,23 +43,37 @@ async function aloneModel(workshop: Workshop, options: PersonalOptions): Promise
   });
 }
 
-export const compareModels = (options: PersonalOptions): Promise<ModelComparison> =>
+/** Too few samples are refused here, before anything is trained. */
+async function baseSamples(workshop: Workshop, { data }: CompareOptions) {
+  return workshop.withEngine(async (engine, { run }) => {
+    const chosen = { ...(data && { data }), bytesMax: await bytesOf(engine, run, compared) };
+    const base = await engine.evaluateSamples('initial', chosen);
+    if (base.length >= comparedSamplesMin) return { chosen, base };
+    throw new RunError(
+      `Your held-out data are too few to tell whether joining paid off: a comparison needs ${comparedSamplesMin} samples, and has ${base.length}. ` +
+        'Pass --data with more text or rows that no peer has trained on.',
+      { code: 'no-data', directory: workshop.peer.store.directory },
+    );
+  });
+}
+
+export const compareModels = (options: CompareOptions): Promise<ModelComparison> =>
   inWorkshop(options, async (workshop) => {
+    options.onProgress?.({ kind: 'evaluating', share: 0 });
+    const { chosen, base } = await baseSamples(workshop, options);
     // If the peer is still training, this order gives the baseline the later steps.
     const { round, ...own } = await personalModel(workshop);
     const lone = await aloneModel(workshop, options);
     const caveat = await personalModelCaveat(options.directory);
     return workshop.withEngine(async (engine, { run, scratch }) => {
-      const bytesMax = await bytesOf(engine, run, compared);
-      const models = [undefined, lone, await sharedModel(workshop, round, scratch), own];
-      const samples: (readonly SampleLoss[])[] = [];
-      for (const model of models) {
+      const samples = [base];
+      for (const model of [lone, await sharedModel(workshop, round, scratch), own]) {
         options.signal?.throwIfAborted();
-        options.onProgress?.({ kind: 'evaluating', share: samples.length / models.length });
-        if (model) await load(engine, model);
-        samples.push(await engine.evaluateSamples(model ? 'common' : 'initial', bytesMax));
+        options.onProgress?.({ kind: 'evaluating', share: samples.length / 4 });
+        await load(engine, model);
+        samples.push(await engine.evaluateSamples('common', chosen));
       }
-      const [base = [], alone = [], shared = [], personal = []] = samples;
+      const [, alone = [], shared = [], personal = []] = samples;
       const difference = gainOver(alone, personal);
       return {
         round,

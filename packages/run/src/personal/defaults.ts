@@ -8,3 +8,6 @@ export const validated: { readonly textBytes: number; readonly rows: number } = 
 
 /** For the comparison, which passes each sample through four models, one at a time. */
 export const compared: typeof validated = { textBytes: 32 * KiB, rows: 1_024 };
+
+/** With two, a gain would have to exceed 13 standard errors. */
+export const comparedSamplesMin = 3;

@@ -16,13 +16,12 @@ export const meanLoss = (samples: readonly SampleLoss[]): number =>
   sum(samples.map(({ nats }) => nats)) / sum(samples.map(({ size }) => size));
 
 /**
- * By how much the mean loss of `own` is lower, and half the width of its 95 % interval: `null` for a single sample. Samples
+ * By how much the mean loss of `own` is lower, and half the width of its 95 % interval, from two samples or more. Samples
  * differ in size, so the variance is that of a ratio estimator (Cochran 1977, equation 6.9).
  */
 export function gainOver(other: readonly SampleLoss[], own: readonly SampleLoss[]): Difference {
   const gain = meanLoss(other) - meanLoss(own);
   const count = own.length;
-  if (count < 2) return { gain, margin: null };
   const residuals = own.map(({ nats, size }, at) => (other[at] as SampleLoss).nats - nats - gain * size);
   const variance = (sum(residuals.map((each) => each ** 2)) * count) / (count - 1);
   return {
@@ -32,6 +31,5 @@ export function gainOver(other: readonly SampleLoss[], own: readonly SampleLoss[
 }
 
 export function verdictOf({ gain, margin }: Difference): ModelComparison['verdict'] {
-  if (margin === null) return 'unclear';
   return gain > margin ? 'paid' : gain <= -margin ? 'not-paid' : 'unclear';
 }

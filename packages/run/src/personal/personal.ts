@@ -6,7 +6,7 @@ export type PersonalProgress =
   | { readonly kind: 'reading'; readonly progress: ReadingProgress }
   | { readonly kind: 'personal' | 'baseline' | 'alone' | 'evaluating'; readonly share: number };
 
-/** The options of `trainPersonal` and `compareModels`. */
+/** The options of `trainPersonal`. */
 export interface PersonalOptions {
   /** The data directory. The peer may be running. */
   readonly directory: string;
@@ -15,6 +15,12 @@ export interface PersonalOptions {
   /** Aborts: the promise rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   onProgress?(progress: PersonalProgress): void;
+}
+
+/** The options of `compareModels`. */
+export interface CompareOptions extends PersonalOptions {
+  /** Test data that no peer has trained on; by default, the peer's validation split. */
+  readonly data?: readonly string[] | undefined;
 }
 
 /** The shared model after local fine-tuning. */
@@ -27,16 +33,16 @@ export interface PersonalModel {
   readonly caveat?: string;
 }
 
-/** Four models on a peer's validation split. For text, losses are in nats per byte. */
+/** Four models on a peer's held-out data. For text, losses are in nats per byte. */
 export interface ModelComparison extends Pick<PersonalModel, 'round' | 'caveat'> {
   readonly unit: 'tokens' | 'samples';
   /** How many conversations, windows of text or rows were evaluated. */
   readonly samples: number;
   /** `alone` has had as many steps on this peer's data as `personal`, and the same local fine-tuning. */
   readonly losses: Readonly<Record<'base' | 'alone' | 'shared' | 'personal', number>>;
-  /** The loss of `alone` minus that of `personal`, and half the width of its 95 % interval: `null` for one sample. */
+  /** The loss of `alone` minus that of `personal`, and half the width of its 95 % interval. */
   readonly gain: number;
-  readonly margin: number | null;
+  readonly margin: number;
   /** `unclear` if that interval includes both gains and losses. */
   readonly verdict: 'paid' | 'not-paid' | 'unclear';
 }
@@ -50,8 +56,8 @@ export const trainPersonal = async (options: PersonalOptions): Promise<PersonalM
   (await import('./train-personal.ts')).trainPersonal(options);
 
 /**
- * Shows whether joining paid off. It trains the personal model and the local-only baseline, which takes about as long as
- * the peer has trained, and resumes after an abort. Throws as `trainPersonal`.
+ * Shows whether joining paid off. It trains the personal model and the local-only baseline, which takes somewhat longer than
+ * the peer has trained, and resumes after an abort. Throws as `trainPersonal`, and `RunError` `no-data` for too few samples.
  */
-export const compareModels = async (options: PersonalOptions): Promise<ModelComparison> =>
+export const compareModels = async (options: CompareOptions): Promise<ModelComparison> =>
   (await import('./compare-models.ts')).compareModels(options);

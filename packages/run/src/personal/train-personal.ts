@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { saveVector } from '@murmuration/files/internal';
+import { PeerError } from '@murmuration/peer';
 import {
   type LocalModel,
   type PersonalFacts,
@@ -9,7 +10,6 @@ import {
   recordedRound,
 } from '@murmuration/peer/internal';
 import { readStore } from '@murmuration/store/internal';
-import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import type { PersonalModel, PersonalOptions } from './personal.ts';
 import { Workshop } from './workshop.ts';
@@ -35,9 +35,9 @@ export function personalModel(workshop: Workshop): Promise<LocalModel & Personal
   const round = store.lastHeight() ?? 0;
   const shared = round > 0 && recordedRound(store, round)?.tensors;
   if (!shared)
-    throw new RunError(
+    throw new PeerError(
       `Cannot train a personal model: ${directory} has no certified round yet. Let the peer train first.`,
-      { code: 'no-store', path: directory },
+      { code: 'no-round', directory },
     );
   return workshop.tuned({
     kind: 'personal',

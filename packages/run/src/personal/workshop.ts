@@ -41,6 +41,16 @@ type Work<Result> = (
   opened: Pick<FineTuneInit, 'run' | 'state'> & { readonly scratch: string },
 ) => Promise<Result>;
 
+/** The command names no training data, and its own `--data` are test data. */
+function nameTrainingData(error: unknown): never {
+  if (!(error instanceof EngineError && error.code === 'bad-data-path')) throw error;
+  throw new RunError(
+    `The personal model needs this peer's training data. ${error.message} If they have moved, run \`murmur start --data PATH\` once.`,
+    { code: 'bad-file' },
+    { cause: error },
+  );
+}
+
 export class Workshop {
   readonly peer: LonePeer;
   readonly #options: PersonalOptions;
@@ -112,7 +122,7 @@ export class Workshop {
           signal,
           onReading: (progress) => onProgress?.({ kind: 'reading', progress }),
         },
-      );
+      ).catch(nameTrainingData);
       return await work(engine, { run, state, scratch }).finally(() => engine.close());
     } catch (error) {
       signal?.throwIfAborted();

@@ -26,6 +26,8 @@ export interface PredictOptions {
   readonly best?: boolean | undefined;
   /** This certified round instead of the newest; 0 is the initial model. */
   readonly round?: number | undefined;
+  /** The personal model, as `trainPersonal` stored it last. */
+  readonly personal?: boolean | undefined;
   readonly threads?: number;
 }
 
@@ -86,62 +88,65 @@ async function stream(
 }
 
 export async function predictRows(options: PredictOptions, onRows: RowsListener): Promise<PredictionSummary> {
-  const { directory, best, threads = 1 } = options;
+  const { directory, best, round: chosen, personal, threads = 1 } = options;
   settledDataPaths(options.data);
   const columnsOf = predictionColumnsFor((await settingsOf(directory)).data);
   if (!columnsOf)
     throw badOption(
       `Cannot predict: ${directory} has a language model. Use \`murmur generate\` or \`murmur chat\`.`,
     );
-  return withOffline({ directory, best, round: options.round, threads, isReader: true }, async (offline) => {
-    const { run, store, engine, round } = offline;
-    const runModel = readRunModel((await store.getBlob(run.model.graph)) as Uint8Array, run);
-    const head = predictionHeadOf(runModel.model, runModel.inputs);
-    if (!head)
-      throw badOption(
-        "Cannot predict: the model's loss is not that of a classifier or a regression with one label for each " +
-          'sample. Run the file from `murmur export` in onnxruntime instead.',
-      );
-    const listsMissing = run.data.kind === 'table' && !textColumnOf(run.data);
-    let [count, failed, doubtful, firstProblem] = [0, 0, 0, ''];
+  return withOffline(
+    { directory, best, round: chosen, personal, threads, isReader: true },
+    async (offline) => {
+      const { run, store, engine, round } = offline;
+      const runModel = readRunModel((await store.getBlob(run.model.graph)) as Uint8Array, run);
+      const head = predictionHeadOf(runModel.model, runModel.inputs);
+      if (!head)
+        throw badOption(
+          "Cannot predict: the model's loss is not that of a classifier or a regression with one label for each " +
+            'sample. Run the file from `murmur export` in onnxruntime instead.',
+        );
+      const listsMissing = run.data.kind === 'table' && !textColumnOf(run.data);
+      let [count, failed, doubtful, firstProblem] = [0, 0, 0, ''];
 
-    const take = async ({ idNames, rows, inputs, size }: UnlabeledBatch): Promise<void> => {
-      const outputs = Array.from(await engine.forward(inputs, head.predictions));
-      const width = outputs.length / size;
-      const columns = columnsOf(run.data, { ...head, width });
-      const header = headerOf(idNames, columns.names.concat(listsMissing ? 'missing_inputs' : []));
-      const predicted = rows.map((row, place): PredictedRow => {
-        const own = outputs.slice(place * width, (place + 1) * width);
-        const problem =
-          row.problem ?? (own.every(Number.isFinite) ? null : "the model's output is not finite");
-        if (problem && failed++ === 0) firstProblem = problem;
-        if (!problem && row.caveat) doubtful++;
-        const cells = [...row.ids, ...(problem ? [] : columns.cellsOf(own).map(rounded))];
-        return {
-          ...Object.fromEntries(header.map((name, at) => [name, cells[at] ?? null])),
-          ...(listsMissing && { missing_inputs: row.missing?.join(', ') || null }),
-          problem: problem ?? row.caveat ?? null,
-        };
-      });
-      count += rows.length;
-      await onRows(predicted, header);
-    };
+      const take = async ({ idNames, rows, inputs, size }: UnlabeledBatch): Promise<void> => {
+        const outputs = Array.from(await engine.forward(inputs, head.predictions));
+        const width = outputs.length / size;
+        const columns = columnsOf(run.data, { ...head, width });
+        const header = headerOf(idNames, columns.names.concat(listsMissing ? 'missing_inputs' : []));
+        const predicted = rows.map((row, place): PredictedRow => {
+          const own = outputs.slice(place * width, (place + 1) * width);
+          const problem =
+            row.problem ?? (own.every(Number.isFinite) ? null : "the model's output is not finite");
+          if (problem && failed++ === 0) firstProblem = problem;
+          if (!problem && row.caveat) doubtful++;
+          const cells = [...row.ids, ...(problem ? [] : columns.cellsOf(own).map(rounded))];
+          return {
+            ...Object.fromEntries(header.map((name, at) => [name, cells[at] ?? null])),
+            ...(listsMissing && { missing_inputs: row.missing?.join(', ') || null }),
+            problem: problem ?? row.caveat ?? null,
+          };
+        });
+        count += rows.length;
+        await onRows(predicted, header);
+      };
 
-    const warnings = [...(await stream(offline, { runModel, output: head.predictions }, options, take))];
-    if (count === 0)
-      throw new RunError(
-        `Cannot predict: there are no rows in ${options.data.join(', ') || 'the data'}. Add some.`,
-        { code: 'no-data' },
-      );
-    if (round === 0) warnings.push('The model is untrained: the run has no certified round yet.');
-    if (doubtful > 0)
-      warnings.push(
-        `The prediction may be wrong for ${doubtful} of ${count} rows; see the column "problem".`,
-      );
-    if (failed > 0)
-      warnings.push(
-        `No prediction for ${failed} of ${count} rows; see the column "problem". The first: ${firstProblem}.`,
-      );
-    return { round, rows: count, failed, warnings };
-  });
+      const warnings = [...(await stream(offline, { runModel, output: head.predictions }, options, take))];
+      if (count === 0)
+        throw new RunError(
+          `Cannot predict: there are no rows in ${options.data.join(', ') || 'the data'}. Add some.`,
+          { code: 'no-data' },
+        );
+      if (round === 0) warnings.push('The model is untrained: the run has no certified round yet.');
+      if (doubtful > 0)
+        warnings.push(
+          `The prediction may be wrong for ${doubtful} of ${count} rows; see the column "problem".`,
+        );
+      if (failed > 0)
+        warnings.push(
+          `No prediction for ${failed} of ${count} rows; see the column "problem". The first: ${firstProblem}.`,
+        );
+      return { round, rows: count, failed, warnings };
+    },
+  );
 }
