@@ -3,6 +3,7 @@
 export { heldFileOf, isHeld, isLocked, throwIfHeld } from './held-error.ts';
 export { openWhenFree, reserveFiles, watcherOf, watchHeldFiles, withFreeFile } from './held-files.ts';
 export { expandHome, expandHomeUnlessPresent } from './home-paths.ts';
+export { type LocalModel, localModelAt, recordLocalModel } from './local-model.ts';
 export { saveVector } from './named-vectors.ts';
 export { pathKeys } from './path-keys.ts';
 export { hasLauncher, portableFolder } from './portable-folder.ts';

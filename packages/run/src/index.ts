@@ -132,14 +132,13 @@ export type { LearningCurves, RunPicture, RunWatch, WatchedPeer } from './monito
 
 // Personal: the shared model after local fine-tuning, and whether joining paid off.
 
-export {
-  type CompareOptions,
-  compareModels,
-  type ModelComparison,
-  type PersonalModel,
-  type PersonalOptions,
-  type PersonalProgress,
-  trainPersonal,
+export { compareModels, trainPersonal } from './personal/open-personal.ts';
+export type {
+  CompareOptions,
+  ModelComparison,
+  PersonalModel,
+  PersonalOptions,
+  PersonalProgress,
 } from './personal/personal.ts';
 
 // Audit: the ledger, evaluation results, and what a peer has sent.

@@ -2,8 +2,8 @@ import type { RunConfig } from '@murmuration/base';
 import { isStatisticsOnly } from '@murmuration/base/internal';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
-import { personalState } from '../personal/personal-state.ts';
 import type { StateChoice } from '../releases/kept-state.ts';
+import { personalState } from './personal-state.ts';
 import { type RebuiltRound, readRound } from './read-round.ts';
 
 /** The model of the round that was chosen by number, or the personal one, if one was. Throws `PeerError` `no-round`, also for a run that trains none, and `bad-settings`. */

@@ -4,7 +4,8 @@
  */
 import { join } from 'node:path';
 import { unitOf } from '@murmuration/base';
-import { type LocalModel, personalFolder, personalModelCaveat } from '@murmuration/peer/internal';
+import type { LocalModel } from '@murmuration/files/internal';
+import { personalFolder, personalModelCaveat } from '@murmuration/peer/internal';
 import { generationThreads } from '../chat/chosen-model.ts';
 import { RunError } from '../errors.ts';
 import { baselineCheckpoints } from '../monitor/baseline/train-alone.ts';

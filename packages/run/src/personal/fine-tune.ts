@@ -5,7 +5,7 @@
 import { type Cid, cidOfDigest, encodeCbor, type RunConfig, sha256 } from '@murmuration/base';
 import type { EngineState } from '@murmuration/engine';
 import type { FullEngine } from '@murmuration/engine/internal';
-import type { LocalModel } from '@murmuration/peer/internal';
+import type { LocalModel } from '@murmuration/files/internal';
 import type { Recipe } from '@murmuration/recipe';
 import { personalSteps } from '@murmuration/recipe/presets';
 import { validated } from './defaults.ts';

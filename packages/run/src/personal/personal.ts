@@ -1,4 +1,4 @@
-/** The contract of the personal model. What trains it is loaded on first use. */
+/** The contract of the personal model. */
 import type { ReadingProgress } from '@murmuration/datasets';
 
 /** What is being done. `baseline` repeats the peer's steps alone, and `alone` fine-tunes that model, too. */
@@ -46,18 +46,3 @@ export interface ModelComparison extends Pick<PersonalModel, 'round' | 'caveat'>
   /** `unclear` if that interval includes both gains and losses. */
   readonly verdict: 'paid' | 'not-paid' | 'unclear';
 }
-
-/**
- * Fine-tunes the latest shared model on the peer's data, for the option `personal` of the functions that use a model. The
- * result is stored, and reused until the round, the data or their options change. Nothing is sent to other peers.
- * Throws `RunError` `no-data`, `bad-option`, `PeerError` `no-round`, and `EngineError`.
- */
-export const trainPersonal = async (options: PersonalOptions): Promise<PersonalModel> =>
-  (await import('./train-personal.ts')).trainPersonal(options);
-
-/**
- * Shows whether joining paid off. It trains the personal model and the local-only baseline, which takes somewhat longer than
- * the peer has trained, and resumes after an abort. Throws as `trainPersonal`, and `RunError` `no-data` for too few samples.
- */
-export const compareModels = async (options: CompareOptions): Promise<ModelComparison> =>
-  (await import('./compare-models.ts')).compareModels(options);

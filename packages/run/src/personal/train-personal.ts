@@ -1,8 +1,7 @@
 import { join } from 'node:path';
-import { saveVector } from '@murmuration/files/internal';
+import { type LocalModel, saveVector } from '@murmuration/files/internal';
 import { PeerError } from '@murmuration/peer';
 import {
-  type LocalModel,
   type PersonalFacts,
   personalModelCaveat,
   personalPath,

@@ -5,13 +5,8 @@ import { dataSettingsOf, EngineError, encodeCbor, sha256 } from '@murmuration/ba
 import { dataRevision } from '@murmuration/datasets';
 import type { FullEngine } from '@murmuration/engine/internal';
 import { readVector, removeTree } from '@murmuration/files';
-import {
-  type LocalModel,
-  ledgerOf,
-  localModelAt,
-  personalFolder,
-  recordLocalModel,
-} from '@murmuration/peer/internal';
+import { type LocalModel, localModelAt, recordLocalModel } from '@murmuration/files/internal';
+import { ledgerOf, personalFolder } from '@murmuration/peer/internal';
 import { type Recipe, recipeOf } from '@murmuration/recipe';
 import { lockFolder, type Store, StoreError } from '@murmuration/store';
 import { generationThreads } from '../chat/chosen-model.ts';

@@ -10,16 +10,9 @@ import { type Cid, type RunConfig, second, unitOf } from '@murmuration/base';
 import type { ReadingProgress } from '@murmuration/datasets';
 import { type FullEngine, forgetLastDelta } from '@murmuration/engine/internal';
 import { removeTree } from '@murmuration/files';
+import { type LocalModel, localModelAt, recordLocalModel } from '@murmuration/files/internal';
 import { lastStatus, measuredBytes, measuredCurve, measureLoss, type PeerConfig } from '@murmuration/peer';
-import {
-  allowsTag,
-  type LocalModel,
-  localModelAt,
-  recordLocalModel,
-  runAt,
-  type StoredRun,
-  storedChain,
-} from '@murmuration/peer/internal';
+import { allowsTag, runAt, type StoredRun, storedChain } from '@murmuration/peer/internal';
 import { lockFolder, processUsing, type Store } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
 import { runOf } from '../../run-of.ts';

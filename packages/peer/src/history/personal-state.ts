@@ -2,12 +2,12 @@
 import { join } from 'node:path';
 import { type Cid, EngineError, type RunConfig } from '@murmuration/base';
 import { readVector } from '@murmuration/files';
+import { localModelAt } from '@murmuration/files/internal';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
-import type { RebuiltRound } from '../history/read-round.ts';
-import { recordedRound } from '../history/round-sources.ts';
 import { isRolledBack, storedChain } from '../ledger/stored-chain.ts';
-import { localModelAt } from './local-model.ts';
+import type { RebuiltRound } from './read-round.ts';
+import { recordedRound } from './round-sources.ts';
 
 export interface PersonalFacts {
   /** The round of the shared model that it began with, and the hash of that model. */

@@ -1,7 +1,7 @@
 /** Parameters that were trained on this machine alone, as a raw file with a JSON record beside it. No backup contains them. */
 import { readFileSync } from 'node:fs';
 import type { Cid } from '@murmuration/base';
-import { saveFile } from '@murmuration/files';
+import { saveFile } from './save-file.ts';
 
 export interface LocalModel {
   readonly path: string;

@@ -1,13 +1,13 @@
 /** A personal model is trained without noise and without secure aggregation, so it lacks the protection of both. */
 import { dataSettingsOf } from '@murmuration/base';
+import { localModelAt } from '@murmuration/files/internal';
 import { readStore } from '@murmuration/store/internal';
 import { PeerError } from '../errors.ts';
 import { storedChain } from '../ledger/stored-chain.ts';
 import { savedConfig } from '../peer-config.ts';
-import { localModelAt } from '../personal/local-model.ts';
-import { type PersonalFacts, personalPath } from '../personal/personal-state.ts';
 import { checkUnprotectedModel } from '../policy/check-policy.ts';
-import { hasHadPrivacy, protectedAmong } from './protected-data.ts';
+import { hasHadPrivacy, protectedAmong } from '../privacy/protected-data.ts';
+import { type PersonalFacts, personalPath } from './personal-state.ts';
 
 /** What the owner must know, if the shared model protects this peer's data and its personal model does not. */
 export function personalModelCaveat(directory: string): Promise<string | undefined> {

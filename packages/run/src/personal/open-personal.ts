@@ -1,0 +1,17 @@
+/** What trains a personal model is loaded on first use. */
+import type { CompareOptions, ModelComparison, PersonalModel, PersonalOptions } from './personal.ts';
+
+/**
+ * Fine-tunes the latest shared model on the peer's data, for the option `personal` of the functions that use a model. The
+ * result is stored, and reused until the round, the data or their options change. Nothing is sent to other peers.
+ * Throws `RunError` `no-data`, `bad-option`, `PeerError` `no-round`, and `EngineError`.
+ */
+export const trainPersonal = async (options: PersonalOptions): Promise<PersonalModel> =>
+  (await import('./train-personal.ts')).trainPersonal(options);
+
+/**
+ * Shows whether joining paid off. It trains the personal model and the local-only baseline, which takes somewhat longer than
+ * the peer has trained, and resumes after an abort. Throws as `trainPersonal`, and `RunError` `no-data` for too few samples.
+ */
+export const compareModels = async (options: CompareOptions): Promise<ModelComparison> =>
+  (await import('./compare-models.ts')).compareModels(options);
