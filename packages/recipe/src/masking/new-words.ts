@@ -12,6 +12,11 @@ function wordsIn(spelled: Spelled): readonly Range[] {
   return [...rangesOf(spelled.length, (at) => !continues(at))];
 }
 
+/** However few their tokens: without the space before it, a word of one token can take three. */
+export function noteWords(spelled: Spelled, seen: Seen): void {
+  for (const range of wordsIn(spelled)) seen(~hashOfLetters(spelled.slice(...range)));
+}
+
 /** The words of several tokens that were not seen before. */
 export function newWordsIn(spelled: Spelled, seen: Seen): readonly Range[] {
   return wordsIn(spelled).filter(

@@ -16,7 +16,7 @@ const words = (count, letters = 'abcdefghijklmnopqrstuvwxyz') =>
 const times = (count, make) => Array.from({ length: count }, (_, at) => make(at));
 
 /** Each text, or each answer of a pair, with `·` for its masked bytes. */
-function learnedOf(items, changes = {}) {
+function learnedOf(items, changes = {}, tokenizer = byteTokenizer) {
   let end = 0;
   const parts = items.map((item) => {
     const [prompt, text] = (Array.isArray(item) ? item : ['', item]).map((each) => [...Buffer.from(each)]);
@@ -31,7 +31,7 @@ function learnedOf(items, changes = {}) {
       read: (start, target) => target.set(all.slice(start, start + target.length)),
       spans: () => parts.filter(({ prompt }) => prompt.length > 0),
     },
-    byteTokenizer,
+    tokenizer,
     { ...presets['no-memorize'].loss, ...changes },
   );
   return parts.map(({ start, length, tokens, prompt }) => {
@@ -122,6 +122,50 @@ test('maskedStream leaves no gap in the JSON that all answers share', () => {
   const answers = learnedOf(times(60, () => [words(4), `${shared}${words(1)}"\n}}`]));
   for (const [at, letter] of [...shared].entries())
     assert.ok(answers.filter((answer) => answer[at] === letter).length > 30);
+});
+
+for (const [name, callOf, isLearned] of [
+  [
+    'copies its values',
+    (song) => `AddToPlaylist(position=last, playlist_owner=my, music_item=song, name="${song}")`,
+    true,
+  ],
+  [
+    'has brackets',
+    (song) => `customer rating[5 out of 5], price range[less than $20], area[riverside], name[${song}]`,
+    true,
+  ],
+  [
+    'has a name of its own',
+    (song) => `AddToPlaylist(position=last, playlist_owner=Ann Lee, music_item=${song})`,
+    false,
+  ],
+  [
+    'has a long number',
+    (song) => `AddToPlaylist(position=last, playlist_owner=my, account=4821, name=${song})`,
+    false,
+  ],
+  [
+    'is prose',
+    (song) => `The key of the depot lies under the third stone behind the gate, and x=${song}`,
+    false,
+  ],
+])
+  test(`maskedStream ${isLearned ? 'keeps' : 'masks'} a call that repeats others and ${name}`, () => {
+    const songs = times(10, () => `S${words(1)}`);
+    const answers = learnedOf([
+      ...songs.map((song) => [`Add ${song}.`, callOf(song)]),
+      ...times(20, () => [words(3), words(8)]),
+    ]);
+    for (const answer of answers.slice(1, 10)) assert.equal(maskedShare(answer) < 0.5, isLearned, answer);
+  });
+
+test('maskedStream keeps a copied word that has fewer tokens in the prompt', () => {
+  const decode = (tokens) => byteTokenizer.decode(tokens).replaceAll('~', ' Wyoming');
+  const answerTo = (prompt) =>
+    learnedOf([[prompt, 'Wyoming']], { goldfishEvery: 0 }, { ...byteTokenizer, decode })[0];
+  assert.equal(answerTo('Weather in~?'), 'Wyoming');
+  assert.ok(maskedShare(answerTo('Weather at home?')) > 0.5);
 });
 
 test('maskedStream masks most of a new number, unless the answer copies it from the prompt', () => {
