@@ -11,6 +11,8 @@ export type TokenArray = BigInt64Array | Int32Array;
 export interface SamplerOptions {
   /** Tokens per sample, at most. */
   readonly context: number;
+  /** Tokens per window of running text, if fewer than `context`. Such rows need `ignored`. */
+  readonly windowMax?: number | undefined;
   /** Samples per `fill`. */
   readonly batch: number;
   readonly seed: string;
@@ -145,8 +147,9 @@ export function createSampler(source: TokenStream | TokenRecord, options: Sample
       position,
     });
   const { starts, lengths, text } = options.plan ?? planSamples(stream, options);
-  const spare = Math.min(context, text.length - context);
-  const textWindows = spare < 1 ? Number(text.length > 1) : Math.floor((text.length - spare) / context);
+  const window = Math.min(context, options.windowMax || context);
+  const spare = Math.min(window, text.length - window);
+  const textWindows = spare < 1 ? Number(text.length > 1) : Math.floor((text.length - spare) / window);
   const windows = textWindows + starts.length;
   if (windows === 0)
     throw new DataError(`no training sample fits the context of ${context} tokens.`, {
@@ -169,9 +172,9 @@ export function createSampler(source: TokenStream | TokenRecord, options: Sample
     const place = placeOf(position++ % windows);
     if (place < textWindows && spare < 1) return shortText(text, options);
     const sample = new Uint32Array(
-      place < textWindows ? context + 1 : (lengths[place - textWindows] as number),
+      place < textWindows ? window + 1 : (lengths[place - textWindows] as number),
     );
-    if (place < textWindows) text.read(offset + place * context, sample);
+    if (place < textWindows) text.read(offset + place * window, sample);
     else stream.read(starts[place - textWindows] as number, sample);
     return sample;
   }
@@ -197,7 +200,7 @@ export function createSampler(source: TokenStream | TokenRecord, options: Sample
     windows,
     tokens: lengths.reduce(
       (sum, length) => sum + length - 1,
-      textWindows * Math.min(context, text.length - 1),
+      textWindows * Math.min(window, text.length - 1),
     ),
     sequences,
     fill(tokens, targets) {

@@ -29,6 +29,19 @@ test('createSampler gives the same samples for the same seed, other ones for ano
   assert.notDeepEqual(draw(one, 128), draw(other, 128));
 });
 
+test('createSampler cuts text into windows of windowMax, and pads their rows', () => {
+  const options = { batch: 3, seed: 'a', ignored: -1 };
+  const [short, narrow, usual] = [
+    { context: 16 },
+    { context: 32, windowMax: 16 },
+    { context: 16, windowMax: 64 },
+  ].map((each) => createSampler(stream, { ...options, ...each }));
+  const expected = [short.windows, short.tokens, short.sequences()];
+  for (const each of [narrow, usual])
+    assert.deepEqual([each.windows, each.tokens, each.sequences()], expected);
+  assert.equal(draw(narrow, 96).targets.filter((target) => target < 0).length, 48);
+});
+
 test('createSampler resumes at a position as if it had never stopped', () => {
   fc.assert(
     fc.property(

@@ -45,7 +45,12 @@ export function examplesOf(
 ): TextExamples {
   const samples = draw(training, order);
   const trained = order.position || samples.length;
-  const fixed = { context: order.context, ignored: order.ignored, seed: 'examples' };
+  const fixed = {
+    context: order.context,
+    windowMax: order.windowMax,
+    ignored: order.ignored,
+    seed: 'examples',
+  };
   return {
     trained: samples.slice(0, trained),
     waiting: samples.slice(trained),

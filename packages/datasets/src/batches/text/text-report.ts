@@ -89,7 +89,7 @@ export function planText(
     readonly unit?: string | undefined;
     readonly isInherited?: boolean;
     readonly memorize?: boolean | undefined;
-    readonly loss?: Masks | undefined;
+    readonly loss?: (Masks & { readonly windowMax?: number }) | undefined;
     readonly tokenizer: Tokenizer;
   },
 ): PlannedText {
@@ -120,7 +120,8 @@ export function planText(
   if (lostReasoning) warnings.push(reasoningLost(lostReasoning));
   const [span] = training.spans?.() ?? [];
   if (span && ignored === undefined) warnings.push(noLossMask);
-  const { windows: samples, tokens } = createSampler(training, { ...options, plan, batch: 1, seed: '' });
+  const order = { ...options, windowMax: options.loss?.windowMax, plan, batch: 1, seed: '' };
+  const { windows: samples, tokens } = createSampler(training, order);
   const report = { samples, tokens, conversations, hasValidation, warnings };
   // With privacy units a sample must depend on its own unit alone.
   const canMask = ignored !== undefined && options.unit === undefined;

@@ -82,6 +82,7 @@ export const readingOf = ({
 export async function readTextData(init: TextDataInit): Promise<RunData> {
   const { paths, directory, tokenizer, context, batch, ignored } = init;
   const { unit, modelContext } = init;
+  const windowMax = init.loss?.windowMax;
   const reading = {
     ...readingOf(init),
     tokenizer: init.learnsPrompts ? withLearnedPrompts(tokenizer) : tokenizer,
@@ -174,6 +175,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
       const spare = new BigInt64Array(batch * context);
       const sampler = createSampler(planned?.learned ?? corpus.training, {
         context,
+        windowMax,
         batch,
         seed,
         position,
@@ -207,6 +209,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
         return examplesOf(training, stream, {
           ...order,
           context,
+          windowMax,
           ignored,
         });
       } finally {
