@@ -59,6 +59,7 @@ const groups = {
     warmupRounds: stored('inner.warmupRounds', whole(0, 1e6), 0),
     // Sites of secure aggregation must make identical steps.
     warmupSteps: local('run', whole(0, 1e6), 0),
+    peerScaling: local('peer', upTo(1), 0),
     exposureMax: local('owner', upTo(1_000), 0),
   },
   loss: {
@@ -69,6 +70,7 @@ const groups = {
     ),
     newWordEvery: local('owner', whole(0, 1_000), 0),
     deduplicate: local('owner', flag, false),
+    windowMax: local('peer', whole(0), 0),
     studyMaterial: local('peer', flag, false),
     adaptiveSampling: local('peer', flag, false),
     openingWeight: local('peer', positive.max(100), 1),
@@ -110,6 +112,7 @@ const groups = {
     patienceStepsMax: local('peer', whole(0), 0),
     validationStepsMax: local('peer', whole(0), 0),
     epochsMax: local('peer', upTo(1e6), 0),
+    studyEpochsMax: local('peer', upTo(1e6), 0),
     stepsMin: local('peer', whole(0), 0),
     exposureMin: local('peer', upTo(1_000), 0),
     recall: local('peer', upTo(1), 0),

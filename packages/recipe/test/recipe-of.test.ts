@@ -33,14 +33,20 @@ test('the owner overrides the run, which overrides the presets', () => {
   );
 });
 
+test('the epochs of a run without memorizing do not shorten the study of a peer that memorizes', () => {
+  const short = { ...run, recipe: { 'stopping.epochsMax': 1.5, 'loss.windowMax': 256 } };
+  const studies = { ...facts, study: { passages: 9, conversations: 0 } };
+  assert.deepEqual(recipeOf(short, { memorize: true }, studies), recipeOf(run, { memorize: true }, studies));
+  assert.equal(recipeOf(short, careful, facts).stopping.epochsMax, 1.5);
+});
+
 test("no value in a run's recipe weakens an owner's masks or privacy", () => {
-  const protectionOf = ({ loss, tags, schedule, privacy: { lotSize, steps } }) => [
-    loss,
-    tags.maskPrompts,
-    schedule.exposureMax,
-    lotSize,
-    steps,
-  ];
+  const protectionOf = ({
+    loss: { windowMax: _, ...masks },
+    tags,
+    schedule,
+    privacy: { lotSize, steps },
+  }) => [masks, tags.maskPrompts, schedule.exposureMax, lotSize, steps];
   for (const owner of [careful, { privacy: true }, { ...careful, set: { 'tags.share': 0 } }])
     for (const value of [0, 0.2, 0.5, 1, 2, 999, true, false, 'off']) {
       const recipe = Object.fromEntries([...rows.keys()].map((key) => [key, value]));

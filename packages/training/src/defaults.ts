@@ -185,5 +185,8 @@ export const cost = {
 /** The sparse mean of n deltas divides each value by √n to n. */
 export const dilution = { power: 0.75, contributorsMax: 3 } as const;
 
+/** With more contributors than these, `schedule.peerScaling` raises the learning rate no further. */
+export const scaledPeersMax = 10;
+
 /** Rows of a step for generative replay: half of the batch, or so many. */
 export const spareRowsMin = 6;

@@ -24,7 +24,7 @@ import type { Protection } from './private/protection.ts';
 import type { Schedule } from './schedule/schedule.ts';
 import { TrainingQueue } from './schedule/training-queue.ts';
 import type { CommonMoments } from './steps/common-moments.ts';
-import { rateShareOf } from './steps/exposure.ts';
+import { peerFactorOf, rateShareOf } from './steps/exposure.ts';
 import type { Learner, SharedVectors } from './steps/learner.ts';
 import { lossDivisorOf } from './steps/loss-divisor.ts';
 import type { Replay } from './steps/replay.ts';
@@ -253,20 +253,20 @@ export class ServedTrainer {
 
   #rateShareAt(round: number): number {
     const { recipe } = this.#parts;
-    const [{ rateFactor }, { exposureMax }] = [recipe.privacy, recipe.schedule];
+    const [{ rateFactor }, { exposureMax, peerScaling }] = [recipe.privacy, recipe.schedule];
     const { run } = this.#parts.init;
     const { counters } = this.#state;
     if (rateFactor) return privateRateShare(run, rateFactor);
     const text = this.#parts.data.report?.training;
-    if (!text || !exposureMax) return 1;
+    // A higher rate would amplify the noise of DP-SGD.
+    const factor = this.#parts.protection ? 1 : peerFactorOf(this.#contributors, peerScaling);
+    if (!text || !exposureMax) return factor;
     if (counters.dataSince?.tokens !== text.tokens)
       counters.dataSince = { step: counters.step, tokens: text.tokens };
     const epochSteps = Math.max(1, text.samples / (run.batch * run.inner.accumulate));
-    return rateShareOf(
-      { run, epochSteps, exposureMax },
-      counters.step - counters.dataSince.step,
-      round,
-      this.#contributors,
+    const steps = counters.step - counters.dataSince.step;
+    return (
+      factor * rateShareOf({ run, epochSteps, exposureMax, peerScaling }, steps, round, this.#contributors)
     );
   }
 

@@ -16,7 +16,7 @@ export const context = 128;
  * Samples of a step, which fit one pass. With two windows of text a run has half of the whole job's rounds, and then
  * overrates a long run against a high learning rate.
  */
-export const batches = { skill: 8, language: 1 } as const;
+export const batches = { skill: 4, language: 1 } as const;
 
 /** With these, three epochs take 40 to 70 rounds. */
 export const classShare: number = 24 / 38;

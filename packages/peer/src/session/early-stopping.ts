@@ -217,7 +217,7 @@ export class EarlyStopping {
   }
 
   get #epochsMax(): number {
-    return this.#init.rule.epochsMax || Infinity;
+    return this.#init.rule[this.studies ? 'studyEpochsMax' : 'epochsMax'] || Infinity;
   }
 
   get #hasStudied(): boolean {

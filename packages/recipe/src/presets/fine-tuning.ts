@@ -80,10 +80,25 @@ export const usualLength = { epochs: 3, roundsMin: 24 } as const;
 export const studiedConversations = { epochs: 6, roundsMin: 24 } as const;
 
 /**
- * Without memorizing, steps are larger instead of rounds longer, since peers with different classes drift apart in local
- * steps. Small data keep so many steps in an epoch. A tenth of the data is held out.
+ * With `--no-memorize`. The peers' batches add up, and LoRA gains more from many updates than from large ones, so steps are
+ * small. Rounds stay short, since peers with different classes drift apart in local steps. A tenth of the data is held out.
+ * The laboratory's README has the measurements.
  */
-export const generalizing = { samplesMax: 16, epochStepsMin: 8, trainedShare: 0.9 } as const;
+export const generalizing = {
+  conversations: { stepTokens: 512, epochs: 3 },
+  /** More epochs raise membership inference, and gain little. */
+  text: { stepTokens: 256, epochs: 1.5 },
+  windowMax: 256,
+  epochStepsMin: 32,
+  roundsPerEpochMin: 64,
+  trainedShare: 0.9,
+  floor: 0.15,
+  /** For each of the epochs. At the floor, a latecomer needs 5/3 as many. */
+  lateExposure: 0.25,
+  warmupSteps: 5,
+  peerScaling: 0.5,
+  momentsEvery: 8,
+} as const;
 
 /**
  * What a job takes beside its steps, measured with SmolLM2-135M. Work that grows with the model is counted in trained

@@ -6,13 +6,13 @@ import type { Preset } from '../record.ts';
 
 export const presets = {
   /** The moments of a fresh optimizer are noise at first. */
-  default: { schedule: { warmupSteps: 10 }, personal: { rateShare: 0.5, epochsMax: 1 } },
+  default: { schedule: { warmupSteps: 10, peerScaling: 0 }, personal: { rateShare: 0.5, epochsMax: 1 } },
   /** Three general samples have about 90 tokens. */
   'fine-tuning': { replay: { samples: 3, clipShare: 0 } },
   /** The benchmark `confidential` checks these together. */
   'no-memorize': {
     schedule: { exposureMax: 2.5 },
-    loss: { goldfishEvery: 4, newWordEvery: 3, deduplicate: true },
+    loss: { goldfishEvery: 4, newWordEvery: 3, deduplicate: true, windowMax: 0 },
     tags: { maskPrompts: true },
   },
   memorize: { loss: { studyMaterial: true } },
@@ -50,14 +50,14 @@ export const presets = {
   'supervised-stopping': {
     stopping: { improvement: 0.002, patienceEpochs: 3, patienceStepsMin: 24, patienceStepsMax: 600 },
   },
-  /** Some cloze questions fit several sentences, so documents usually end at `epochsMax`. */
+  /** Some cloze questions fit several sentences, so documents usually end at `studyEpochsMax`. */
   'study-stopping': {
     stopping: {
       improvement: 0.05,
       patienceEpochs: 8,
       patienceStepsMin: 32,
       validationStepsMax: 0,
-      epochsMax: 55,
+      studyEpochsMax: 55,
       stepsMin: 80,
       recall: 0.9,
     },

@@ -3,6 +3,7 @@
 import { publicKeyOf, type RunConfig, sizesOfRun } from '@murmuration/base';
 import { type RunModel, sizesOfModel } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
+import { withoutUnset } from '@murmuration/recipe';
 import {
   adapterDeltas,
   adapterOptimizer,
@@ -74,7 +75,7 @@ export async function foundOptions(
     ),
     ...(options.train?.kind === 'lora' && adapterDeltas),
     ...options.delta,
-    set: options.set,
+    set: { ...options.rules, ...withoutUnset(options.set ?? {}) },
   };
 }
 

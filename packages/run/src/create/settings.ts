@@ -1,5 +1,6 @@
 /** What follows from the table of settings: their type, their defaults, and how a run stores them. */
 import { type RunConfigInput, type RunSizes, runDefaults, second, sizeDefaults } from '@murmuration/base';
+import type { Overrides } from '@murmuration/recipe';
 import { adapterOptions, type InnerSettings } from '@murmuration/recipe/presets';
 import * as z from 'zod';
 import { initSettings, type Setting } from './setting-table.ts';
@@ -31,6 +32,8 @@ export interface TaskSettings extends Partial<RunSettings> {
     readonly outerStep?: number;
   };
   readonly fineTuning?: NonNullable<RunConfigInput['fineTuning']>;
+  /** Local rules for all peers, which the founder's `set` overrides. */
+  readonly rules?: Overrides;
   readonly isMadeForPrivacy?: true;
   readonly warmupRounds?: number;
   readonly decaySamples?: number;

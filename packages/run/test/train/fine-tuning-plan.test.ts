@@ -127,10 +127,12 @@ test('planRun fits the shortest round of a public run to a real step and to the 
   assert.deepEqual([minRoundOf({}), minRoundOf({ pool: 4, minRound: 7 })], [undefined, 7]);
 });
 
-test('planRun without memorizing has one larger step in a round, and keeps several steps in a small epoch', () => {
-  const [few, many] = [32, 400].map(
-    (count) =>
-      planRun({ model: small, data: chats(count, 50), given: {}, threads: 1, generalizes: true }).settings,
-  );
-  assert.deepEqual([few.batch, many.batch, many.steps], [4, 16, 1]);
+test('planRun without memorizing has small steps, and smaller ones for few data', () => {
+  const planOf = (data, stepTokens) =>
+    planRun({ model: small, data, given: {}, threads: 1, generalizes: { stepTokens } });
+  const batches = [32, 100, 400].map((count) => planOf(chats(count, 50), 512).settings.batch);
+  assert.deepEqual(batches, [1, 4, 8]);
+  const text = planOf({ ...chats(0, 0), lengths: [], textTokens: 25_600, expectsChats: true }, 256);
+  const { context, batch, steps } = text.settings;
+  assert.deepEqual([context, batch, steps * text.roundsPerEpoch], [512, 1, 90]);
 });

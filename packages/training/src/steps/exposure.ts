@@ -5,7 +5,7 @@
  */
 import type { RunConfig } from '@murmuration/base';
 import { learningRateAt } from '@murmuration/parameters';
-import { dilution } from '../defaults.ts';
+import { dilution, scaledPeersMax } from '../defaults.ts';
 
 export interface Exposed {
   readonly run: Pick<RunConfig, 'inner' | 'rounds' | 'round' | 'follows' | 'trusted'>;
@@ -25,6 +25,10 @@ export function exposureOf({ run, epochSteps }: Exposed, steps: number, round: n
   return (steps / epochSteps) * (mean / run.inner.learningRate);
 }
 
+/** The gradient of more peers has less noise, and so bears a higher learning rate. */
+export const peerFactorOf = (contributors: number, peerScaling = 0): number =>
+  Math.min(contributors, scaledPeersMax) ** peerScaling;
+
 /** The round until which a peer expects to train. A volunteer may leave at any time. */
 function horizonOf({ trusted, inner: { schedule }, rounds }: Exposed['run']): number {
   if (!trusted) return 0;
@@ -33,15 +37,17 @@ function horizonOf({ trusted, inner: { schedule }, rounds }: Exposed['run']): nu
 
 /**
  * The share of the run's rate after so many steps. It spreads `exposureMax` over the expected rounds, and at most as much
- * again over all later ones. Aggregation shortens its deltas, so among several `contributors` the bound is higher.
+ * again over all later ones. Aggregation shortens its deltas, so among several `contributors` the bound is higher, as far as
+ * `peerScaling` does not make up for that.
  */
 export function rateShareOf(
-  peer: Exposed & { readonly exposureMax: number },
+  peer: Exposed & { readonly exposureMax: number; readonly peerScaling?: number },
   steps: number,
   round: number,
   contributors = 1,
 ): number {
-  const bound = peer.exposureMax * Math.min(contributors, dilution.contributorsMax) ** dilution.power;
+  const diluted = Math.min(contributors, dilution.contributorsMax) ** dilution.power;
+  const bound = (peer.exposureMax * diluted) / peerFactorOf(contributors, peer.peerScaling);
   const horizon = horizonOf(peer.run);
   const stepsByThen = Math.max(0, steps + (horizon - round) * peer.run.round.steps);
   const planned = Math.max(bound, exposureOf(peer, stepsByThen, horizon));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { learningRateAt } from '@murmuration/parameters';
 import { presets } from '@murmuration/recipe';
-import { rateShareOf } from '../../src/steps/exposure.ts';
+import { peerFactorOf, rateShareOf } from '../../src/steps/exposure.ts';
 
 const runOf = (trusted, schedule, rounds) => ({
   trusted,
@@ -46,6 +46,17 @@ test('rateShareOf makes up for the mean over a few peers, and for no more', () =
   assert.ok(among(3) > Math.sqrt(3) * among(1) && among(3) < 3 * among(1));
   assert.equal(among(100), among(3));
   assert.equal(among(3, 40), 1);
+});
+
+test('peerScaling raises the rate up to ten peers, but not that of a peer at its bound', () => {
+  assert.deepEqual(
+    [1, 4, 10, 1_000].map((peers) => peerFactorOf(peers, 0.5)),
+    [1, 2, 10 ** 0.5, 10 ** 0.5],
+  );
+  const rateOf = (peers, peerScaling) =>
+    peerFactorOf(peers, peerScaling) *
+    rateShareOf({ run: runs.decaying, epochSteps: 4, exposureMax, peerScaling }, 20, 10, peers);
+  for (const peers of [1, 3, 10]) assert.ok(Math.abs(rateOf(peers, 0.5) - rateOf(peers, 0)) < 1e-12);
 });
 
 for (const [name, run] of Object.entries(runs))

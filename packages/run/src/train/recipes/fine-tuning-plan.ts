@@ -35,8 +35,8 @@ export interface PlanInit {
   /** Of the founder's peer; `training` unless given. */
   readonly role?: Role | undefined;
   readonly roundsPerEpochMin?: number;
-  /** Whether the founder has chosen not to memorize. */
-  readonly generalizes?: boolean;
+  /** Given if the founder has chosen not to memorize. */
+  readonly generalizes?: { readonly stepTokens: number } | undefined;
   /** Whether rounds must leave time for private peers with a plan of their own. */
   readonly awaitsPrivate?: boolean | undefined;
   /** What the founder said. */
@@ -68,8 +68,9 @@ function contextFor({ lengths, textTokens, expectsChats }: DataSize): number {
 function samplesOf(
   data: DataSize,
   context: number,
+  windowMax = context,
 ): { readonly samples: number; readonly sampleTokens: number } {
-  const samples = Math.max(1, data.conversations + Math.ceil(data.textTokens / context));
+  const samples = Math.max(1, data.conversations + Math.ceil(data.textTokens / Math.min(context, windowMax)));
   return { samples, sampleTokens: Math.min(context, (data.conversationTokens + data.textTokens) / samples) };
 }
 
@@ -114,12 +115,14 @@ export function planRun(init: PlanInit): Plan {
   const train =
     asked.kind === 'lora' ? { ...asked, alpha: asked.alpha ?? defaults.loraScale * asked.rank } : asked;
   const { context = Math.min(model.contextMax, contextFor(data)), accumulate = 1 } = given;
-  const { samples, sampleTokens } = samplesOf(data, context);
-  const { samplesMax, epochStepsMin, trainedShare } = defaults.generalizing;
-  const batchMax = init.generalizes
-    ? Math.min(samplesMax, Math.ceil(samples / epochStepsMin))
-    : step.samplesMax;
-  const { batch = between(1, Math.round(step.tokens / sampleTokens), batchMax) } = given;
+  const { windowMax, epochStepsMin, trainedShare } = defaults.generalizing;
+  const { samples, sampleTokens } = samplesOf(data, context, init.generalizes ? windowMax : context);
+  const batchMax = Math.min(
+    step.samplesMax,
+    init.generalizes ? Math.ceil(samples / epochStepsMin) : Infinity,
+  );
+  const stepTokens = init.generalizes?.stepTokens ?? step.tokens;
+  const { batch = between(1, Math.round(stepTokens / sampleTokens), batchMax) } = given;
   const epochSteps = (samples * (init.generalizes ? trainedShare : 1)) / (batch * accumulate);
   const {
     steps = between(

@@ -10,6 +10,7 @@ import {
   adamw,
   context,
   errorFeedback,
+  generalizing,
   passages,
   privateExamplesMin,
   privateLot,
@@ -34,6 +35,7 @@ import { badOption } from '../../errors.ts';
 import { measureTexts } from '../../prepare/measure-texts.ts';
 import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
 import { type ModelSize, type Plan, planRun } from './fine-tuning-plan.ts';
+import { paceOf, replayEveryOf, rulesOf } from './generalizing.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { privateAdaptersOf } from './private-adapters.ts';
 import { termsOf } from './terms.ts';
@@ -101,17 +103,18 @@ export async function fineTuningRecipe(
   const privateAdapters = privateAdaptersOf(request, model);
   const { trusted, rounds: roundsMax } = withDefaults({ ...termsOf(request), ...privateAdapters });
   const isLora = !model.part && (request.train?.kind ?? 'lora') === 'lora';
-  const generalizes = request.memorize === false && !isPrivateRun(request);
-  const decays = hasPassages || generalizes;
-  const hasLongRounds =
-    trusted && isLora && followsData && !decays && !isPrivateRun(request) && !request.sites;
+  const decays = hasPassages || (request.memorize === false && !isPrivateRun(request));
+  const isUsual = trusted && isLora && followsData && !isPrivateRun(request) && !request.sites;
+  const hasLongRounds = isUsual && !decays;
+  const planned = data && followsData ? (studied ?? data) : unknownData;
+  const pace = isUsual && request.memorize === false ? paceOf(planned) : undefined;
   const plan = planRun({
     model,
     role: roleIn(request),
-    data: { ...(data && followsData ? (studied ?? data) : unknownData), expectsChats },
+    data: { ...planned, expectsChats },
     threads: request.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
     ...(hasLongRounds && { roundsPerEpochMin: round.perEpochMin }),
-    generalizes,
+    ...(pace && { roundsPerEpochMin: generalizing.roundsPerEpochMin, generalizes: pace }),
     awaitsPrivate: trusted?.earlyStopping && !request.sites,
     given: {
       ...(hasPassages && { batch: passages.batch }),
@@ -120,7 +123,7 @@ export async function fineTuningRecipe(
     },
   });
   const { roundsMin, epochs } = hasPassages ? passages : study ? studiedConversations : usualLength;
-  const usualRounds = Math.max(roundsMin, Math.ceil(epochs * plan.roundsPerEpoch));
+  const usualRounds = Math.max(roundsMin, Math.ceil((pace?.epochs ?? epochs) * plan.roundsPerEpoch));
   // Without early stopping, the default length would be thousands of epochs of a small text.
   const learnedBy = Math.max(passages.roundsMin, Math.ceil(passages.epochs * plan.roundsPerEpoch));
   const isShortened = !trusted && followsData && !isPrivateRun(request) && learnedBy < roundsMax;
@@ -151,11 +154,16 @@ export async function fineTuningRecipe(
       ...plan.settings,
       ...thinking,
       adamw,
-      delta: { ...errorFeedback, outerStep: 1 + round.outerGain * (period - 1) },
+      delta: {
+        ...errorFeedback,
+        outerStep: 1 + round.outerGain * (period - 1),
+        ...(pace && { momentsEvery: generalizing.momentsEvery }),
+      },
+      ...(pace && { rules: rulesOf(pace) }),
       warmupRounds,
       rounds,
       ...((decays || request.schedule) && {
-        openEnded: { kind: 'cosine', floor: passages.floor, floorRound: usualRounds },
+        openEnded: { kind: 'cosine', floor: (pace ? generalizing : passages).floor, floorRound: usualRounds },
       }),
       ...(replays && { fineTuning: { replay } }),
     },
@@ -172,7 +180,7 @@ export async function fineTuningRecipe(
       estimate: {
         seconds: plan.jobSeconds(
           trusted?.earlyStopping ? usualRounds : rounds,
-          replays ? 1 / period : 0,
+          replays ? 1 / (pace ? replayEveryOf(pace) : period) : 0,
           followsData ? undefined : data,
         ),
         memoryBytes: plan.memoryBytes,
