@@ -1,6 +1,7 @@
 import { minute, second, tokenizerFileOf } from '@murmuration/base';
 import { machineCores } from '@murmuration/machine';
 import type { JoinPlan } from '@murmuration/peer/internal';
+import { recipeOf } from '@murmuration/recipe';
 import { passages, unknownData, usualLength } from '@murmuration/recipe/presets';
 import { planRun } from '../train/recipes/fine-tuning-plan.ts';
 import type { PlanFacts } from '../train/recipes/plan-facts.ts';
@@ -10,11 +11,13 @@ import { typicalModel } from './typical-model.ts';
 /** With early stopping it is the time for this peer's data, otherwise for the whole run. */
 export function estimateJoin(
   { run, review, memorize }: JoinPlan,
-  context: number,
+  runContext: number,
   textBytes: number,
 ): PlanFacts['estimate'] {
   const { model, initial, batch, inner, round, trusted, pools } = run;
   const study = memorize ? review.study : undefined;
+  const { loss, replay, stopping } = recipeOf(run, { memorize }, { hasLossMask: true });
+  const context = Math.min(runContext, loss.windowMax || runContext);
   const textTokens = Math.max(1, textBytes / bytesPerToken);
   const { roundsPerEpoch, jobSeconds, memoryBytes } = planRun({
     model: typicalModel(
@@ -35,8 +38,11 @@ export function estimateJoin(
   });
   const usual = study
     ? passages.roundsMin
-    : Math.max(usualLength.roundsMin, usualLength.epochs * roundsPerEpoch);
+    : Math.max(usualLength.roundsMin, (stopping.epochsMax || usualLength.epochs) * roundsPerEpoch);
   const rounds = trusted?.earlyStopping ? usual : run.rounds;
   const leastMs = Math.max((study?.minutes ?? 0) * minute, rounds * (pools?.roundMs ?? 0));
-  return { seconds: Math.max(jobSeconds(rounds, run.fineTuning ? 1 : 0), leastMs / second), memoryBytes };
+  return {
+    seconds: Math.max(jobSeconds(rounds, run.fineTuning ? 1 / replay.every : 0), leastMs / second),
+    memoryBytes,
+  };
 }
