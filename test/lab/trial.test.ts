@@ -113,6 +113,18 @@ for (const name of ['skill', 'language'])
       assert.ok(figures[figure] >= 0, figure);
   });
 
+test('schedule.peerScaling changes the rate among peers, and not that of a lone one', async (t) => {
+  const job = await birds(t, 1);
+  const rootOf = async (words) =>
+    (
+      await run(t, job, `memorize=false schedule.exposureMax=off rounds=100 roundsMax=3 ${words}`, {
+        measures: [],
+      })
+    ).stateRoots[0];
+  assert.notEqual(await rootOf(''), await rootOf('schedule.peerScaling=off'));
+  assert.equal(await rootOf('side=pooled'), await rootOf('side=pooled schedule.peerScaling=off'));
+});
+
 test('the engine follows each rule of schedule and replay', async (t) => {
   const job = await birds(t, 1);
   const changes = [
@@ -122,7 +134,7 @@ test('the engine follows each rule of schedule and replay', async (t) => {
     'replay.weight=off',
     'replay.weight=2',
     'replay.samples=1',
-    'replay.every=2',
+    'replay.every=1',
     'replay.clipShare=0.01',
   ];
   const roots = new Map();

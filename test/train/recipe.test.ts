@@ -53,7 +53,10 @@ for (const [preset, choice] of Object.entries({
     const values = valuesOf(usual);
     assert.ok(Object.values(usual.recipe).some(({ origin }) => origin === `preset ${preset}`));
     if (preset === 'memorize') assert.ok(values['replay.every'] > 1);
-    assert.deepEqual([usual.run.protocol, usual.run.recipe], [7, undefined]);
+    assert.deepEqual(
+      [usual.run.protocol, 'recipe' in usual.run],
+      preset === 'no-memorize' ? [9, true] : [7, false],
+    );
     const named = await planWith(values);
     assert.deepEqual([valuesOf(named), settingsOf(named)], [values, settingsOf(usual)]);
 

@@ -11,7 +11,7 @@ export type TokenArray = BigInt64Array | Int32Array;
 export interface SamplerOptions {
   /** Tokens per sample, at most. */
   readonly context: number;
-  /** Tokens per window of running text, if fewer than `context`. Such rows need `ignored`. */
+  /** Tokens per window of running text, if fewer than `context`. Applies only with `ignored`, which pads their rows. */
   readonly windowMax?: number | undefined;
   /** Samples per `fill`. */
   readonly batch: number;
@@ -147,7 +147,7 @@ export function createSampler(source: TokenStream | TokenRecord, options: Sample
       position,
     });
   const { starts, lengths, text } = options.plan ?? planSamples(stream, options);
-  const window = Math.min(context, options.windowMax || context);
+  const window = Math.min(context, (ignored !== undefined && options.windowMax) || context);
   const spare = Math.min(window, text.length - window);
   const textWindows = spare < 1 ? Number(text.length > 1) : Math.floor((text.length - spare) / window);
   const windows = textWindows + starts.length;

@@ -282,3 +282,15 @@ test('readTextData without memorizing masks the training text, also for a traine
   assert.equal(masked.tokenFile().samples, 'given');
   assert.deepEqual(await measured(masked, { part: 'held-out' }), await measured(plain, { part: 'held-out' }));
 });
+
+test('with loss.windowMax, the epoch and the examples of trained text have the windows of training', async (t) => {
+  const path = join(temporaryFolder(t), 'notes.txt');
+  const random = createRandom('windows');
+  writeFileSync(path, Array.from({ length: 60 }, () => random.below(1e6)).join(' '));
+  const data = await read(t, [path], { loss: { windowMax: 8 }, memorize: false, batch: 5 });
+  const drawn = data.source({ seed: 'order', position: 0 }).sequences();
+  const { trained, waiting } = await data.examples({ part: 'held-out' }, { seed: 'order', position: 5 });
+  assert.deepEqual(new Set(drawn.map(({ length }) => length)), new Set([9]));
+  assert.deepEqual(trained, drawn);
+  assert.equal(trained.length + waiting.length, data.report.training.samples);
+});
