@@ -18,7 +18,7 @@ export const context = 128;
  */
 export const batches = { skill: 4, language: 1 } as const;
 
-/** With these, three epochs take 40 to 70 rounds. */
+/** With these, a run takes 30 to 90 rounds. */
 export const classShare: number = 24 / 38;
 export const examplesPerClass = 14;
 export const paragraphShare = 0.5;

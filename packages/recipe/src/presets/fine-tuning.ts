@@ -82,7 +82,7 @@ export const studiedConversations = { epochs: 6, roundsMin: 24 } as const;
 /**
  * With `--no-memorize`. The peers' batches add up, and LoRA gains more from many updates than from large ones, so steps are
  * small. Rounds stay short, since peers with different classes drift apart in local steps. A tenth of the data is held out.
- * The laboratory's README has the measurements.
+ * scripts/lab/screen/README.md has the measurements.
  */
 export const generalizing = {
   conversations: { stepTokens: 512, epochs: 3 },
