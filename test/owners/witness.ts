@@ -45,6 +45,8 @@ export class Witness {
 
   #key: string | undefined;
   #spent = 0;
+  /** The planner's rules and the founder's overrides, which no amendment changes. */
+  #recipe: object | undefined;
   #mergedDeltas = 0;
   #steps: { readonly fromMs: number; untilMs?: number }[] = [];
   #report: Extract<PeerEvent, { kind: 'documents' }> | undefined;
@@ -217,9 +219,10 @@ export class Witness {
           this.#check('noise', Boolean(init.privacy), 'trains on protected data without noise');
         if (this.declines) this.#check('choice', init.memorize === false, 'trains without its --no-memorize');
         const { run, peer: own } = this.#owner.group.setting;
+        this.#recipe ??= { ...init.run.recipe, ...run.set };
         this.#check(
           'choice',
-          isDeepStrictEqual([init.run.recipe, init.set], [run.set, own.set]),
+          isDeepStrictEqual([{ ...init.run.recipe }, init.set], [this.#recipe, own.set]),
           'trains without an override of --set',
         );
         for (const peer of this.withdrawn)
