@@ -125,6 +125,25 @@ test('schedule.peerScaling changes the rate among peers, and not that of a lone 
   assert.equal(await rootOf('side=pooled'), await rootOf('side=pooled schedule.peerScaling=off'));
 });
 
+test('schedule.rewarm lowers the loss of a latecomer, unless it has had most of its data before', async (t) => {
+  const job = await birds(t);
+  const words = 'memorize=false replay.weight=0 schedule.floorRound=2 1.online=4- roundsMax=12';
+  const [rewarmed, plain] = [await run(t, job, words), await run(t, job, `${words} schedule.rewarm=off`)];
+  assert.ok(rewarmed.figures['score.1'] < plain.figures['score.1'], JSON.stringify([rewarmed, plain]));
+
+  async function afterGrowth(factor: number, change = '') {
+    const [team] = teamsOf(job, trialOf(`${words} roundsMax=1 ${change}`), folderOf(t));
+    const { engine } = (await trainTeam(team)).peers[0].own;
+    const { counters, optimizer } = engine.trainingState();
+    counters.dataSince = { step: 0, tokens: counters.dataSince.tokens / factor };
+    await engine.train({ steps: 1, round: 100 });
+    return optimizer.parameters;
+  }
+  const atFloor = await afterGrowth(2, 'schedule.rewarm=off');
+  assert.deepEqual(await afterGrowth(1.1), atFloor);
+  assert.notDeepEqual(await afterGrowth(2), atFloor);
+});
+
 test('the engine follows each rule of schedule and replay', async (t) => {
   const job = await birds(t, 1);
   const changes = [

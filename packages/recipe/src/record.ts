@@ -60,6 +60,7 @@ const groups = {
     // Sites of secure aggregation must make identical steps.
     warmupSteps: local('run', whole(0, 1e6), 0),
     peerScaling: local('peer', upTo(1), 0),
+    rewarm: local('peer', upTo(1), 0),
     exposureMax: local('owner', upTo(1_000), 0),
   },
   loss: {

@@ -253,21 +253,25 @@ export class ServedTrainer {
 
   #rateShareAt(round: number): number {
     const { recipe } = this.#parts;
-    const [{ rateFactor }, { exposureMax, peerScaling }] = [recipe.privacy, recipe.schedule];
+    const [{ rateFactor }, { exposureMax, peerScaling, rewarm }] = [recipe.privacy, recipe.schedule];
     const { run } = this.#parts.init;
     const { counters } = this.#state;
     if (rateFactor) return privateRateShare(run, rateFactor);
     const text = this.#parts.data.report?.training;
     // A higher rate would amplify the noise of DP-SGD.
     const factor = this.#parts.protection ? 1 : peerFactorOf(this.#contributors, peerScaling);
-    if (!text || !exposureMax) return factor;
-    if (counters.dataSince?.tokens !== text.tokens)
-      counters.dataSince = { step: counters.step, tokens: text.tokens };
+    if (!text || !(exposureMax || rewarm)) return factor;
+    const { tokens } = text;
+    if (counters.dataSince?.tokens !== tokens)
+      counters.dataSince = { step: counters.step, tokens, earlierTokens: counters.dataSince?.tokens ?? 0 };
     const epochSteps = Math.max(1, text.samples / (run.batch * run.inner.accumulate));
     const steps = counters.step - counters.dataSince.step;
-    return (
-      factor * rateShareOf({ run, epochSteps, exposureMax, peerScaling }, steps, round, this.#contributors)
-    );
+    const { stepsMin, epochsMax } = recipe.stopping;
+    // One more file must not repeat all others at the peak rate.
+    const newShare = Math.max(0, 1 - (counters.dataSince.earlierTokens ?? 0) / tokens);
+    const own = { share: rewarm * newShare, steps: Math.max(stepsMin, epochsMax * epochSteps) };
+    const peer = { run, epochSteps, rewarm: own, exposureMax, peerScaling };
+    return factor * rateShareOf(peer, steps, round, this.#contributors);
   }
 
   /** Returns this peer's share of all samples, where second moments are shared. */

@@ -93,8 +93,7 @@ export const generalizing = {
   roundsPerEpochMin: 64,
   trainedShare: 0.9,
   floor: 0.15,
-  /** For each of the epochs. At the floor, a latecomer needs 5/3 as many. */
-  lateExposure: 0.25,
+  rewarm: 1,
   warmupSteps: 5,
   peerScaling: 0.5,
   momentsEvery: 8,

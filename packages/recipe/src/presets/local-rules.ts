@@ -40,6 +40,7 @@ export const presets = {
   },
   /** A latecomer gets the low rate of the schedule's end, and needs more epochs for its `exposureMin`. */
   'no-memorize-stopping': {
+    schedule: { rewarm: 0 },
     stopping: { patienceStepsMin: 24, epochsMax: 3, stepsMin: 24, exposureMin: 1.25 },
   },
   /** Pretraining gains slowly, and crosses plateaus. Validation takes 1 % of the time with `init`'s batch. */

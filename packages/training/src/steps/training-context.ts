@@ -26,8 +26,8 @@ export interface TrainingCounters extends DeltaCounters {
   isProtected?: boolean;
   /** Private steps that a crash has discarded, except from a local part, and that no delta was charged for. */
   unchargedSteps?: number;
-  /** With the goldfish loss: the step at which this engine got data of so many tokens. */
-  dataSince?: { readonly step: number; readonly tokens: number };
+  /** With the goldfish loss: the step at which this engine got data of so many tokens, and how many it had before. */
+  dataSince?: { readonly step: number; readonly tokens: number; readonly earlierTokens?: number };
 }
 
 /** The steps in a private local part that the privacy budget has not been charged for. */

@@ -65,3 +65,29 @@ for (const [name, run] of Object.entries(runs))
     const exposure = rates.reduce((sum, rate) => sum + rate) / 4;
     assert.ok(exposure > 0.9 * exposureMax && exposure < 2.1 * exposureMax, `${exposure}`);
   });
+
+/** The learning rates of a peer with epochs of 40 steps, from the round of its arrival on. */
+const rewarmedRates = (run, from, rounds, steps = 120) =>
+  Array.from({ length: rounds }, (_, at) => {
+    const peer = { run, epochSteps: 40, exposureMax, rewarm: { share: 1, steps } };
+    return rateShareOf(peer, 2 * at, from + at) * learningRateAt(run, from + at);
+  });
+
+test('rewarm takes a latecomer from the peak to the floor, and leaves the founder its schedule', () => {
+  const late = rewarmedRates(runs.decaying, 100, 70);
+  assert.deepEqual([late[0], late[30], late[60], late[69]], [1, 0.5, 0.2, 0.2]);
+  for (const [round, rate] of rewarmedRates(runs.decaying, 0, 70).entries())
+    assert.equal(rate, learningRateAt(runs.decaying, round));
+});
+
+test('rewarm decays by the last round of a short run', () => {
+  const rates = rewarmedRates({ ...runs.decaying, rounds: 110 }, 100, 10);
+  assert.deepEqual([rates[0], rates[5], rates[9]], [1, 0.5, 0.2]);
+});
+
+test('a founder cannot exceed the bound on exposure by a long rewarm', () => {
+  for (const from of [0, 100]) {
+    const exposure = rewarmedRates(runs.decaying, from, 2_000, 1e6).reduce((sum, rate) => sum + rate) / 20;
+    assert.ok(exposure > exposureMax && exposure < 2.1 * exposureMax, `${exposure}`);
+  }
+});

@@ -17,8 +17,9 @@ export const replayEveryOf = ({ stepTokens }: Pace): number => Math.round(step.t
 export const rulesOf = (pace: Pace): Overrides => ({
   'schedule.warmupSteps': generalizing.warmupSteps,
   'schedule.peerScaling': generalizing.peerScaling,
+  'schedule.rewarm': generalizing.rewarm,
   'loss.windowMax': generalizing.windowMax,
   'replay.every': replayEveryOf(pace),
   'stopping.epochsMax': pace.epochs,
-  'stopping.exposureMin': pace.epochs * generalizing.lateExposure,
+  'stopping.exposureMin': 0,
 });
