@@ -97,10 +97,13 @@ export function explainRecipe(run: RunConfig, owner: Owner, facts: Facts = {}): 
         values.set(key, { value, origin });
     }
   }
-  for (const [name, applies] of Object.entries(conditionsOf(run, owner, facts)))
+  const conditions = conditionsOf(run, owner, facts);
+  for (const [name, applies] of Object.entries(conditions))
     if (applies) take(presets[name as keyof typeof presets], `preset ${name}`);
   if (run.fineTuning) take({ replay: { weight: run.fineTuning.replay, every: replayPeriodOf(run) } }, 'run');
   override(run.recipe ?? {}, 'run', mayFounderSet);
+  // Small steps share one replay, but a private guest's lots are large.
+  if (run.fineTuning && conditions['private-guest']) take({ replay: { every: replayPeriodOf(run) } }, 'run');
   override(owner.set ?? {}, 'owner', ({ scope }) => scope !== 'run');
   take({ adapter: facts.adapter ?? {} }, 'run');
   return Object.fromEntries(

@@ -40,6 +40,15 @@ test('the epochs of a run without memorizing do not shorten the study of a peer 
   assert.equal(recipeOf(short, careful, facts).stopping.epochsMax, 1.5);
 });
 
+test('a private guest replays in each of its large steps, also in a run of small ones', () => {
+  const small = { ...run, round: { ...run.round, steps: 1 }, recipe: { 'replay.every': 8 } };
+  const owners = [careful, { privacy: {} }, { privacy: {}, set: { 'replay.every': 2 } }];
+  assert.deepEqual(
+    owners.map((owner) => recipeOf(small, owner, facts).replay.every),
+    [8, 1, 2],
+  );
+});
+
 test("no value in a run's recipe weakens an owner's masks or privacy", () => {
   const protectionOf = ({
     loss: { windowMax: _, ...masks },
