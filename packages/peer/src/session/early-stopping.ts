@@ -81,7 +81,9 @@ function patienceOf(init: EarlyStoppingInit): Patience {
     ? quizzesPerPatience * Math.round((patienceEpochs * init.epochSteps) / quizzesPerPatience)
     : patienceEpochs * epochOf(init);
   const steps = Math.min(patienceStepsMax || Infinity, Math.max(patienceStepsMin, usual, 1));
-  return { steps, validationStepsMax: validationStepsMax || steps / quizzesPerPatience };
+  const quizSteps = steps / quizzesPerPatience;
+  const most = validationStepsMax || quizSteps;
+  return { steps, validationStepsMax: init.studies ? Math.min(most, quizSteps) : most };
 }
 
 /** How many more deltas it takes until the last `kept` losses sum to less than `sumMax`, if all of those have no loss. */

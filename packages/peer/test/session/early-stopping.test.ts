@@ -198,3 +198,16 @@ test('EarlyStopping follows the validation loss alone with stopping.epochsMax of
   const late = stopsAt({ 'stopping.epochsMax': 0 });
   assert.ok(late > 400 && late < 480, `${late}`);
 });
+
+test('EarlyStopping quizzes a small peer as often in a run with rare validations', () => {
+  const firstQuizWith = (set) => {
+    const stopping = stoppingOf({ data: 'a', epochSteps: 4, studies: true, set }, memoryStore());
+    let step = 0;
+    for (; !stopping.isValidationDue; step++) stopping.announce({ steps: 1, loss: 1 }, true);
+    return step;
+  };
+  assert.deepEqual(
+    [0, 128, 2].map((steps) => firstQuizWith({ 'stopping.validationStepsMax': steps })),
+    [8, 8, 2],
+  );
+});

@@ -38,7 +38,10 @@ export function estimateJoin(
   });
   const usual = study
     ? passages.roundsMin
-    : Math.max(usualLength.roundsMin, (stopping.epochsMax || usualLength.epochs) * roundsPerEpoch);
+    : Math.max(
+        usualLength.roundsMin / (loss.windowMax ? round.steps : 1),
+        (stopping.epochsMax || usualLength.epochs) * roundsPerEpoch,
+      );
   const rounds = trusted?.earlyStopping ? usual : run.rounds;
   const leastMs = Math.max((study?.minutes ?? 0) * minute, rounds * (pools?.roundMs ?? 0));
   return {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../../test/properties.ts';
 import { planRun } from '../../src/train/recipes/fine-tuning-plan.ts';
+import { paceOf, rulesOf } from '../../src/train/recipes/generalizing.ts';
 
 const modelOf = (width: number, layers: number, contextMax = 8_192) => ({
   width,
@@ -127,12 +128,31 @@ test('planRun fits the shortest round of a public run to a real step and to the 
   assert.deepEqual([minRoundOf({}), minRoundOf({ pool: 4, minRound: 7 })], [undefined, 7]);
 });
 
+const smallStepsOf = (data) =>
+  planRun({ model: small, data, given: {}, threads: 1, generalizes: paceOf(data) });
+
 test('planRun without memorizing has small steps, and smaller ones for few data', () => {
-  const planOf = (data, stepTokens) =>
-    planRun({ model: small, data, given: {}, threads: 1, generalizes: { stepTokens } });
-  const batches = [32, 100, 400].map((count) => planOf(chats(count, 50), 512).settings.batch);
+  const batches = [32, 100, 400].map((count) => smallStepsOf(chats(count, 50)).settings.batch);
   assert.deepEqual(batches, [1, 4, 8]);
-  const text = planOf({ ...chats(0, 0), lengths: [], textTokens: 25_600, expectsChats: true }, 256);
-  const { context, batch, steps } = text.settings;
-  assert.deepEqual([context, batch, steps * text.roundsPerEpoch], [512, 1, 90]);
+});
+
+test('planRun without memorizing has three windows of text in a round, and longer ones for much text', () => {
+  for (const [textTokens, window] of [
+    [25_600, 128],
+    [51_200, 256],
+    [102_400, 512],
+  ]) {
+    const data = { ...chats(0, 0), lengths: [], textTokens, expectsChats: true };
+    const { settings, roundsPerEpoch } = smallStepsOf(data);
+    assert.deepEqual(
+      [
+        settings.context,
+        settings.batch,
+        settings.steps,
+        roundsPerEpoch,
+        rulesOf(paceOf(data))['loss.windowMax'],
+      ],
+      [512, 1, 3, 60, window],
+    );
+  }
 });

@@ -26,6 +26,16 @@ export interface ModelSize {
   readonly part?: Pick<RunSizes, 'parameters' | 'frozenBytes'> & { readonly isTrained: boolean };
 }
 
+/** The small steps of `--no-memorize`. */
+export interface Pace {
+  readonly stepTokens: number;
+  /** Tokens in a window of plain text. */
+  readonly windowMax: number;
+  /** In a round; by the size of the data unless given. */
+  readonly steps?: number;
+  readonly epochs: number;
+}
+
 export interface PlanInit {
   readonly model: ModelSize;
   readonly data: DataSize;
@@ -36,7 +46,7 @@ export interface PlanInit {
   readonly role?: Role | undefined;
   readonly roundsPerEpochMin?: number;
   /** Given if the founder has chosen not to memorize. */
-  readonly generalizes?: { readonly stepTokens: number } | undefined;
+  readonly generalizes?: Pace | undefined;
   /** Whether rounds must leave time for private peers with a plan of their own. */
   readonly awaitsPrivate?: boolean | undefined;
   /** What the founder said. */
@@ -115,8 +125,8 @@ export function planRun(init: PlanInit): Plan {
   const train =
     asked.kind === 'lora' ? { ...asked, alpha: asked.alpha ?? defaults.loraScale * asked.rank } : asked;
   const { context = Math.min(model.contextMax, contextFor(data)), accumulate = 1 } = given;
-  const { windowMax, epochStepsMin, trainedShare } = defaults.generalizing;
-  const { samples, sampleTokens } = samplesOf(data, context, init.generalizes ? windowMax : context);
+  const { epochStepsMin, trainedShare } = defaults.generalizing;
+  const { samples, sampleTokens } = samplesOf(data, context, init.generalizes?.windowMax);
   const batchMax = Math.min(
     step.samplesMax,
     init.generalizes ? Math.ceil(samples / epochStepsMin) : Infinity,
@@ -124,13 +134,8 @@ export function planRun(init: PlanInit): Plan {
   const stepTokens = init.generalizes?.stepTokens ?? step.tokens;
   const { batch = between(1, Math.round(stepTokens / sampleTokens), batchMax) } = given;
   const epochSteps = (samples * (init.generalizes ? trainedShare : 1)) / (batch * accumulate);
-  const {
-    steps = between(
-      1,
-      Math.floor(epochSteps / (init.roundsPerEpochMin ?? round.cautiousPerEpochMin)),
-      round.stepsMax,
-    ),
-  } = given;
+  const stepsByData = Math.floor(epochSteps / (init.roundsPerEpochMin ?? round.cautiousPerEpochMin));
+  const { steps = init.generalizes?.steps ?? between(1, stepsByData, round.stepsMax) } = given;
   const trained = trainedCount(model, train);
   const longest = data.textTokens > 0 ? context : Math.min(context, data.lengths.at(-1) ?? context);
   function estimateAt(bits: Exclude<FrozenBits, 'auto'>): TrainingEstimate {

@@ -123,7 +123,9 @@ export async function fineTuningRecipe(
     },
   });
   const { roundsMin, epochs } = hasPassages ? passages : study ? studiedConversations : usualLength;
-  const usualRounds = Math.max(roundsMin, Math.ceil((pace?.epochs ?? epochs) * plan.roundsPerEpoch));
+  const usualRounds = Math.ceil(
+    Math.max(roundsMin / (pace ? plan.settings.steps : 1), (pace?.epochs ?? epochs) * plan.roundsPerEpoch),
+  );
   // Without early stopping, the default length would be thousands of epochs of a small text.
   const learnedBy = Math.max(passages.roundsMin, Math.ceil(passages.epochs * plan.roundsPerEpoch));
   const isShortened = !trusted && followsData && !isPrivateRun(request) && learnedBy < roundsMax;
