@@ -32,7 +32,7 @@ export function tokenizerOf(text: string) {
 export async function writeTinyChatModel(
   folder: string,
   text: string,
-  { width = 64, layers = 2, context = 64 } = {},
+  { width = 64, layers = 2, context = 64, weightMax = 0.15 } = {},
 ): Promise<void> {
   const tokenizer = tokenizerOf(text);
   const random = createRandom('tiny');
@@ -51,7 +51,7 @@ export async function writeTinyChatModel(
     ['lm_head.weight', matrix(tokenizer.vocabulary, 0.5)],
   ]);
   for (const layer of Array.from({ length: layers }, (_, at) => `model.layers.${at}`)) {
-    for (const name of products) tensors.set(`${layer}.${name}_proj.weight`, matrix(width, 0.15));
+    for (const name of products) tensors.set(`${layer}.${name}_proj.weight`, matrix(width, weightMax));
     for (const name of ['input', 'post_attention']) tensors.set(`${layer}.${name}_layernorm.weight`, gain());
   }
   const config = {

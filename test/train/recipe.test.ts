@@ -82,6 +82,20 @@ for (const [preset, choice] of Object.entries({
     assert.deepEqual({ ...values, ...switched }, { ...values, ...switches });
   });
 
+test("LoRA's alpha falls with the model's weights, also with privacy, unless it is given", async (t) => {
+  await writeInputs(t);
+  const alphasOf = async (weightMax) => {
+    const model = `model-${weightMax}`;
+    await writeTinyChatModel(model, words.join(' '), { width: 8, layers: 12, weightMax });
+    const alphas = [];
+    for (const choice of [{ memorize: false }, { privacy }, { train: { kind: 'lora', rank: 8, alpha: 5 } }])
+      alphas.push(valuesOf(await planTraining({ ...job, ...choice, model }))['adapter.alpha']);
+    return alphas;
+  };
+  assert.deepEqual(await alphasOf(0.15), [64, 2_048, 5]);
+  assert.deepEqual(await alphasOf(0.0005), [8, 256, 5]);
+});
+
 test('a plan names the origin of each value, and refuses what the run cannot use', async (t) => {
   await writeInputs(t, 1);
   const { recipe } = await planTraining({

@@ -30,6 +30,12 @@ export const round = { perEpochMin: 8, cautiousPerEpochMin: 32, stepsMax: 4, out
 export const loraScale = 8;
 
 /**
+ * The scales were tuned on SmolLM2, whose weights have about this root mean square. Granite's are a tenth as large, so that the same
+ * adapter changes them ten times as much. The scale therefore falls with the weights, to a share at least.
+ */
+export const tunedWeights = { rms: 0.16, shareMin: 1 / 16 } as const;
+
+/**
  * Of adapters on a model of this width; a wider one gets less in proportion. The rate is high, for a run of some dozen steps:
  * beyond so many steps in an epoch it falls with their fourth root, to a share at least. All weights get a share of it.
  * A new part has no alpha, and gets that factor in its rate instead; one that was trained with its trunk gets a share.

@@ -156,3 +156,13 @@ test('planRun without memorizing has three windows of text in a round, and longe
     );
   }
 });
+
+test('planRun keeps the alpha of SmolLM2 and GPT-2, and gives Granite an eighth', () => {
+  const alphaOf = (width, weightRms) =>
+    plan(chats(32, 50), {}, { ...modelOf(width, 30), weightRms }).settings.train.alpha;
+  assert.deepEqual([alphaOf(576, 0.19), alphaOf(768, 0.127), alphaOf(1_024, 0.0187)], [64, 64, 8]);
+  assert.deepEqual(
+    [1e-9, 0, Number.NaN, Number.POSITIVE_INFINITY].map((rms) => alphaOf(576, rms)),
+    [4, 64, 64, 64],
+  );
+});

@@ -20,6 +20,7 @@ export interface ModelSize {
   readonly shapes: readonly (readonly number[])[];
   readonly width: number;
   readonly contextMax: number;
+  readonly weightRms?: number | undefined;
   /** By layer: LoRA targets for its MLP. */
   readonly mlps?: readonly (readonly string[])[];
   /** Where the run trains a part on a trunk that is stored already. */
@@ -104,6 +105,13 @@ function trainedCount(
   return Math.ceil(share * matrices.reduce((sum, shape) => sum + countOf(shape), 0));
 }
 
+/** The share of LoRA's tuned scale that suits a model: a power of two. A narrower model bears more, and gets no higher rate. */
+export function scaleShareOf({ weightRms, width }: ModelSize): number {
+  const { rms, shareMin } = defaults.tunedWeights;
+  const share = ((weightRms || rms) / rms) * Math.max(1, defaults.learningRate.width / width);
+  return between(shareMin, 2 ** Math.round(Math.log2(share)), 1);
+}
+
 function rateFor({ width, part }: ModelSize, train: Plan['settings']['train'], epochSteps: number): number {
   const rate = defaults.learningRate;
   const ofPart = part && (part.isTrained ? rate.shareOfTrainedParts : rate.shareOfParts);
@@ -122,8 +130,8 @@ export function planRun(init: PlanInit): Plan {
   const tokens = data.conversationTokens + data.textTokens;
   const loraRank = tokens < rank.largeFromTokens ? rank.usual : rank.large;
   const { train: asked = { kind: 'lora', rank: loraRank } } = given;
-  const train =
-    asked.kind === 'lora' ? { ...asked, alpha: asked.alpha ?? defaults.loraScale * asked.rank } : asked;
+  const scale = defaults.loraScale * scaleShareOf(model);
+  const train = asked.kind === 'lora' ? { ...asked, alpha: asked.alpha ?? scale * asked.rank } : asked;
   const { context = Math.min(model.contextMax, contextFor(data)), accumulate = 1 } = given;
   const { epochStepsMin, trainedShare } = defaults.generalizing;
   const { samples, sampleTokens } = samplesOf(data, context, init.generalizes?.windowMax);

@@ -1,8 +1,14 @@
 /** The recipe of a pretrained language model, for LoRA and for parts. */
 
 import { dataSettingsOf } from '@murmuration/base';
-import { contextOf, isCheckpoint, readModelHeader, weightShapes } from '@murmuration/checkpoints';
-import { mlpNames } from '@murmuration/checkpoints/internal';
+import {
+  contextOf,
+  isCheckpoint,
+  openCheckpoint,
+  readModelHeader,
+  weightShapes,
+} from '@murmuration/checkpoints';
+import { mlpNames, weightRmsOf } from '@murmuration/checkpoints/internal';
 import { readStudy } from '@murmuration/datasets/internal';
 import { machineCores } from '@murmuration/machine';
 import { isMostlyPassages } from '@murmuration/recipe';
@@ -52,6 +58,7 @@ export function sizeOf(path: string): ModelSize {
     width: Math.min(...(shapes[0] ?? [])),
     contextMax: contextOf(header),
     mlps: mlpNames(header),
+    weightRms: weightRmsOf(openCheckpoint(path)),
   };
 }
 
