@@ -253,7 +253,8 @@ export class ServedTrainer {
 
   #rateShareAt(round: number): number {
     const { recipe } = this.#parts;
-    const [{ rateFactor }, { exposureMax, peerScaling, rewarm }] = [recipe.privacy, recipe.schedule];
+    const [{ rateFactor }, { peerScaling, rewarm }] = [recipe.privacy, recipe.schedule];
+    const exposureMax = recipe.schedule.exposureMax * recipe.schedule.exposureShare;
     const { run } = this.#parts.init;
     const { counters } = this.#state;
     if (rateFactor) return privateRateShare(run, rateFactor);

@@ -35,6 +35,7 @@ export interface Pace {
   /** In a round; by the size of the data unless given. */
   readonly steps?: number;
   readonly epochs: number;
+  readonly exposureShare: number;
 }
 
 export interface PlanInit {

@@ -17,6 +17,7 @@ export const rulesOf = (pace: Pace): Overrides => ({
   'schedule.warmupSteps': generalizing.warmupSteps,
   'schedule.peerScaling': generalizing.peerScaling,
   'schedule.rewarm': generalizing.rewarm,
+  'schedule.exposureShare': pace.exposureShare,
   'loss.windowMax': pace.windowMax,
   'replay.every': replayEveryOf(pace),
   'stopping.validationStepsMax': generalizing.validationStepsMax,
