@@ -47,7 +47,7 @@ test(
   scenario(async () => {
     await writeTexts();
     writeChats('contrary.jsonl', 'swan crane robin');
-    const { round, outcome } = await finish({ ...chats, replay: 0.001, learningRate: 0.003 });
+    const { round, outcome } = await finish({ ...chats, replay: 0.001, learningRate: 0.003, seed: 1 });
     assert.deepEqual([outcome.gain.round, outcome.kept.round], [round, round]);
     const [learned, contrary] = await evaluate({
       directory,
