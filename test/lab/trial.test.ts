@@ -154,7 +154,7 @@ test('the engine follows each rule of schedule and replay', async (t) => {
     'replay.weight=off',
     'replay.weight=2',
     'replay.samples=1',
-    'replay.every=1',
+    'replay.every=2',
     'replay.clipShare=0.01',
   ];
   const roots = new Map();

@@ -91,9 +91,13 @@ export const studiedConversations = { epochs: 6, roundsMin: 24 } as const;
  * scripts/lab/screen/README.md has the measurements.
  */
 export const generalizing = {
-  conversations: { stepTokens: 512, windowMax: 256, epochs: 3, exposureShare: 1 },
-  /** Text bears local steps, which save bytes. It overfits beyond two epochs, as a small peer's would beside large ones. */
-  text: { steps: 3, epochs: 2, exposureShare: 0.5 },
+  /** Conversations resemble general prompts, and so displace their answers sooner than text: every step replays. */
+  conversations: { stepTokens: 512, windowMax: 256, epochs: 3, exposureShare: 1, replayEvery: 1 },
+  /**
+   * Text bears local steps, which save bytes. It overfits beyond two epochs. At this share of the bound, a small peer among
+   * three has the exposure of a large one.
+   */
+  text: { steps: 3, epochs: 2, exposureShare: 0.36 },
   /** A step of text has one window: the shortest with which an epoch has at most so many steps. */
   windows: { lengths: [128, 256], longest: 512, epochStepsMax: 256 },
   /** A validation costs as much as seven of the smallest steps. */

@@ -36,6 +36,8 @@ export interface Pace {
   readonly steps?: number;
   readonly epochs: number;
   readonly exposureShare: number;
+  /** So many steps share one replay. */
+  readonly replayEvery: number;
 }
 
 export interface PlanInit {

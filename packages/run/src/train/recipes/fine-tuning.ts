@@ -41,7 +41,7 @@ import { badOption } from '../../errors.ts';
 import { measureTexts } from '../../prepare/measure-texts.ts';
 import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
 import { type ModelSize, type Plan, planRun } from './fine-tuning-plan.ts';
-import { paceOf, replayEveryOf, rulesOf } from './generalizing.ts';
+import { paceOf, rulesOf } from './generalizing.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { privateAdaptersOf } from './private-adapters.ts';
 import { termsOf } from './terms.ts';
@@ -189,7 +189,7 @@ export async function fineTuningRecipe(
       estimate: {
         seconds: plan.jobSeconds(
           trusted?.earlyStopping ? usualRounds : rounds,
-          replays ? 1 / (pace ? replayEveryOf(pace) : period) : 0,
+          replays ? 1 / (pace?.replayEvery ?? period) : 0,
           followsData ? undefined : data,
         ),
         memoryBytes: plan.memoryBytes,

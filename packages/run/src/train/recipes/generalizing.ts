@@ -7,11 +7,8 @@ export function paceOf({ conversationTokens, textTokens }: DataSize): Pace {
   if (conversationTokens > textTokens) return generalizing.conversations;
   const { lengths, longest, epochStepsMax } = generalizing.windows;
   const windowMax = lengths.find((length) => textTokens <= length * epochStepsMax) ?? longest;
-  return { ...generalizing.text, windowMax, stepTokens: windowMax };
+  return { ...generalizing.text, windowMax, stepTokens: windowMax, replayEvery: step.tokens / windowMax };
 }
-
-/** Small steps share one replay, so that it takes the usual share of the time. */
-export const replayEveryOf = ({ stepTokens }: Pace): number => Math.round(step.tokens / stepTokens);
 
 export const rulesOf = (pace: Pace): Overrides => ({
   'schedule.warmupSteps': generalizing.warmupSteps,
@@ -19,7 +16,7 @@ export const rulesOf = (pace: Pace): Overrides => ({
   'schedule.rewarm': generalizing.rewarm,
   'schedule.exposureShare': pace.exposureShare,
   'loss.windowMax': pace.windowMax,
-  'replay.every': replayEveryOf(pace),
+  'replay.every': pace.replayEvery,
   'stopping.validationStepsMax': generalizing.validationStepsMax,
   'stopping.epochsMax': pace.epochs,
   'stopping.exposureMin': 0,
