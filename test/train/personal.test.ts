@@ -53,7 +53,7 @@ test(
   'a personal model regains what a contradicting peer has cost, and stays on the machine',
   scenario(async () => {
     await writeTexts();
-    await trainWith(['swan crane robin']);
+    await trainWith(['swan crane robin'], { seed: 1 });
     await assert.rejects(measured(personal), { code: 'no-round', message: /has not been trained/ });
     const [before, sent] = [await measured({}), await readSent({ directory })];
     const { round, steps, caveat } = await trainPersonal({ directory });
