@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { readResults } from './record.ts';
+import { type Results, readResults } from './record.ts';
 
 interface Definition {
   /** Several fill the page's places in order. */
@@ -11,6 +11,14 @@ interface Definition {
 }
 
 const marked = /(?<=<!-- results -->\n).*?(?=<!-- end of results -->)/gs;
+
+/** A sentence for each commit from which sides were carried over. */
+function carriedOverIn({ sides = {} }: Results): string[] {
+  const keys = Object.keys(sides).filter((key) => sides[key]?.commit);
+  return [...Map.groupBy(keys, (key) => sides[key]?.commit?.slice(0, 8))].map(
+    ([commit, own]) => `Carried over from commit \`${commit}\`: ${own.join(', ')}.`,
+  );
+}
 
 /** Contents by path; none unless the benchmark has both files. */
 export async function generatedIn(folder: string): Promise<Record<string, string>> {
@@ -30,7 +38,7 @@ export async function generatedIn(folder: string): Promise<Record<string, string
   const caption = results.isTranscribed
     ? `Version ${version} on ${processor}${how}; [transcribed](results.json) from commit ${short}.`
     : `[Measured](results.json) at commit ${short} on ${processor}${how}.`;
-  tables[0] = `${caption}\n\n${tables[0]}`;
+  tables[0] = `${[caption, ...carriedOverIn(results)].join('\n')}\n\n${tables[0]}`;
   return {
     [at('README.md')]: page.replace(marked, () => `\n${tables.shift()}\n\n`),
     ...(chart && { [at('results.svg')]: chart(figures) }),

@@ -1,7 +1,7 @@
 /**
  * `--record`. A benchmark measures each side through `Sides`, which adds it to `unfinished.json` in the benchmark's
  * folder. At the end that file gets the figures, and becomes `results.json`. A later recording reuses the sides of
- * either file, if its source and inputs are the same.
+ * either file, if its source and inputs are the same. A side that it leaves out may be carried over from another source.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
@@ -15,11 +15,24 @@ import { checkout, digestOf, sourceFiles, sourceOf } from './source.ts';
 export interface Sides {
   /** Measures a side, unless it is recorded. */
   once<Value>(key: string, measure: () => Promise<Value>): Promise<Value>;
+  /** The last record of a side that is left out, if it has the same inputs. The page names its commit. */
+  carriedOver<Value>(key: string): Value | undefined;
   /** Only then can their times be compared. */
   shareProcessor(one: string, other: string): boolean;
 }
 
-export const unrecorded: Sides = { once: (_, measure) => measure(), shareProcessor: () => true };
+export const unrecorded: Sides = {
+  once: (_, measure) => measure(),
+  carriedOver: () => undefined,
+  shareProcessor: () => true,
+};
+
+interface RecordedSide {
+  readonly processor: string;
+  /** Present if it was carried over from another source. */
+  readonly commit?: string;
+  readonly value: unknown;
+}
 
 export interface Results {
   /** Rounded figures from the page as `commit` published it. They have no hashes or sides, and are never reused. */
@@ -33,7 +46,7 @@ export interface Results {
   readonly source: string;
   readonly inputs: string;
   readonly figures?: object;
-  readonly sides: Record<string, { readonly processor: string; readonly value: unknown }>;
+  readonly sides: Record<string, RecordedSide>;
 }
 
 export interface Recording extends Sides {
@@ -101,6 +114,7 @@ export function startRecording(
     .map((file) => readResults(at(file)))
     .map((earlier) => (earlier?.source === source && earlier.inputs === inputs ? earlier : undefined));
   const sides = { ...finished?.sides, ...unfinished?.sides };
+  const last = readResults(at('results.json'));
   const processors = new Set<string>();
 
   function save(file: string, figures?: object): void {
@@ -119,11 +133,18 @@ export function startRecording(
   return {
     isFinished: finished?.options.join() === options.join(),
     async once<Value>(key: string, measure: () => Promise<Value>): Promise<Value> {
+      if (sides[key]?.commit) delete sides[key];
       if (sides[key]) console.log(`${key}: already recorded`);
       sides[key] ??= { processor, value: await measure() };
       processors.add(sides[key].processor);
       save('unfinished.json');
       return sides[key].value as Value;
+    },
+    carriedOver<Value>(key: string): Value | undefined {
+      if (last?.inputs === inputs && last.sides[key])
+        sides[key] ??= { commit: last.commit, ...last.sides[key] };
+      if (sides[key]) processors.add(sides[key].processor);
+      return sides[key]?.value as Value | undefined;
     },
     shareProcessor: (one, other) => sides[one]?.processor === sides[other]?.processor,
     finish(figures) {

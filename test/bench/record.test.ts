@@ -94,6 +94,29 @@ test('a recording resumes in a clone, but not with other options, data or source
   assert.equal(await startRecording('a', [data], root).once('one', measure), 5);
 });
 
+test('a side that is left out is carried over with its commit, until it is measured again', async (t) => {
+  const { root, git, write, commit } = repository(t);
+  const page = write(`${folder}/README.md`, '<!-- results -->\n<!-- end of results -->');
+  write('package.json', '{ "type": "module" }');
+  write(`${folder}/table.ts`, 'export const table = () => "";');
+  const [first, firstCommit] = [startRecording('a', [], root), git('rev-parse', '--short=8', 'HEAD')];
+  await first.once('rival', async () => 1);
+  first.finish({});
+  for (const text of ['second', 'third']) {
+    write(product, text);
+    commit();
+    assert.equal(startRecording('a', ['--tuning'], root).carriedOver('rival'), undefined);
+    const later = startRecording('a', [], root);
+    assert.deepEqual([later.carriedOver('rival'), later.carriedOver('other')], [1, undefined]);
+    later.finish({});
+    assert.match((await generatedIn(dirname(page)))[page], new RegExp(`commit \`${firstCommit}\`: rival\\.`));
+  }
+  const again = startRecording('a', [], root);
+  assert.equal(await again.once('rival', async () => 2), 2);
+  again.finish({});
+  assert.doesNotMatch((await generatedIn(dirname(page)))[page], /Carried over/);
+});
+
 test('generatedIn replaces the marked part of a page, once there is a result', async (t) => {
   const { root, git, write } = repository(t);
   const around = (text: string): string => `a\n<!-- results -->\n\n${text}\n\n<!-- end of results -->\nb`;

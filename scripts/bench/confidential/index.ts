@@ -106,11 +106,14 @@ export async function bench(options: readonly string[], recorded: Sides): Promis
     for (const [name, job] of drawn) {
       const isWanted = wantedJobs.includes(name);
       const sides = Object.entries(sidesOf(name, { ...job, peft: { ...job.peft, ...peft } }, setting));
-      results[name] = Object.fromEntries(sides.map(([sideName, side]) => [sideName, resultOf(side)]));
+      results[name] = {};
       for (const [sideName, side] of sides) {
         const key = `${name}/${sideName}`;
-        if (!isWanted || !wantedSides.some((wanted) => sideName.startsWith(wanted))) continue;
-        if (skipped.some((start) => key.startsWith(start))) continue;
+        const isSelected = isWanted && wantedSides.some((wanted) => sideName.startsWith(wanted));
+        if (!isSelected || skipped.some((start) => key.startsWith(start))) {
+          results[name][sideName] = recorded.carriedOver(key) ?? resultOf(side);
+          continue;
+        }
         results[name][sideName] = await recorded.once(key, async () => {
           console.log(`${name}, ${sideName}: ${side.job.peers.flat().length} records, in ${side.directory}`);
           await runSide(side, setting, measured);
