@@ -150,7 +150,7 @@ test('the engine follows each rule of schedule and replay', async (t) => {
     '',
     'schedule.warmupSteps=off',
     'schedule.exposureMax=off',
-    'schedule.exposureShare=0.5',
+    'schedule.exposureCeiling=1.2',
     'replay.weight=off',
     'replay.weight=2',
     'replay.samples=1',

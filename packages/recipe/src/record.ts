@@ -62,7 +62,7 @@ const groups = {
     peerScaling: local('peer', upTo(1), 0),
     rewarm: local('peer', upTo(1), 0),
     exposureMax: local('owner', upTo(1_000), 0),
-    exposureShare: local('peer', z.number().min(0.01).max(1), 1),
+    exposureCeiling: local('peer', upTo(1_000), 0),
   },
   loss: {
     goldfishEvery: local(

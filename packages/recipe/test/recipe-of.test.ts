@@ -61,7 +61,6 @@ test("no value in a run's recipe weakens an owner's masks or privacy", () => {
       const recipe = Object.fromEntries([...rows.keys()].map((key) => [key, value]));
       const [usual, offered] = [run, { ...run, recipe }].map((each) => recipeOf(each, owner, facts));
       assert.deepEqual(protectionOf(offered), protectionOf(usual));
-      assert.ok(offered.schedule.exposureShare > 0 && offered.schedule.exposureShare <= 1);
       assert.ok(offered.tags.share <= usual.tags.share);
       if (owner.privacy) assert.deepEqual(offered.tags, { share: 0, maskPrompts: false, replayShare: 0 });
     }

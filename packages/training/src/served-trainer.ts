@@ -253,8 +253,8 @@ export class ServedTrainer {
 
   #rateShareAt(round: number): number {
     const { recipe } = this.#parts;
-    const [{ rateFactor }, { peerScaling, rewarm }] = [recipe.privacy, recipe.schedule];
-    const exposureMax = recipe.schedule.exposureMax * recipe.schedule.exposureShare;
+    const { rateFactor } = recipe.privacy;
+    const { peerScaling, rewarm, exposureMax, exposureCeiling } = recipe.schedule;
     const { run } = this.#parts.init;
     const { counters } = this.#state;
     if (rateFactor) return privateRateShare(run, rateFactor);
@@ -271,7 +271,7 @@ export class ServedTrainer {
     // One more file must not repeat all others at the peak rate.
     const newShare = Math.max(0, 1 - (counters.dataSince.earlierTokens ?? 0) / tokens);
     const own = { share: rewarm * newShare, steps: Math.max(stepsMin, epochsMax * epochSteps) };
-    const peer = { run, epochSteps, rewarm: own, exposureMax, peerScaling };
+    const peer = { run, epochSteps, rewarm: own, exposureMax, exposureCeiling, peerScaling };
     return factor * rateShareOf(peer, steps, round, this.#contributors);
   }
 

@@ -92,12 +92,12 @@ export const studiedConversations = { epochs: 6, roundsMin: 24 } as const;
  */
 export const generalizing = {
   /** Conversations resemble general prompts, and so displace their answers sooner than text: every step replays. */
-  conversations: { stepTokens: 512, windowMax: 256, epochs: 3, exposureShare: 1, replayEvery: 1 },
+  conversations: { stepTokens: 512, windowMax: 256, epochs: 3, exposureCeiling: 0, replayEvery: 1 },
   /**
-   * Text bears local steps, which save bytes. It overfits beyond two epochs. At this share of the bound, a small peer among
-   * three has the exposure of a large one.
+   * Text bears local steps, which save bytes. It overfits beyond two epochs. The ceiling is just above the founder's
+   * exposure in those epochs, so it binds only a peer with less data.
    */
-  text: { steps: 3, epochs: 2, exposureShare: 0.36 },
+  text: { steps: 3, epochs: 2, exposureCeiling: 1.2 },
   /** A step of text has one window: the shortest with which an epoch has at most so many steps. */
   windows: { lengths: [128, 256], longest: 512, epochStepsMax: 256 },
   /** A validation costs as much as seven of the smallest steps. */

@@ -11,7 +11,7 @@ export const presets = {
   'fine-tuning': { replay: { samples: 3, clipShare: 0 } },
   /** The benchmark `confidential` checks these together. */
   'no-memorize': {
-    schedule: { exposureMax: 2.5, exposureShare: 1 },
+    schedule: { exposureMax: 2.5, exposureCeiling: 0 },
     loss: { goldfishEvery: 4, newWordEvery: 3, deduplicate: true, windowMax: 0 },
     tags: { maskPrompts: true },
   },

@@ -49,16 +49,21 @@ function horizonOf({ trusted, inner: { schedule }, rounds }: Exposed['run']): nu
 /**
  * The share of the run's rate after so many steps. It spreads `exposureMax` over the expected rounds, and at most as much
  * again over all later ones. Aggregation shortens its deltas, so among several `contributors` the bound is higher, as far as
- * `peerScaling` does not make up for that.
+ * `peerScaling` does not make up for that. `exposureCeiling` can only lower the bound, and is the same for any number of them.
  */
 export function rateShareOf(
-  peer: Exposed & { readonly exposureMax: number; readonly peerScaling?: number },
+  peer: Exposed & {
+    readonly exposureMax: number;
+    readonly exposureCeiling?: number;
+    readonly peerScaling?: number;
+  },
   steps: number,
   round: number,
   contributors = 1,
 ): number {
   const diluted = Math.min(contributors, dilution.contributorsMax) ** dilution.power;
-  const bound = (peer.exposureMax * diluted) / peerFactorOf(contributors, peer.peerScaling);
+  const owners = (peer.exposureMax * diluted) / peerFactorOf(contributors, peer.peerScaling);
+  const bound = Math.min(owners, peer.exposureCeiling || owners);
   const horizon = horizonOf(peer.run);
   const stepsByThen = Math.max(0, steps + (horizon - round) * peer.run.round.steps);
   const planned = Math.max(bound, exposureOf(peer, stepsByThen, horizon));

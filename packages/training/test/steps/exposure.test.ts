@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { learningRateAt } from '@murmuration/parameters';
 import { presets } from '@murmuration/recipe';
-import { peerFactorOf, rateShareOf } from '../../src/steps/exposure.ts';
+import { exposureOf, peerFactorOf, rateShareOf } from '../../src/steps/exposure.ts';
 
 const runOf = (trusted, schedule, rounds) => ({
   trusted,
@@ -89,5 +89,18 @@ test('a founder cannot exceed the bound on exposure by a long rewarm', () => {
   for (const from of [0, 100]) {
     const exposure = rewarmedRates(runs.decaying, from, 2_000, 1e6).reduce((sum, rate) => sum + rate) / 20;
     assert.ok(exposure > exposureMax && exposure < 2.1 * exposureMax, `${exposure}`);
+  }
+});
+
+test('exposureCeiling binds a small peer among any number of others, and spares one that stays below it', () => {
+  const run = { ...runs.decaying, rounds: 20, trusted: {} };
+  for (const peers of [1, 3, 10]) {
+    const shareOf = (epochSteps, exposureCeiling) =>
+      rateShareOf({ run, epochSteps, exposureMax, exposureCeiling, peerScaling: 0.5 }, 0, 0, peers);
+    const exposureAt = (epochSteps) => exposureOf({ run, epochSteps }, 40, 20);
+    assert.ok(exposureAt(40) < 1.2 && exposureAt(4) > 2 * exposureMax);
+    assert.equal(shareOf(40, 1.2), 1);
+    assert.ok(Math.abs(shareOf(4, 1.2) * exposureAt(4) - 1.2) < 1e-12);
+    assert.equal(shareOf(4, 1_000), shareOf(4, 0), "a founder cannot raise the owner's bound");
   }
 });

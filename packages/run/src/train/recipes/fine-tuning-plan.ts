@@ -35,7 +35,7 @@ export interface Pace {
   /** In a round; by the size of the data unless given. */
   readonly steps?: number;
   readonly epochs: number;
-  readonly exposureShare: number;
+  readonly exposureCeiling: number;
   /** So many steps share one replay. */
   readonly replayEvery: number;
 }

@@ -14,7 +14,7 @@ export const rulesOf = (pace: Pace): Overrides => ({
   'schedule.warmupSteps': generalizing.warmupSteps,
   'schedule.peerScaling': generalizing.peerScaling,
   'schedule.rewarm': generalizing.rewarm,
-  'schedule.exposureShare': pace.exposureShare,
+  'schedule.exposureCeiling': pace.exposureCeiling,
   'loss.windowMax': pace.windowMax,
   'replay.every': pace.replayEvery,
   'stopping.validationStepsMax': generalizing.validationStepsMax,
