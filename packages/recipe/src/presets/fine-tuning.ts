@@ -93,6 +93,8 @@ export const studiedConversations = { epochs: 6, roundsMin: 24 } as const;
 export const generalizing = {
   /** Conversations resemble general prompts, and so displace their answers sooner than text: every step replays. */
   conversations: { stepTokens: 512, windowMax: 256, epochs: 3, exposureCeiling: 0, replayEvery: 1 },
+  /** Answers as short as a class's name displace less, and replay would be a third of their step. */
+  labels: { answerTokensMax: 12, replayEvery: 3 },
   /**
    * Text bears local steps, which save bytes. It overfits beyond two epochs. The ceiling is just above the founder's
    * exposure in those epochs, so it binds only a peer with less data.

@@ -136,6 +136,17 @@ test('planRun without memorizing has small steps, and smaller ones for few data'
   assert.deepEqual(batches, [1, 4, 8]);
 });
 
+test('paceOf replays less often for labels than for longer answers, or for labels beside text', () => {
+  const periodOf = (more) => paceOf({ ...chats(100, 60), ...more }).replayEvery;
+  const all = [
+    { learnedTokens: 800 },
+    { learnedTokens: 2_500 },
+    { learnedTokens: 800, textTokens: 3_000 },
+    {},
+  ];
+  assert.deepEqual(all.map(periodOf), [3, 1, 1, 1]);
+});
+
 test('planRun without memorizing has three windows of text in a round, and longer ones for much text', () => {
   for (const [textTokens, window] of [
     [25_600, 128],

@@ -13,6 +13,8 @@ export interface DataSize
   extends Pick<TextMeasure, 'conversations' | 'lengths' | 'conversationTokens' | 'textTokens'> {
   /** Whether other peers may bring conversations, though these data have none. */
   readonly expectsChats?: boolean;
+  /** Of the conversations' answers, if those were counted. */
+  readonly learnedTokens?: number;
 }
 
 export interface ModelSize {

@@ -3,8 +3,13 @@ import type { Overrides } from '@murmuration/recipe';
 import { generalizing, step } from '@murmuration/recipe/presets';
 import type { DataSize, Pace } from './fine-tuning-plan.ts';
 
-export function paceOf({ conversationTokens, textTokens }: DataSize): Pace {
-  if (conversationTokens > textTokens) return generalizing.conversations;
+export function paceOf(data: DataSize): Pace {
+  const { conversations, conversationTokens, learnedTokens = conversationTokens, textTokens } = data;
+  if (conversationTokens > textTokens) {
+    const { answerTokensMax, replayEvery } = generalizing.labels;
+    const areLabels = learnedTokens + textTokens <= answerTokensMax * conversations;
+    return { ...generalizing.conversations, ...(areLabels && { replayEvery }) };
+  }
   const { lengths, longest, epochStepsMax } = generalizing.windows;
   const windowMax = lengths.find((length) => textTokens <= length * epochStepsMax) ?? longest;
   return { ...generalizing.text, windowMax, stepTokens: windowMax, replayEvery: step.tokens / windowMax };
