@@ -83,12 +83,15 @@ export async function fineTune(
   const wanted = Math.ceil((rule.epochsMax * samples) / (run.batch * run.inner.accumulate));
   const steps = wanted && Math.min(personalSteps.max, Math.max(personalSteps.min, wanted));
   const every = Math.ceil(steps / personalSteps.validations);
-  for (let done = 0; done < steps && done - best.steps < personalSteps.patience * every; ) {
+  // At the peak rate the loss may rise above that of the start, so the patience counts from the lowest loss since then.
+  let lowest = { loss: Number.POSITIVE_INFINITY, steps: 0 };
+  for (let done = 0; done < steps && done - lowest.steps < personalSteps.patience * every; ) {
     signal?.throwIfAborted();
     init.onProgress?.(done / steps);
     await engine.train({ steps: 1, round: Math.floor((scheduleRounds * done++) / steps) });
     if (done % every !== 0 && done < steps) continue;
     const loss = await lossOf('local');
+    if (loss < lowest.loss) lowest = { loss, steps: done };
     if (!(loss < best.loss)) continue;
     if (!init.mayMemorize && (await recites())) break;
     best = { loss, steps: done, tensors: await engine.saveParameters(path, 'local') };
