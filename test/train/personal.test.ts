@@ -6,6 +6,7 @@ import { parseGuarantee } from '@murmuration/privacy';
 import {
   amend,
   backUp,
+  bestRound,
   compareModels,
   evaluate,
   exportModel,
@@ -20,7 +21,7 @@ import {
   trainPersonal,
 } from '@murmuration/run';
 import { slowTest } from '../thorough.ts';
-import { assertClose, chats, finish, own, scenario, writeChats, writeTexts } from './controls.ts';
+import { assertClose, chats, finish, own, scenario, writeChats, writeLines, writeTexts } from './controls.ts';
 import { images } from './datasets.ts';
 import { kinds, writeInputs } from './kinds.ts';
 import { enterFolder } from './local-peer.ts';
@@ -122,6 +123,24 @@ test(
     assert.notEqual(stored(), first);
     renameSync('chats.jsonl', 'moved.jsonl');
     await assert.rejects(trains(), /chats\.jsonl.*murmur start --data/);
+  }),
+);
+
+test(
+  'a personal model begins with the best round of a run that has overfitted',
+  scenario(async () => {
+    await writeTexts();
+    writeLines('few.jsonl', 24, (completion) => JSON.stringify({ prompt: 'birds', completion }));
+    const set = { 'schedule.exposureMax': 0 };
+    await finish({ ...chats, data: ['few.jsonl'], rounds: 24, steps: 4, learningRate: 0.02, seed: 1, set });
+    const { best, rounds } = await bestRound(directory);
+    assert.ok(rounds.at(-1).loss > 1.02 * best.loss, JSON.stringify(rounds));
+    assert.equal((await trainPersonal({ directory })).round, best.round);
+    const [mine, ofBest] = [
+      await measured(personal, 'few.jsonl'),
+      await measured({ best: true }, 'few.jsonl'),
+    ];
+    assert.ok(mine.loss <= ofBest.loss);
   }),
 );
 

@@ -29,6 +29,7 @@ export { knownOf, type TrainingOptions, trainingRequest } from './create/trainin
 export { outcomeWarnings } from './monitor/outcome-warnings.ts';
 export { stopHolder } from './operate/stop-peer.ts';
 export { replayOf } from './operate/withdraw.ts';
+export { notableRise } from './personal/defaults.ts';
 export type { OfferedModel } from './review/offered-models.ts';
 export type { ReviewedFile } from './review/review-files.ts';
 export type { StartReview } from './review/review-start.ts';

@@ -56,7 +56,12 @@ async function compare(
   console.log(`\n${comparisonChart(comparison).join('\n')}\n`);
   sayWrapped(verdictInWords(comparison), 0);
   const commands = unit === 'tokens' ? 'chat, serve' : 'predict';
-  sayWrapped(`To use the personal model, pass --personal to ${commands}, eval or export.`, 0);
+  sayWrapped(
+    comparison.losses.personal === comparison.losses.shared
+      ? 'Your personal model equals the shared one, since no local checkpoint was better.'
+      : `To use the personal model, pass --personal to ${commands}, eval or export.`,
+    0,
+  );
   if (caveat) sayWrapped(caveat, 0);
 }
 
@@ -78,7 +83,7 @@ export function addCompare(program: Command): void {
 Example:
   murmur compare --store my-run
 
-The first call takes somewhat longer than this peer has trained. Ctrl-C stops
+The first call takes up to twice as long as this peer has trained. Ctrl-C stops
 it, and the next call resumes. A difference has its 95 % confidence interval.
 Nothing leaves this machine.`,
     )

@@ -4,7 +4,7 @@ import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import { isStatisticsOnly, taskTraitsOf } from '@murmuration/base/internal';
 import type { Peer, PeerStatus } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
-import { outcomeWarnings } from '@murmuration/run/internal';
+import { notableRise, outcomeWarnings } from '@murmuration/run/internal';
 import { defaultStore } from '../default-store.ts';
 import { commandLine } from '../words/command-line.ts';
 import { formatShare } from '../words/format.ts';
@@ -59,9 +59,6 @@ export async function tellStopped(status: PeerStatus, view: PeerView, store: str
   for (const command of [resume, ...modelCommands(await settingsOf(store), store, status)])
     view.give(`  ${command}`);
 }
-
-/** A smaller rise of the validation loss is not worth an earlier round, which has less of the other peers' data. */
-const notableRise = 1.02;
 
 export function betterRoundInWords({ outcome, heldOut, privacy }: PeerStatus): string | undefined {
   if (!outcome?.gain || privacy || !heldOut || heldOut.loss <= notableRise * heldOut.best.loss)

@@ -50,8 +50,13 @@ async function baseSamples(workshop: Workshop, { data }: CompareOptions) {
     const chosen = { ...(data && { data }), bytesMax: await bytesOf(engine, run, compared) };
     const base = await engine.evaluateSamples('initial', chosen);
     if (base.length >= comparedSamplesMin) return { chosen, base };
+    const sample =
+      run.data.kind === 'text'
+        ? `A sample is a conversation, or up to ${run.data.context} tokens of text. `
+        : '';
     throw new RunError(
       `Your held-out data are too few to tell whether joining paid off: a comparison needs ${comparedSamplesMin} samples, and has ${base.length}. ` +
+        sample +
         'Pass --data with more text or rows that no peer has trained on.',
       { code: 'no-data', directory: workshop.peer.store.directory },
     );
@@ -63,7 +68,8 @@ export const compareModels = (options: CompareOptions): Promise<ModelComparison>
     options.onProgress?.({ kind: 'evaluating', share: 0 });
     const { chosen, base } = await baseSamples(workshop, options);
     // If the peer is still training, this order gives the baseline the later steps.
-    const { round, ...own } = await personalModel(workshop);
+    const own = await personalModel(workshop);
+    const round = workshop.peer.store.lastHeight() ?? own.round;
     const lone = await aloneModel(workshop, options);
     const caveat = await personalModelCaveat(options.directory);
     return workshop.withEngine(async (engine, { run, scratch }) => {

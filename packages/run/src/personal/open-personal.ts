@@ -2,15 +2,15 @@
 import type { CompareOptions, ModelComparison, PersonalModel, PersonalOptions } from './personal.ts';
 
 /**
- * Fine-tunes the latest shared model on the peer's data, for the option `personal` of the functions that use a model. The
- * result is stored, and reused until the round, the data or their options change. Nothing is sent to other peers.
+ * Fine-tunes the shared model on the peer's data, for the option `personal` of the functions that use a model. It begins with
+ * the latest round, or with the best one if that validates clearly better. The result is stored, and reused until the round, the data or their options change. Nothing is sent to other peers.
  * Throws `RunError` `no-data`, `bad-option`, `PeerError` `no-round`, and `EngineError`.
  */
 export const trainPersonal = async (options: PersonalOptions): Promise<PersonalModel> =>
   (await import('./train-personal.ts')).trainPersonal(options);
 
 /**
- * Shows whether joining paid off. It trains the personal model and the local-only baseline, which takes somewhat longer than
+ * Shows whether joining paid off. It trains the personal model and the local-only baseline, which takes up to twice as long as
  * the peer has trained, and resumes after an abort. Throws as `trainPersonal`, and `RunError` `no-data` for too few samples.
  */
 export const compareModels = async (options: CompareOptions): Promise<ModelComparison> =>

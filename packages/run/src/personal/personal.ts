@@ -34,7 +34,9 @@ export interface PersonalModel {
 }
 
 /** Four models on a peer's held-out data. For text, losses are in nats per byte. */
-export interface ModelComparison extends Pick<PersonalModel, 'round' | 'caveat'> {
+export interface ModelComparison extends Pick<PersonalModel, 'caveat'> {
+  /** Of the shared model: the latest one. */
+  readonly round: number;
   readonly unit: 'tokens' | 'samples';
   /** How many conversations, windows of text or rows were evaluated. */
   readonly samples: number;

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { type LocalModel, saveVector } from '@murmuration/files/internal';
-import { PeerError } from '@murmuration/peer';
+import { measuredRounds, PeerError } from '@murmuration/peer';
 import {
   type PersonalFacts,
   personalModelCaveat,
@@ -8,8 +8,10 @@ import {
   readRound,
   recordedRound,
 } from '@murmuration/peer/internal';
+import type { Store } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
 import { runOf } from '../run-of.ts';
+import { notableRise } from './defaults.ts';
 import type { PersonalModel, PersonalOptions } from './personal.ts';
 import { Workshop } from './workshop.ts';
 
@@ -27,11 +29,16 @@ export async function sharedModel({ peer }: Workshop, round: number, folder: str
   return { path, tensors };
 }
 
-/** Of the latest round. */
+/** The latest round, unless that validates notably worse than the best one: more steps cannot undo overfitting. */
+function startRoundOf(store: Store): number {
+  const [latest, best, last] = [store.lastHeight() ?? 0, store.bestState(), measuredRounds(store).at(-1)];
+  return best && last?.round === latest && last.loss > notableRise * best.loss ? best.round : latest;
+}
+
 export function personalModel(workshop: Workshop): Promise<LocalModel & PersonalFacts & PersonalModel> {
   const { store, config } = workshop.peer;
   const { directory } = store;
-  const round = store.lastHeight() ?? 0;
+  const round = startRoundOf(store);
   const shared = round > 0 && recordedRound(store, round)?.tensors;
   if (!shared)
     throw new PeerError(

@@ -40,7 +40,7 @@ type Work<Result> = (
 function nameTrainingData(error: unknown): never {
   if (!(error instanceof EngineError && error.code === 'bad-data-path')) throw error;
   throw new RunError(
-    `The personal model needs this peer's training data. ${error.message} If they have moved, run \`murmur start --data PATH\` once.`,
+    `The personal model needs this peer's training data. ${error.message} If they have moved, run \`murmur start --data PATH\`, and stop it once it has read them.`,
     { code: 'bad-file' },
     { cause: error },
   );

@@ -232,7 +232,7 @@ function evaluationText({ facts: { evaluation, round } }: CardInit): string {
 function proofText({ facts: { round, stateRoot, runId, personal } }: Pick<CardInit, 'facts'>): string {
   if (personal)
     return `**This is a personal model.** The exporting peer fine-tuned the shared model of round ${round} on its own data,
-without differential privacy or secure aggregation. The table describes the shared model. The ledger does not certify these weights.`;
+without differential privacy or secure aggregation, and kept the best checkpoint, which may be its start. The table describes the shared model. The ledger does not certify these weights.`;
   if (stateRoot === null && round > 0)
     return 'The exporting peer has no ledger entry of this round: it is an amendment, or was pruned.';
   if (stateRoot === null) return "No round is certified yet: these are the run's initial weights.";
