@@ -14,8 +14,6 @@ export const presets = {
     schedule: { exposureMax: 2.5, exposureCeiling: 0 },
     loss: { goldfishEvery: 4, newWordEvery: 3, deduplicate: true, windowMax: 0 },
     tags: { maskPrompts: true },
-    // With less, a peer whose language is its own does as well alone.
-    personal: { rateShare: 1, epochsMax: 2 },
   },
   memorize: { loss: { studyMaterial: true } },
   /** The first tokens of an answer decide which passage follows, and take longest to learn. */
