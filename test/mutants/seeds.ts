@@ -16,6 +16,7 @@ export const seeds: Readonly<Record<string, number>> = {
   'skips lost at a restart': 0,
   'announcements lost at a restart': 0,
   'successions lost at a restart': 0,
+  'a peer that stops sends its hand-over without storing its votes': 3,
   'half of the voters are a quorum': 3,
   'certificates of ledger entries unchecked': 1,
   'contributions in any order': 0,

@@ -20,6 +20,7 @@ const quick = [
   'coming-and-going',
   'observing-founders-3',
   'time-zones',
+  'turns',
   'pool-full',
   'host-dies',
   'crowd-flood',

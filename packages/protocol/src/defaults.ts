@@ -354,6 +354,15 @@ export const standInRepeats = 2;
 /** An empty block takes a round number, so a hand-over of seats first waits so long for a block with deltas. */
 export const handOverMs: number = 10 * second;
 
+/** In place of a holding, which every version accepts: the presence's sender stops (R154). Part of the wire format. */
+export const stopHolding = '0000000000000000';
+/** A peer that stops repeats its presence so often, and stays at least so long: a few round trips. */
+export const stopNoticeMs: number = 1 * second;
+/** It waits so long for an answer, and an answer counts so long: two may be lost. */
+export const stopAnswerMs: number = 3 * stopNoticeMs;
+/** The whole hand-over, with a view change and an heir that catches up. SIGTERM allows 25 s. */
+export const stopWaitMs: number = 15 * second;
+
 /** R146: A peer compares its pace with the run's over at least so many blocks, and so long: single rounds vary. */
 export const chaseBlocks = 8;
 export const chaseMs: number = 1 * second;

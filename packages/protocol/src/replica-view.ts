@@ -66,6 +66,7 @@ export function viewOf(machine: Machine): RosterView {
       missing === 0 &&
       hasTurn(machine, waiting) &&
       !machine.work.gone &&
+      !machine.speech.stop &&
       head.height < end.rounds &&
       isIntroduced(machine),
     format: Math.max(machine.rules.run.protocol, end.number > 0 ? endingFormat : 0),

@@ -19,6 +19,7 @@ import { messagesOf } from './machine/publishing/messages.ts';
 import { askForPause } from './machine/publishing/outpaced.ts';
 import { holdingsChanged, holdingsWait, isVoter, publishReadiness } from './machine/publishing/presences.ts';
 import { nextRebroadcast } from './machine/publishing/rebroadcast.ts';
+import { followStops } from './machine/publishing/stopping.ts';
 import { receiveStatement } from './machine/receiving/receive.ts';
 import {
   finalize,
@@ -156,6 +157,7 @@ function runUntilIdle(machine: Machine, epochBefore: number): void {
   }
   askInstall(machine);
   askForPause(machine);
+  followStops(machine);
   schedule(machine);
   assert((machine.timers.get('rebroadcast') ?? 0) > machine.now, 'G3: who waits will speak again');
   assert(catchesUp(machine), 'G7: who is behind catches up');

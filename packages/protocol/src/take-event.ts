@@ -11,6 +11,7 @@ import { epochOf, type Machine, setTimer, tipOf } from './machine/machine.ts';
 import { noteConnection } from './machine/peers/peer-activity.ts';
 import { noteReturning, remind } from './machine/publishing/answers.ts';
 import { publishHoldings } from './machine/publishing/presences.ts';
+import { askToStop } from './machine/publishing/stopping.ts';
 import { receiveMessage } from './machine/receiving/receive.ts';
 import { noteArrival, noteHold, noteOwnRest } from './machine/rounds/readiness.ts';
 import { keepList } from './machine/votes/contribution-lists.ts';
@@ -89,6 +90,9 @@ export function take(machine: Machine, event: ReplicaEvent): Effect[] {
       return [];
     case 'leave':
       askToLeave(machine);
+      return [];
+    case 'stop':
+      askToStop(machine);
       return [];
     case 'end':
       askForEnd(machine, event.rounds, event.number);

@@ -86,6 +86,8 @@ export type ReplicaEvent =
   | { readonly kind: 'hold'; readonly isHeld: boolean }
   /** The operator asks to be a member no more. */
   | { readonly kind: 'leave' }
+  /** The operator stops this peer, which first hands its seat over. The report `stopping` answers. */
+  | { readonly kind: 'stop' }
   /**
    * The operator, a founder, wants the run to end at height `rounds`. `number` is that of the end that it knows (see
    * `ReplicaView`): once another one has come, this is void.
@@ -268,6 +270,10 @@ export interface ReplicaInit {
   readonly wallMs: number;
   /** This peer stays online, so it asks for a seat in a run with `trusted.alwaysOn`. */
   readonly alwaysOn?: boolean;
+  /** This peer gets the event `stop` before a clean stop, so it may take the seat of another one that stops. */
+  readonly handsOver?: boolean;
+  /** It exits without that event once the run has converged, so it takes no seat then. */
+  readonly endsWithRun?: boolean;
   /** Where the ledger begins that does not begin at genesis: what `openCheckpoint` gave. Then `ledger` follows it. */
   readonly base?: Uint8Array;
 }

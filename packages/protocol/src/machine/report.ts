@@ -18,6 +18,12 @@ export type Report =
       readonly epoch: number;
       readonly reason: 'leave' | 'silent' | 'reopened';
     }
+  /** This peer may stop now. `unconfirmed`: it has given up its seat, but `members` may lack that block. `none`: nobody depends on it. */
+  | {
+      readonly kind: 'stopping';
+      readonly vote: 'handed-over' | 'unconfirmed' | 'kept' | 'none';
+      readonly members: readonly PeerId[];
+    }
   /** A member signed what an honest one does not sign; the ledger never takes it back. */
   | { readonly kind: 'convicted'; readonly peer: PeerId; readonly epoch: number }
   /**

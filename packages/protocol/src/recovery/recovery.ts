@@ -79,7 +79,7 @@ const timerOf = (event: ReplicaEvent): string | undefined =>
   event.kind === 'timer' && event.name.startsWith(prefix) ? event.name.slice(prefix.length) : undefined;
 
 /** What the operator asks is the regular machine's business. */
-const asked: ReadonlySet<ReplicaEvent['kind']> = new Set(['invited', 'leave', 'opening', 'end']);
+const asked: ReadonlySet<ReplicaEvent['kind']> = new Set(['invited', 'leave', 'stop', 'opening', 'end']);
 
 /** Gives an event to whom it concerns. */
 function deliver(pair: Pair, event: ReplicaEvent): void {

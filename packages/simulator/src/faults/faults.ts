@@ -80,6 +80,20 @@ const planners: Planners = {
       });
     }
   },
+  stop({ peer: index, fromMs, untilMs, crash }, { world }, peers) {
+    for (const peer of peersOf(peers, index)) {
+      if (untilMs !== undefined) world.after(untilMs, peer.start);
+      world.after(fromMs, () => {
+        if (crash)
+          for (const victim of peersOf(peers, crash.peer)) {
+            const effect = victim.effects + drawMs(crash.effects, victim.random.fork('stop'));
+            victim.crashes.set(effect, { ...crash, kind: 'crash', effect });
+          }
+        peer.isGone = untilMs === undefined;
+        peer.handle({ kind: 'stop' });
+      });
+    }
+  },
   pause({ peer: index, fromMs, untilMs }, { world, trace }, peers) {
     for (const peer of peersOf(peers, index))
       world.after(fromMs, () => {

@@ -115,6 +115,7 @@ export function createJudge(
     },
     reported({ id, index, restores }, report) {
       count(`report ${report.kind}`);
+      if (report.kind === 'stopping') count(`vote ${report.vote}`);
       if (report.kind === 'recovery') count(`recovery ${report.state}`);
       if (report.kind === 'recovery' && report.state === 'opened') work.book.enter(id, report.listed[0]);
       if (report.kind === 'forgotten' && restores === 0)

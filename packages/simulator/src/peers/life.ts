@@ -54,6 +54,7 @@ function replicaOf(peer: SimPeer, setting: Setting): Replica {
       self: peer.id,
       role: peer.role,
       alwaysOn: peer.traits.alwaysOn ?? false,
+      handsOver: peer.traits.handsOver ?? false,
       wallMs: peer.clock.now,
       ...(base && { base }),
     },
@@ -223,6 +224,7 @@ export class RunningLife implements Life {
     const report = effect.kind === 'report' ? effect.report : undefined;
     if (report?.kind === 'ended') this.#noteEnd(report.height);
     if (report?.kind === 'forgotten') this.later(0, () => this.#renewVoteKey());
+    if (report?.kind === 'stopping') this.later(0, peer.kill);
     const crash = peer.crashes.get(++peer.effects);
     if (!crash) return;
     const { downMs, aloneMs = 0 } = crash;

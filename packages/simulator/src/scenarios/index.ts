@@ -14,6 +14,7 @@ import { pools } from './pools.ts';
 import { progress } from './progress.ts';
 import { recoveries } from './recoveries.ts';
 import { timeZones } from './time-zones.ts';
+import { turns } from './turns.ts';
 
 export const plans: readonly Plan[] = [
   ...networks,
@@ -23,6 +24,7 @@ export const plans: readonly Plan[] = [
   ...memberships,
   ...coordinators,
   ...timeZones,
+  ...turns,
   ...pools,
   ...endings,
   ...amendments,

@@ -44,6 +44,7 @@ const distribution: z.ZodType<Distribution> = z.union(
 
 const traits: z.ZodType<Traits> = z.strictObject({
   alwaysOn: z.boolean().exactOptional(),
+  handsOver: z.boolean().exactOptional(),
   observes: z.boolean().exactOptional(),
   isHub: z.boolean().exactOptional(),
   slowMs: spanMs.exactOptional(),
@@ -67,6 +68,20 @@ const fault: z.ZodType<Fault> = z.discriminatedUnion('kind', [
     peer: index,
     fromMs: timeMs,
     untilMs: timeMs.exactOptional(),
+  }),
+  z.strictObject({
+    kind: z.literal('stop'),
+    peer: index,
+    fromMs: timeMs,
+    untilMs: timeMs.exactOptional(),
+    crash: z
+      .strictObject({
+        peer: index,
+        effects: z.tuple([effects, effects]).refine(isOrdered, 'expected [low, high]'),
+        downMs: spanMs,
+        aloneMs: spanMs.exactOptional(),
+      })
+      .exactOptional(),
   }),
   z.strictObject({
     kind: z.literal('crash'),
@@ -248,6 +263,7 @@ function spokenOf({
 }: Scenario): (readonly [string, number])[] {
   const inFault = (what: Fault): readonly number[] => {
     if (what.kind === 'partition') return what.side;
+    if (what.kind === 'stop' && what.crash) return [what.peer, what.crash.peer];
     if (what.kind === 'crashes') return what.peers;
     if (what.kind === 'amendment') return [...what.signers, ...(what.newFounders ?? [])];
     if (what.kind === 'ending') return what.founders;

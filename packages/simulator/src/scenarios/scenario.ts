@@ -14,6 +14,8 @@ export interface Traits {
   readonly observes?: boolean;
   /** It asks for a seat as an always-on peer. */
   readonly alwaysOn?: boolean;
+  /** It takes the seat of a peer that stops. */
+  readonly handsOver?: boolean;
   /** All other peers can connect only to hubs, if there is one. Needs a mesh. */
   readonly isHub?: boolean;
   /** Added on the way to and from this peer, ms. */
@@ -35,6 +37,22 @@ export interface Traits {
 export type Fault =
   /** The peer's process is down between two times; `untilMs` absent: for ever. It restarts from its disk. */
   | { readonly kind: 'away'; readonly peer: number; readonly fromMs: number; readonly untilMs?: number }
+  /**
+   * As `away`, but the peer first hands its seat over. Meanwhile `crash.peer` is killed after a number of effects within
+   * `crash.effects`, as in the fault `crash`.
+   */
+  | {
+      readonly kind: 'stop';
+      readonly peer: number;
+      readonly fromMs: number;
+      readonly untilMs?: number;
+      readonly crash?: {
+        readonly peer: number;
+        readonly effects: readonly [low: number, high: number];
+        readonly downMs: number;
+        readonly aloneMs?: number;
+      };
+    }
   /**
    * The peer is killed right after performing its effect number `effect` (from 1) and restarts after `downMs`; then
    * it is cut off for another `aloneMs` (default 0), so that it has only what it kept.

@@ -209,4 +209,24 @@ export const mutantCases: readonly MutantCase[] = [
     plan: 'amend-crashes',
     seed: 0,
   },
+  {
+    mutant: {
+      name: 'a peer that stops sends its hand-over without storing its votes',
+      breaks: 'G1',
+      replica(replica) {
+        let isStopping = false;
+        return {
+          handle(event, now) {
+            isStopping ||= event.kind === 'stop';
+            return replica.handle(event, now).filter(({ kind }) => !isStopping || kind !== 'persist');
+          },
+          get view() {
+            return replica.view;
+          },
+        };
+      },
+    },
+    plan: 'leaver-crashes-1',
+    seed: 3,
+  },
 ];

@@ -24,6 +24,7 @@ function shorter(fault: Fault): Fault | undefined {
   switch (fault.kind) {
     case 'partition':
     case 'away':
+    case 'stop':
     case 'pause':
     case 'restore': {
       if (fault.untilMs === undefined || fault.untilMs - fault.fromMs < 200) return undefined;
@@ -44,6 +45,7 @@ function shorter(fault: Fault): Fault | undefined {
 const touches = (fault: Fault, peer: number): boolean => {
   if (fault.kind === 'partition') return fault.side.includes(peer);
   if (fault.kind === 'amendment') return [...fault.signers, ...(fault.newFounders ?? [])].includes(peer);
+  if (fault.kind === 'stop' && fault.crash?.peer === peer) return true;
   if (fault.kind === 'ending') return fault.founders.includes(peer);
   if (fault.kind === 'reopening') return [...fault.founders, ...fault.listed].includes(peer);
   return fault.kind === 'crashes' ? fault.peers.includes(peer) : fault.peer === peer;

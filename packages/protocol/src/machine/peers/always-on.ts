@@ -5,8 +5,8 @@ import { type Machine, membersOf, tipOf } from '../machine.ts';
 import { recentStanding } from './peer-activity.ts';
 
 /** Whether this peer's presences have `alwaysOn`. */
-export const isAlwaysOn = ({ init, rules, work }: Machine): boolean =>
-  Boolean(init.alwaysOn && rules.run.trusted?.alwaysOn) && !work.leaving && !work.gone;
+export const isAlwaysOn = ({ init, rules, work, speech }: Machine): boolean =>
+  Boolean(init.alwaysOn && rules.run.trusted?.alwaysOn) && !work.leaving && !work.gone && !speech.stop;
 
 /** A peer that is still catching up would stall the run, and so would one that has left since its presence. */
 function finalMinOf(machine: Machine, peer: PeerId): number {

@@ -25,6 +25,7 @@ export const offersToVote = (machine: Machine): boolean =>
   !isMember(machine) &&
   !machine.work.leaving &&
   !machine.work.gone &&
+  !machine.speech.stop &&
   isCoordinator(machine, machine.init.self);
 
 /** Those that are online, and have a seat or ask for one. */

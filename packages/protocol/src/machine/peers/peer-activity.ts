@@ -10,6 +10,7 @@ import {
   presencesCounted,
   presencesMax,
   presentMs,
+  stopHolding,
   strangerShare,
   syncRetryMaxMs,
   syncRetryMs,
@@ -51,6 +52,7 @@ export function notePresence(machine: Machine, presence: Presence): void {
     holds: holds.length > 0 ? [...before, holdingsIn(holds)].slice(-presencesCounted) : before,
     offers: presence.offers,
     alwaysOn: presence.alwaysOn,
+    stops: holds.includes(stopHolding),
     failures: known?.failures ?? 0,
     retryAt: known && (!moved || known.failures >= failuresForgiven) ? known.retryAt : machine.now,
     heardAt: machine.now,
@@ -115,7 +117,7 @@ export function isRepeated(machine: Machine, presence: Presence): boolean {
   const { peer, life, epoch, view, head, block, holds, opening } = presence;
   const known = machine.peers.standings.get(peer);
   if (!known || opening !== openingOf(machine) || presence.offers || known.offers) return false;
-  if (presence.alwaysOn || known.alwaysOn) return false;
+  if (presence.alwaysOn || known.alwaysOn || holds.includes(stopHolding)) return false;
   const quietMs = votersOf(machine).includes(peer) ? voterQuietMs : otherQuietMs;
   return (
     known.life === life &&

@@ -53,6 +53,7 @@ export interface PeerStanding {
   readonly holds: readonly ReadonlySet<string>[];
   readonly offers: Presence['offers'];
   readonly alwaysOn: Presence['alwaysOn'];
+  readonly stops: boolean;
   /** Syncs from this peer at this claimed height that brought nothing, and when to ask it again. */
   failures: number;
   retryAt: number;

@@ -10,6 +10,7 @@ import {
   spareDelayMs,
   spareShare,
   standInRepeats,
+  stopHolding,
 } from '../../defaults.ts';
 import type { Presence } from '../../statements/statement.ts';
 import type { DurableRecord } from '../interface.ts';
@@ -22,6 +23,7 @@ import { isSilent } from '../rounds/readiness.ts';
 import { keepForever, signPresence } from '../votes/own-signatures.ts';
 import { quorum } from '../votes/views.ts';
 import { isHeld } from '../work/blobs.ts';
+import { offersToInherit } from '../work/clean-stop.ts';
 import { isKnownToBeHeld } from '../work/pool.ts';
 import type { PoolEntry } from '../work/state.ts';
 import { writable } from './state.ts';
@@ -105,7 +107,7 @@ export function publishPresence(machine: Machine): void {
 }
 
 function offerOf(machine: Machine): Presence['offers'] {
-  if (offersToVote(machine)) return 'votes';
+  if (offersToVote(machine) || offersToInherit(machine)) return 'votes';
   return offersToTrain(machine) ? 'training' : undefined;
 }
 
@@ -131,7 +133,7 @@ export function sendPresence(
     head: headOf(machine).block.height,
     final: settled.block.height,
     block: settled.block.id,
-    holds,
+    holds: machine.speech.stop ? [stopHolding, ...holds].slice(0, holdsMax) : holds,
     opening: openingOf(machine),
     ...(offers && { offers }),
     ...(isAlwaysOn(machine) && { alwaysOn: true }),

@@ -22,7 +22,19 @@ interface Chase {
   behindAt: number | undefined;
 }
 
+/** This peer's clean stop (R156). */
+export interface Stop {
+  readonly since: number;
+  /** The current epoch, and since when this peer has been stopping in it. */
+  epoch: number;
+  epochSince: number;
+  hadSeat: boolean;
+  announcedAt: number;
+  isOver: boolean;
+}
+
 export interface Speech {
+  stop: Stop | undefined;
   readonly voice: Voice;
   /** When we said last where we stand, at which newest final block, and what we have said to hold since. */
   readonly published: { of: BlockId | undefined; at: number; readonly holdings: Set<string> };
@@ -39,6 +51,7 @@ export interface Speech {
 }
 
 export const createSpeech = (voice: Voice): Speech => ({
+  stop: undefined,
   voice,
   published: { of: undefined, at: longAgo, holdings: new Set() },
   rebroadcastDelay: 0,

@@ -10,7 +10,8 @@ import {
   noteRepeated,
 } from '../peers/peer-activity.ts';
 import { answer } from '../publishing/answers.ts';
-import { publishPresence } from '../publishing/presences.ts';
+import { publishPresence, sendPresence } from '../publishing/presences.ts';
+import { isStopping, offersToInherit } from '../work/clean-stop.ts';
 import { noteOffer } from '../work/stragglers.ts';
 import { accept, acceptOutrun, ignore, type Judgement, reject } from './judgement.ts';
 import { isVerified, problemOfSignature } from './signatures.ts';
@@ -48,6 +49,7 @@ export function judgePresence(
   if (presence.opening === openingOf(machine)) {
     answer(machine, presence, known);
     noteOffer(machine, presence);
+    if (isStopping(machine, presence.peer) && offersToInherit(machine)) sendPresence(machine, []);
   }
   if (isNewTrainer && isReadyToTrain(machine, presence.peer)) publishPresence(machine);
   return repeated ? ignore('R25', 'known presence') : accept;

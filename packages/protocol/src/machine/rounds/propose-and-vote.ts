@@ -36,6 +36,7 @@ import { examine, isReachable, resultOf } from '../chain/apply-blocks.ts';
 import { decide } from '../chain/finality.ts';
 import { keepRecord } from '../chain/records.ts';
 import { epochIdOf, epochOf, hasDiverged, headOf, type Machine, tipOf } from '../machine.ts';
+import { recentStanding } from '../peers/peer-activity.ts';
 import { justifiedBase } from '../votes/justified-base.ts';
 import { keepProposal, ownProposal, ownVote, signProposal, signVote } from '../votes/own-signatures.ts';
 import type { ViewSlot } from '../votes/state.ts';
@@ -51,6 +52,7 @@ import {
 } from '../votes/views.ts';
 import { mayVote } from '../votes/vote-key.ts';
 import { wantList } from '../work/blobs.ts';
+import { seatsAfterStop } from '../work/clean-stop.ts';
 import { keepPlan } from '../work/plan.ts';
 import { includable, isWidelyHeld, selectForBlock } from '../work/pool.ts';
 import type { Plan } from '../work/state.ts';
@@ -179,14 +181,15 @@ export function skip(machine: Machine): boolean {
 }
 
 /**
- * No time for a proposer that has been silent or has contradicted itself; otherwise more with every view since the last
- * final block.
+ * No time for a proposer that has been silent, has contradicted itself or misses a hand-over; otherwise more with every
+ * view since the last final block.
  */
 function timeoutOf(machine: Machine): number {
   const proposer = proposerOfView(machine);
   const isGone =
     !isActive(machine, proposer) || isSilent(machine, proposer) || machine.votes.evidence.has(proposer);
-  if (isGone && proposer !== machine.init.self) return 0;
+  const isMissing = !recentStanding(machine, proposer) && seatsAfterStop(machine) !== undefined;
+  if ((isGone || isMissing) && proposer !== machine.init.self) return 0;
   const grown =
     machine.rules.run.round.viewTimeoutMs *
     // biome-ignore lint/plugin: a local timer

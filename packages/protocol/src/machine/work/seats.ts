@@ -69,16 +69,37 @@ function seatsOf(run: RunConfig, state: LedgerState, block: NextBlock): readonly
   return candidates.slice(0, seatsFor(Math.min(alwaysOn.length + 1, candidates.length)));
 }
 
+/** R155: As in R151 and R143, but only peers that stay get a seat. */
+export function heirsSeats(
+  run: RunConfig,
+  state: LedgerState,
+  heirs: readonly PeerId[],
+  alwaysOn: readonly PeerId[],
+): readonly PeerId[] {
+  const known = firstThose(heirs, (peer) => state.guests.some((guest) => guest.peer === peer));
+  const founders = firstThose(known, (peer) => run.founders.includes(peer));
+  const members = firstThose(founders, (peer) => memberPeers(state).includes(peer));
+  const servers = heirs.filter((peer) => alwaysOn.includes(peer));
+  const wanted = servers.length > 0 || hasConverged(state) ? servers.length + 1 : heirs.length;
+  return [...new Set([...servers, ...members])].slice(0, seatsFor(Math.min(wanted, heirs.length)));
+}
+
 /** The changes beside the block's `leave` requests. */
-export function seatChanges(run: RunConfig, state: LedgerState, block: NextBlock): readonly Change[] {
+export const seatChanges = (run: RunConfig, state: LedgerState, block: NextBlock): readonly Change[] =>
+  changesTo(seatsOf(run, state, block), state, block.leaving);
+
+export function changesTo(
+  seats: readonly PeerId[],
+  state: LedgerState,
+  leaving: readonly PeerId[] = [],
+): readonly Change[] {
   const members = memberPeers(state);
-  const seats = seatsOf(run, state, block);
   const changesOf = (kind: 'silent' | 'earned', peers: readonly PeerId[]): readonly Change[] =>
     peers.map((peer) => ({ kind, peer, value: peer }));
   return [
     ...changesOf(
       'silent',
-      members.filter((peer) => !seats.includes(peer) && !block.leaving.includes(peer)),
+      members.filter((peer) => !seats.includes(peer) && !leaving.includes(peer)),
     ),
     ...changesOf(
       'earned',

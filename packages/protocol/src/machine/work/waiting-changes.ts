@@ -20,9 +20,10 @@ import { isCoordinator, onlineCoordinators } from '../peers/coordinators.ts';
 import { inOrder } from '../peers/lottery.ts';
 import { convictions } from '../votes/accusations.ts';
 import { ownRekey } from '../votes/own-signatures.ts';
+import { isStopping, seatsAfterStop } from './clean-stop.ts';
 import { agreedEnd, endNow } from './endings.ts';
 import { ownRequests } from './own-requests.ts';
-import { seatChanges } from './seats.ts';
+import { changesTo, seatChanges } from './seats.ts';
 import { writable } from './state.ts';
 
 const keyOfChange = ({ kind, peer }: Change): string => `${kind}/${peer}`;
@@ -98,6 +99,14 @@ export const isReadyFor = (machine: Machine, { kind, peer }: Change): boolean =>
   kind !== 'admit' ||
   (machine.peers.standings.get(peer)?.final ?? -1) >= machine.chain.settled.block.height - keepUpBlocks;
 
+/** R155: A guest's delta may enter a block after it has stopped. A seat would then stall those who stay. */
+function isOnline(machine: Machine, peer: PeerId, contributions: readonly Contribution[]): boolean {
+  const { init, peers, votes } = machine;
+  if (isStopping(machine, peer)) return false;
+  if (!init.handsOver || peer === init.self || peers.connected.has(peer)) return true;
+  return !votes.partedAt.has(peer) && contributions.some(({ author }) => author === peer);
+}
+
 function nextSeats(
   machine: Machine,
   contributions: readonly Contribution[],
@@ -109,7 +118,9 @@ function nextSeats(
     height: head.block.height + 1,
     contributions,
     silent: peersOf(silentIn(machine, head)),
-    earned: peersOf(earnedIn(machine, head).slice(0, changesMax)),
+    earned: peersOf(earnedIn(machine, head))
+      .filter((peer) => isOnline(machine, peer, contributions))
+      .slice(0, changesMax),
     coordinators: onlineCoordinators(machine),
     alwaysOn: onlineAlwaysOn(machine),
     leaving,
@@ -138,6 +149,8 @@ export function chooseChanges(
     chosen = together;
     return true;
   };
+  const heirs = seatsAfterStop(machine);
+  if (heirs && take(changesTo(heirs, head.state))) return chosen;
   const end = agreedEnd(machine);
   const { trusted } = machine.rules.run;
   const asked = [...(end ? [end] : []), ...convictions(machine), ...ownChanges(machine), ...signed];
