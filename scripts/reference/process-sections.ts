@@ -19,8 +19,8 @@ export const exitCodeSection: string = `## Exit codes\n\n${table(
 
 export const signals: string = `## Signals
 
-SIGINT (Ctrl-C), Ctrl-Break, SIGHUP and SIGTERM stop a peer cleanly. It saves a checkpoint for as long as that makes progress, and
-gives up after 5 minutes without any. All other work has 2 seconds, or 25 after SIGTERM. A second signal, or the end of that
+SIGINT (Ctrl-C), Ctrl-Break, SIGHUP and SIGTERM stop a peer cleanly. It [hands its vote over](../guides/membership.md#taking-turns) within 15 seconds.
+It saves a checkpoint for as long as that makes progress, and gives up after 5 minutes without any. All other work has 2 seconds, or 25 after SIGTERM. A second signal, or the end of that
 time, exits immediately.`;
 
 export const environmentVariables: string = `## Environment variables

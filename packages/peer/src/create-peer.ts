@@ -33,6 +33,7 @@ import { ProtectedData } from './privacy/protected-data.ts';
 import { settleRetention } from './pruning/retention.ts';
 import { RunningPeer } from './running-peer.ts';
 import { enableUntaggedReplay } from './session/absent-peers.ts';
+import { enableHandOver, mayHandOver } from './session/hand-over.ts';
 import { loggedCalls } from './session/logged.ts';
 import { checkOwnSites } from './sums/check-sites.ts';
 import { readPlan } from './sums/plan-file.ts';
@@ -116,6 +117,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     const isNew = !saved.data?.length && (trainsWith(config) || !store.lastHeight());
     if (init.config.memorize !== undefined) allowTag(store);
     if (isNew) enableUntaggedReplay(store);
+    if (isNew) enableHandOver(store);
     peer = new RunningPeer({
       ports: currentPorts(),
       runId: store.lineage?.()[0]?.runId ?? runId,
@@ -125,6 +127,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       newCohort,
       fork: init.fork,
       serves: init.serves ?? config.alwaysOn ?? false,
+      handsOver: init.handsOver === true && mayHandOver(store),
       hasNewSets: init.config.evaluate !== undefined,
       privacyBefore: saved.privacy ?? null,
       limits: init.limits,

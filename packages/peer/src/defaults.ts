@@ -263,6 +263,8 @@ export const laterRounds = {
   asksMax: 32,
   entriesMax: 256,
 } as const;
+/** The replica ends a hand-over after 15 s. This holds if its events are stuck. */
+export const handOverMaxMs = 20_000;
 /** How a host scores volunteers. Effects are in units of what random signs would do. */
 export const volunteerTrial = {
   /** At a time. All share one gradient. */

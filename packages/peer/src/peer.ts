@@ -24,6 +24,11 @@ export interface PeerInit {
    * extend the run.
    */
   readonly serves?: boolean;
+  /**
+   * In a trusted run, `stop` first hands this peer's vote to connected peers that also have this option, which takes at
+   * most 15 s. Ignored in a data directory of version 0.8.0 or earlier.
+   */
+  readonly handsOver?: boolean | undefined;
   /** A trusted final block at which the ledger begins; ignored if the data directory already has a ledger. */
   readonly checkpoint?: Checkpoint | undefined;
   /**
@@ -87,6 +92,6 @@ export interface Peer {
   setLimits(limits: PeerLimits): void;
   /** Saves everything and stops; safe to call twice. */
   stop(): Promise<void>;
-  /** Whether `stop` is waiting for the checkpoint, which takes minutes for a large model. */
+  /** Whether `stop` is handing the vote over, or waiting for the checkpoint, which takes minutes for a large model. */
   readonly isSaving?: boolean;
 }

@@ -52,6 +52,7 @@ interface RunningPeerInit
   readonly wantedRunId: Cid;
   /** Whether it goes on after the run's end. */
   readonly serves: boolean;
+  readonly handsOver: boolean;
   /** Whether the owner names evaluation sets at this start. */
   readonly hasNewSets: boolean;
   /** Whether the owner declares a new cohort at this start. */
@@ -85,6 +86,8 @@ export class RunningPeer implements Peer {
   #settings: RunConfig | undefined;
   /** Absent before a run's files are here, and between two runs. */
   #run: CurrentRun | undefined;
+  #stopping: Promise<void> | undefined;
+  #isFinished = false;
 
   constructor(init: RunningPeerInit) {
     const { config, store } = init;
@@ -94,6 +97,8 @@ export class RunningPeer implements Peer {
       life: this.#life,
       config,
       store,
+      serves: init.serves,
+      handsOver: init.handsOver,
       commands: new CommandReader(store.directory),
       attachments: () => this.#run?.attachments ?? this.#features,
       network: () => this.#network.current,
@@ -107,7 +112,10 @@ export class RunningPeer implements Peer {
       onEvent,
       onFailure: this.#life.fail,
     };
-    this.finished.catch(() => undefined);
+    const noteFinish = (): void => {
+      this.#isFinished = true;
+    };
+    this.finished.then(noteFinish, noteFinish);
     this.id = store.identity.peer;
     this.#init = init;
     this.#scope = peer;
@@ -195,11 +203,14 @@ export class RunningPeer implements Peer {
   }
 
   get isSaving(): boolean {
-    return this.#life.signal.aborted && this.#run?.sessions.isClosed === false;
+    return this.#stopping !== undefined && this.#run?.sessions.isClosed === false;
   }
 
   stop(): Promise<void> {
-    return this.#life.close();
+    const close = (): Promise<void> => this.#life.close();
+    this.#stopping ??=
+      (this.#isFinished ? undefined : this.#scope.session()?.handOver()?.then(close)) ?? close();
+    return this.#stopping;
   }
 
   /** Also while the checkpoint is saved, since `stopPeer` takes silence for a hang. */

@@ -126,7 +126,7 @@ const changesInWords: Readonly<Record<ChangeKind, string>> = {
   admit: 'was invited',
   earned: 'earned membership',
   leave: 'left',
-  silent: 'was retired for inactivity',
+  silent: 'was retired for inactivity, or handed its vote over',
   rekey: 'rotated its voting key',
   convict: 'was convicted of equivocation (conflicting signatures)',
   end: 'as a founder, set the last round to',

@@ -41,6 +41,7 @@ function rendezvousOf({
 export const peerRequestOf = (options: PeerOptions): PeerRequest => ({
   directory: options.store,
   ...servingOf(options),
+  handsOver: true,
   alwaysOn: options.alwaysOn,
   pool: options.pool,
   limits: limitsChangeOf(options),

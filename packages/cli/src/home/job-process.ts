@@ -87,6 +87,7 @@ async function train({ form, store, privacy }: Task & { kind: 'peer' }, signal: 
   const request: PeerRequest = {
     directory: store,
     serves: true,
+    handsOver: true,
     privacy,
     signal,
     onProgress(progress) {

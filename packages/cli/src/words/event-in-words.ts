@@ -14,6 +14,7 @@ import { runPartInWords } from './run-part-in-words.ts';
 import { samplesInWords } from './samples-in-words.ts';
 import { sitesInWords, summedInWords } from './sites-in-words.ts';
 import { missingRoundInWords } from './stall-in-words.ts';
+import { stoppingInWords } from './stopping-in-words.ts';
 import { syncedInWords } from './synced-in-words.ts';
 
 type EventOf<Kind extends PeerEvent['kind']> = Extract<PeerEvent, { kind: Kind }>;
@@ -130,6 +131,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `${event.peer} is a member as of membership epoch ${event.epoch}`;
     case 'retired':
       return `${event.peer} is not a member as of membership epoch ${event.epoch}: ${retirements[event.reason]}`;
+    case 'stopping':
+      return stoppingInWords(event);
     case 'recovery':
       return recoveryInWords(event);
     case 'convicted':

@@ -7,6 +7,7 @@ import { findingsInWords } from './findings-in-words.ts';
 import { restReason } from './limits-in-words.ts';
 import { withNickname } from './peer-names.ts';
 import { RoundSpan } from './round-span.ts';
+import { stoppingInWords } from './stopping-in-words.ts';
 import { quotingParts } from './study-in-words.ts';
 
 /** A line for people, and whether they should do something. */
@@ -28,6 +29,7 @@ export interface EventWordsInit {
  */
 export class EventWords {
   readonly #now: () => number;
+  readonly #nameOf: (peer: PeerId) => string;
   readonly #connections: ConnectionNews;
   readonly #nicknames = new Map<PeerId, string>();
   #rounds = new RoundSpan();
@@ -39,7 +41,8 @@ export class EventWords {
 
   constructor({ now = () => performance.now(), nameOf = (peer) => peer }: EventWordsInit = {}) {
     this.#now = now;
-    this.#connections = new ConnectionNews((peer) => withNickname(nameOf(peer), this.#nicknames.get(peer)));
+    this.#nameOf = (peer) => withNickname(nameOf(peer), this.#nicknames.get(peer));
+    this.#connections = new ConnectionNews(this.#nameOf);
   }
 
   /** What is to be told now, after this event. */
@@ -67,6 +70,8 @@ export class EventWords {
           ? this.#inWords(event, `${event.peer} stops voting as of membership epoch ${event.epoch}`)
           : this.#inWords(event);
       }
+      case 'stopping':
+        return this.#inWords(event, stoppingInWords(event, this.#nameOf));
       case 'documents': {
         const warnings = [
           ...findingsInWords(event).flatMap((paragraph) => paragraph.split('\n')),

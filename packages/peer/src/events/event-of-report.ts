@@ -28,6 +28,7 @@ export function eventOfReport(report: Report, self: PeerId): PeerEvent | undefin
     case 'skipped':
     case 'admitted':
     case 'retired':
+    case 'stopping':
     case 'convicted':
     case 'end-wanted':
       return report;

@@ -231,6 +231,11 @@ export type PeerEvent =
    * it. In a trusted run, `silent` also means that it has handed its seat over, as to an always-on peer.
    */
   | Reported<'retired'>
+  /**
+   * This peer stops, and has handed its vote over to `members`, or has kept it. `unconfirmed`: they may lack the block
+   * that seats them. `none`: no other peer depends on its vote.
+   */
+  | Reported<'stopping'>
   /** A member signed contradictory messages and is excluded permanently from `epoch` on. */
   | Reported<'convicted'>
   /**

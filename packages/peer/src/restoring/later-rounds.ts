@@ -6,8 +6,9 @@ import type { PeerId } from '@murmuration/base';
 import { laterRounds } from '../defaults.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
 import type { PeerScope, ProcessAttachment, RunAttachment, RunScope } from '../running/attachment.ts';
+import { hasHandOvers } from '../session/hand-over.ts';
 import type { Session } from '../session/session.ts';
-import { clearRestorePoint, openRestorePoint, type RestorePoint } from './restore-point.ts';
+import { clearRestorePoint, openRestorePoint, type RestorePoint, withFollowers } from './restore-point.ts';
 
 export interface LaterRoundsInit {
   /** Whether the owner gives up the rounds after the backup. */
@@ -32,16 +33,19 @@ export function attachLaterRounds(
       if (!point) return undefined;
       const { sites, pools } = scope.run;
       // A round of a study needs every site. A pool may have found its first volunteer after the backup.
-      if (fork || sites || !(point.hadFollowers || (pools && peer.config.pool))) return end();
+      const takesTurns = peer.handsOver && hasHandOvers(scope.run);
+      if (fork || sites || !(point.hadFollowers || takesTurns || (pools && peer.config.pool))) return end();
       rest.note({ reason: 'restored' }, true);
-      const search = new RoundSearch(point, scope, peer);
+      const search = new RoundSearch(point, takesTurns, scope, peer);
       return { look: () => point && search.look() === 'over' && end() } satisfies RunAttachment;
     },
   };
 }
 
 class RoundSearch {
-  readonly #point: RestorePoint;
+  #point: RestorePoint;
+  /** Any guest may have inherited the vote since the backup, and is seldom online. */
+  readonly #takesTurns: boolean;
   readonly #scope: RunScope;
   readonly #peer: PeerScope;
   /** When each connected peer is asked next. */
@@ -52,8 +56,9 @@ class RoundSearch {
   #known = -1;
   #newsMs = 0;
 
-  constructor(point: RestorePoint, scope: RunScope, peer: PeerScope) {
+  constructor(point: RestorePoint, takesTurns: boolean, scope: RunScope, peer: PeerScope) {
     this.#point = point;
+    this.#takesTurns = takesTurns;
     this.#scope = scope;
     this.#peer = peer;
   }
@@ -61,7 +66,9 @@ class RoundSearch {
   look(): 'over' | 'waiting' {
     const [session, nowMs] = [this.#peer.session(), this.#peer.clock.now()];
     if (!session) return 'waiting';
-    const { known, final, voters, phase } = session.view;
+    const { known, final, voters, phase, guests = [] } = session.view;
+    if (this.#takesTurns && this.#known < 0)
+      this.#point = withFollowers(this.#point, guests, this.#peer.store);
     if (known !== this.#known) [this.#known, this.#newsMs] = [known, nowMs];
     // An amendment continues the search in its run.
     const isSettled = final.height >= known && phase !== 'syncing' && !session.isHeld;
@@ -75,11 +82,13 @@ class RoundSearch {
     const { height, followers, hadFollowers } = this.#point;
     const { pools, trusted } = this.#scope.run;
     const [hasNews, hasWitness] = [this.#known > height, this.#witnesses.size > 0];
+    if (this.#takesTurns && !hadFollowers) return true;
     // A pool that has continued has other volunteers than its backup knows.
     if (hasWitness && followers.every((peer) => this.#witnesses.has(peer)) && !(pools && hasNews))
       return true;
     // A trusted run continues with whoever is online.
-    const mayContinue = hasNews || hasWitness || !hadFollowers || trusted !== undefined;
+    const mayContinue =
+      hasNews || hasWitness || !hadFollowers || (trusted !== undefined && !this.#takesTurns);
     return mayContinue && nowMs - this.#newsMs >= laterRounds.graceMs;
   }
 

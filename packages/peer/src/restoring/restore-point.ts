@@ -17,6 +17,17 @@ const setting = 'restore-point';
 
 export const clearRestorePoint = (store: Store): void => store.putSetting(setting, encodeCbor(null));
 
+export function withFollowers(
+  point: RestorePoint,
+  guests: readonly { readonly peer: PeerId }[],
+  store: Store,
+): RestorePoint {
+  const excluded = excludedPeers(store);
+  const added = guests.map(({ peer }) => peer).filter((peer) => !excluded.includes(peer));
+  const followers = [...new Set([...point.followers, ...added])];
+  return { ...point, followers, hadFollowers: point.hadFollowers || followers.length > 0 };
+}
+
 /** Call it before the first status is saved. */
 export function openRestorePoint(store: Store): RestorePoint | undefined {
   const bytes = store.getSetting(setting);

@@ -11,6 +11,9 @@ export interface ProcessScope extends Ports {
   readonly life: Lifetime;
   readonly config: PeerConfig;
   readonly store: Store;
+  /** Whether it stays after the run's end, and whether its stop hands the vote over. */
+  readonly serves: boolean;
+  readonly handsOver: boolean;
   readonly commands: CommandReader;
   /** Of the run that was entered last. */
   settings(): RunConfig | undefined;

@@ -3,6 +3,7 @@ import { hashBytes, verifySignature } from '@murmuration/store';
 import { restartOf } from '../ledger/ledger-base.ts';
 import type { EngineScope } from '../running/engine-attachment.ts';
 import { isAlwaysOn } from './always-on.ts';
+import { hasHandOvers } from './hand-over.ts';
 import { loggedReplica } from './logged.ts';
 
 function replicaRoleOf({ run, role, config, isVolunteer }: EngineScope): Role {
@@ -20,8 +21,18 @@ export function openReplica(scope: EngineScope): { readonly replica: Replica; re
     { applied: state.head, undoable: state.undoable },
   );
   const alwaysOn = isAlwaysOn(run, self, config);
+  const turns = { handsOver: scope.handsOver && hasHandOvers(run), endsWithRun: !scope.serves };
   const replica = createReplica(
-    { run, runId, self, role: replicaRoleOf(scope), alwaysOn, wallMs: clock.wallMs(), ...(base && { base }) },
+    {
+      run,
+      runId,
+      self,
+      role: replicaRoleOf(scope),
+      alwaysOn,
+      ...turns,
+      wallMs: clock.wallMs(),
+      ...(base && { base }),
+    },
     {
       hash: hashBytes,
       sign: (bytes) => store.identity.sign(bytes),

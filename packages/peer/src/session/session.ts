@@ -11,7 +11,8 @@ import type { EngineInit, EngineState, TrainProgress } from '@murmuration/engine
 import type { Verdict } from '@murmuration/network';
 import type { Replica, ReplicaView } from '@murmuration/protocol';
 import { type Hooks, RoundLoop } from '@murmuration/session';
-import { behindMin } from '../defaults.ts';
+import { sleep } from '../clock.ts';
+import { behindMin, handOverMaxMs } from '../defaults.ts';
 import { engineInitOf } from '../engine-init.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
 import { Lifetime } from '../lifetime.ts';
@@ -24,6 +25,7 @@ import type {
   SessionSurroundings,
 } from '../running/engine-attachment.ts';
 import { checkSets } from './evaluation-sets.ts';
+import { hasHandOvers } from './hand-over.ts';
 import { ignored } from './logged.ts';
 import { storageOf, transportOf } from './node-ports.ts';
 import { type OpenEngineComponents, openEngine } from './open-engine.ts';
@@ -44,6 +46,7 @@ export class Session {
   readonly #life = new Lifetime((error) => this.loop.fail(error));
   readonly #attachments: readonly EngineAttachment[];
   readonly #replica: Replica;
+  readonly #handedOver = Promise.withResolvers<void>();
   #failed = false;
   #isHeld = false;
   #progress: TrainProgress | undefined;
@@ -170,6 +173,7 @@ export class Session {
       beforeEffect: (effect) => {
         this.#notify((each) => each.beforeEffect?.(effect));
         if (effect.kind === 'report') this.#notify((each) => each.onReport?.(effect.report));
+        if (effect.kind === 'report' && effect.report.kind === 'stopping') this.#handedOver.resolve();
       },
       onHandled: () => this.#notify((each) => each.onHandled?.()),
       onSettled: async (block) => {
@@ -251,6 +255,17 @@ export class Session {
   /** Asks to be a member no more, again and again until a block says so. */
   leave(): void {
     this.loop.post({ kind: 'leave' });
+  }
+
+  /** R156: Resolves when this peer may stop. Returns nothing if it does not hand over. */
+  handOver(): Promise<void> | undefined {
+    const { handsOver, run, clock, signal } = this.scope;
+    if (!handsOver || !hasHandOvers(run) || this.view.phase === 'ended') return undefined;
+    this.loop.post({ kind: 'stop' });
+    return Promise.race([
+      this.#handedOver.promise,
+      sleep(clock, handOverMaxMs, signal).catch(() => undefined),
+    ]);
   }
 
   hold(isHeld: boolean): void {

@@ -19,7 +19,10 @@ export interface PeerRequest
   extends PeerConfigInput,
     PeerComponents,
     Following,
-    Pick<PeerInit, 'serves' | 'limits' | 'confirmData' | 'privacyNewCohort' | 'privacySpent' | 'fork'> {}
+    Pick<
+      PeerInit,
+      'serves' | 'handsOver' | 'limits' | 'confirmData' | 'privacyNewCohort' | 'privacySpent' | 'fork'
+    > {}
 
 /** The settings of a run, and the options of its first peer. */
 export interface TrainRequest extends z.input<typeof requestSchema>, PeerRequest {}

@@ -53,6 +53,7 @@ const unchecked = z
   .object({
     limits: z.partialRecord(z.enum(limitKeys), z.unknown()),
     fork: z.boolean(),
+    handsOver: z.boolean(),
     signal: z.instanceof(AbortSignal),
     onProgress: z.function(),
     onEvent: z.function(),
@@ -66,6 +67,7 @@ const unchecked = z
 export function peerInitOf(request: PeerRequest): PeerInit {
   const {
     serves,
+    handsOver,
     limits = {},
     confirmData,
     privacyNewCohort,
@@ -96,6 +98,7 @@ export function peerInitOf(request: PeerRequest): PeerInit {
   };
   return {
     ...(serves !== undefined && { serves }),
+    handsOver,
     limits,
     confirmData,
     privacyNewCohort,
