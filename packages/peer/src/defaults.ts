@@ -228,6 +228,11 @@ export const trialLookMs: number = 100;
 export const trialAddressesMax = 8;
 /** A dry run of `join` gives up after so long without an answer: time for a search in the DHT and a hole punch. */
 export const previewSilenceMs: number = 60 * second;
+/** A visitor asks so many peers whether the run has ended, each for so many pages of entries after its newest mark. */
+export const endPeersMax = 2;
+export const endPagesMax = 4;
+/** Hugging Face allows 96 characters each for an owner and a model. */
+export const modelNameLengthMax = 193;
 /** It checks so much text, which takes room on the disk and a few seconds. */
 export const previewBytesMax: number = 16 * MiB;
 
@@ -283,6 +288,8 @@ export const volunteerTrial = {
 
 /** A member whose messages arrive through other peers counts as online for so long; a voter sends one every 18 s. */
 export const relayedMs: number = 45 * second;
+/** A shorter wait for another peer's delta is part of every round, and would only flicker on a screen. */
+export const overdueDeltaMs: number = 15 * second;
 /** The status remembers the newest delta of so many authors, and names so many guests: one is enough to invite. */
 export const roundAuthorsMax = 1_024;
 export const listedGuestsMax = 4;

@@ -43,7 +43,7 @@ export { PeerError } from './errors.ts';
 export type { PeerListener } from './events/listeners.ts';
 export type { MetPeer } from './events/met-peers.ts';
 export type { PeerEvent, RunPart } from './events/peer-event.ts';
-export type { PeerStatus, TrainerStatus } from './events/peer-status.ts';
+export type { NamedPeer, PeerStatus, TrainerStatus } from './events/peer-status.ts';
 export { lastStatus, type SavedStatus } from './events/saved-status.ts';
 export { fetchRun } from './fetching/fetch-run.ts';
 export { type PathModelConfig, pathModel } from './founding/path-model.ts';

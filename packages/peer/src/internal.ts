@@ -15,6 +15,7 @@ export {
 export { checkTrainer } from './check-trainer.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
 export { type Delivery, deliverWithdrawal } from './deliver-withdrawal.ts';
+export { baseModelOf } from './fetching/base-model-name.ts';
 export { checkLeftOut, leftOutWarnings } from './files/left-out-files.ts';
 export { type FollowedColumns, followColumns, keepColumns } from './files/saved-columns.ts';
 export { checkPatterns, settledPatterns } from './files/saved-patterns.ts';

@@ -18,6 +18,7 @@ export { firstEntryAt } from './ledger/checkpoint.ts';
 export { EpochChain, type KnownEpoch, renewalRecordsOf } from './ledger/epoch-chain.ts';
 export { genesisState } from './ledger/genesis-state.ts';
 export { mayRegainSeat } from './ledger/opened-record.ts';
+export { readLastRound } from './ledger/read-last-round.ts';
 export { checkReceiptProof, encodeReceiptProof, type ProvenReceipts } from './ledger/receipt-proof.ts';
 export { EpochSteps, LedgerProver } from './ledger/share-prover.ts';
 export { encodeState } from './ledger/state-bytes.ts';

@@ -20,6 +20,12 @@ export interface TrainerStatus {
   readonly stopped?: { readonly count: number; readonly timeMs: number; readonly reason: string };
 }
 
+/** Another peer. Its nickname is self-chosen and unverified: display it as plain text next to the id. */
+export interface NamedPeer {
+  readonly peer: PeerId;
+  readonly nickname?: string;
+}
+
 /** A peer's current state: consensus, training, network and resource use. */
 export interface PeerStatus {
   /** Present while the peer cannot follow an amendment. */
@@ -44,6 +50,19 @@ export interface PeerStatus {
     /** The run has had other peers, and its last member can hand its vote to one of them. */
     readonly hasHeirs?: true;
   };
+  /**
+   * Of a trusted run that cannot certify its round: the offline voters, of whom a `quorum` lacks `needed`; or else the peers
+   * whose `delta` is overdue.
+   */
+  readonly waitsFor?: {
+    readonly cause: 'quorum' | 'delta';
+    readonly peers: readonly NamedPeer[];
+    readonly needed: number;
+  };
+  /** Present while this peer has no quorum and may train alone; `steps` are those not yet shared. */
+  readonly withoutQuorum?: { readonly steps: number; readonly stepsMax: number };
+  /** Of a converged run: the other peers whose validation loss still improved at their last contribution; absent if none. */
+  readonly unfinished?: readonly NamedPeer[];
   /** Of a run with secure aggregation: its finished exact sums, and the sites that a sum or a training step has been waiting for. */
   readonly secure?: {
     readonly sites: number;
@@ -92,7 +111,7 @@ export interface PeerStatus {
   readonly sets?: readonly SetStatus[];
   /** Of a fine-tuned language model: what it has gained, recalls and recites of this peer's data, and what it has kept of the base model. */
   readonly outcome?: Outcome;
-  /** Training throughput, in `unit` per second. */
+  /** Training throughput, in `unit` per second; 0 while the peer only waits for others. */
   readonly tokensPerSecond: number;
   /** How much of a long step is done, from 0 to 1. */
   readonly stepProgress?: number;

@@ -45,6 +45,12 @@ export class RoundWaitWatch {
     if (oldest && this.#bases.size > roundAuthorsMax) this.#bases.delete(oldest);
   }
 
+  /** R142: Once the round after `height` has a delta, the authors of the last round that have announced none for it. */
+  lateAuthors(height: number): readonly PeerId[] {
+    if (!this.#bases.values().some((base) => base >= height)) return [];
+    return [...this.#bases].flatMap(([author, base]) => (base === height - 1 ? [author] : []));
+  }
+
   look(
     view: Pick<ReplicaView, 'head' | 'members' | 'phase' | 'unheard' | 'uncounted'>,
     connected: readonly PeerId[],

@@ -16,6 +16,8 @@ import { visitorComponents } from '../connecting/try-network.ts';
 import { given } from '../create-peer.ts';
 import { previewBytesMax, previewSilenceMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
+import { baseModelOf } from '../fetching/base-model-name.ts';
+import { fetchHasEnded } from '../fetching/fetch-end.ts';
 import { fetchGraph, fetchSettings, fetchTokenizer } from '../fetching/fetch-run.ts';
 import { checkPatterns, settledPatterns } from '../files/saved-patterns.ts';
 import type { PeerInit } from '../peer.ts';
@@ -30,6 +32,10 @@ import { checkMemorize, type DataReview, reviewInRun, tokenizerIn } from './revi
 export interface JoinPlan {
   readonly run: RunConfig;
   readonly review: DataReview;
+  /** The pretrained model, as the founder's graph names it; absent in a run from scratch. */
+  readonly baseModel?: string | undefined;
+  /** Whether a peer's ledger has the run's last round. Nothing of it is verified. */
+  readonly hasEnded?: boolean;
   /** The choice of the request, or else the saved one. */
   readonly memorize?: boolean | undefined;
   /** The requested differential privacy guarantee, or else the saved one. */
@@ -60,7 +66,7 @@ async function visit(
   config: PeerConfig,
   seed: Uint8Array,
   store: Store,
-): Promise<{ readonly run: RunConfig; readonly graph: Uint8Array }> {
+): Promise<{ readonly run: RunConfig; readonly graph: Uint8Array; readonly hasEnded: boolean }> {
   const { runId, amended = runId, secret, onSend } = init;
   const admission = new Admission({ allow: config.allow, store, onEvent: () => undefined });
   const route = { ...rendezvousOf(config), rendezvousServe: undefined, mdns: config.mdns };
@@ -75,7 +81,8 @@ async function visit(
   try {
     const run = await fetchSettings(amended, components, signal);
     await fetchTokenizer(run, components, signal);
-    return { run, graph: await fetchGraph(run, components, signal) };
+    const graph = await fetchGraph(run, components, signal);
+    return { run, graph, hasEnded: await fetchHasEnded(run, network, signal) };
   } catch (error) {
     if (!silence.signal.aborted) throw error;
     throw new PeerError(
@@ -128,7 +135,7 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
     // An allowlist admits only the directory's key, but its running peer must not meet a copy.
     const { seed } = (own && processUsing(own.directory) === undefined ? own : store).identity;
     const secret = init.secret ?? own?.runSecret;
-    const { run, graph } = await visit({ ...init, secret }, config, seed, store);
+    const { run, graph, hasEnded } = await visit({ ...init, secret }, config, seed, store);
     checkAskedPrivacy(run, config);
     checkRunPlan(run, config);
     checkPatterns(run.data.kind, config);
@@ -147,6 +154,8 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
     return {
       run,
       review,
+      baseModel: baseModelOf(run, graph),
+      hasEnded,
       memorize,
       privacy,
       recipe: explainRecipe(run, owner, facts),

@@ -2,6 +2,7 @@
 import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
 import { parseNickname } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
+import type { NamedPeer } from '../events/peer-status.ts';
 
 const setting = 'nicknames';
 
@@ -21,3 +22,11 @@ export const knownNicknames = (store: Pick<Store, 'getSetting'>): ReadonlyMap<Pe
       .filter(({ nickname }) => nickname !== '')
       .map(({ peer, nickname }) => [peer, nickname]),
   );
+
+export function namedPeers(store: Pick<Store, 'getSetting'>, peers: readonly PeerId[]): readonly NamedPeer[] {
+  const nicknames = knownNicknames(store);
+  return peers.map((peer) => {
+    const nickname = nicknames.get(peer);
+    return { peer, ...(nickname && { nickname }) };
+  });
+}

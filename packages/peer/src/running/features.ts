@@ -23,6 +23,7 @@ import { LedgerWatch } from '../session/ledger-watch.ts';
 import { attachRoundMetrics } from '../session/round-metrics.ts';
 import { attachEvaluation } from '../session/run-evaluation.ts';
 import { attachTestimony } from '../session/testimony-notes.ts';
+import { attachUnfinished } from '../session/unfinished-authors.ts';
 import { attachSums } from '../sums/attach-sums.ts';
 import type { FrozenRowsInit } from '../sums/frozen-rows.ts';
 import { attachWithdrawals } from '../withdrawal/attach-withdrawals.ts';
@@ -36,6 +37,7 @@ const engineFeatures: readonly ProcessAttachment[] = [
   { onEngine: attachEnd },
   { onEngine: attachEvaluation },
   { onEngine: attachAbsence },
+  { onEngine: attachUnfinished },
   { onEngine: attachRoundMetrics },
   { onEngine: attachEvents },
 ];

@@ -1,9 +1,10 @@
-import { unitOf } from '@murmuration/base';
+import { type PeerId, unitOf } from '@murmuration/base';
 import { isStatisticsOnly } from '@murmuration/base/internal';
 import type { TrainProgress } from '@murmuration/engine';
 import { toString as textOf } from 'uint8arrays/to-string';
 import type { Copies } from '../connecting/copies.ts';
 import { saveStatusEveryMs, stepSilenceMaxMs } from '../defaults.ts';
+import { AwaitedPeers } from '../events/awaited-peers.ts';
 import { MetPeers } from '../events/met-peers.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
@@ -28,6 +29,7 @@ export class StatusReporter {
   readonly loopDelay: LoopDelay = measureLoopDelay();
   readonly #components: StatusComponents;
   readonly #met: MetPeers;
+  readonly #awaited: AwaitedPeers;
   #advanced: { readonly progress: TrainProgress; readonly timeMs: number } | undefined;
   #view: Session['view'] | undefined;
   #contributors = 0;
@@ -38,6 +40,7 @@ export class StatusReporter {
     const { clock, life } = components;
     this.#components = components;
     this.#met = new MetPeers(() => clock.wallMs());
+    this.#awaited = new AwaitedPeers(components.store);
     this.wait = new RoundWaitWatch(() => clock.wallMs());
     life.defer(this.loopDelay.stop);
   }
@@ -144,7 +147,28 @@ export class StatusReporter {
       rests: rest.rest,
       copy: copies.newest,
     };
-    return Object.assign(status, ofEngine, ...attachments().map((each) => each.status?.()));
+    return this.#withAwaited(
+      Object.assign(status, ofEngine, ...attachments().map((each) => each.status?.())),
+      connected,
+    );
+  }
+
+  /** Sites, the start and an amendment have explanations of their own. */
+  #withAwaited(status: PeerStatus, connected: readonly PeerId[]): PeerStatus {
+    const { clock, session, settings } = this.#components;
+    const [run, view] = [settings(), this.#view];
+    const { trusted, amendment, withoutQuorum: alone } = status;
+    if (!run?.trusted || run.sites || !view || trusted?.peersMissing || amendment) return status;
+    if (view.converged && session()?.is('idle')) return status;
+    const late = this.wait.lateAuthors(status.head);
+    const waitsFor = this.#awaited.look(run, status, {
+      nowMs: clock.now(),
+      voters: view.voters,
+      connected,
+      late,
+    });
+    const isStalled = alone ? alone.steps >= alone.stepsMax : waitsFor !== undefined;
+    return { ...status, ...(waitsFor && { waitsFor }), ...(isStalled && { tokensPerSecond: 0 }) };
   }
 
   /** An engine that has fallen silent is no longer shown as advancing. */
