@@ -56,6 +56,12 @@ test('the review of a new run names the public DHT exactly if its peer would use
   assert.equal(existsSync('new'), false);
 });
 
+test('the review of a new run names its base model, and whether an always-on peer can hold its vote', async (t) => {
+  await prepare(t);
+  const { baseModel, trusted, hasEnded } = await review({ model: 'model', name: 'Our run', alwaysOn: true });
+  assert.deepEqual([baseModel, trusted?.alwaysOn, hasEnded], ['model', true, undefined]);
+});
+
 test('the review takes the guarantee that a run requires', async (t) => {
   await prepare(t);
   writeFileSync(

@@ -110,7 +110,13 @@ function stalledSince({ nowMs, certifiedMs, saved }: Facts): number | undefined 
     gaps.sort((a, b) => a - b)[gaps.length >> 1] ?? 0,
     saved?.status.pools?.roundMs ?? 0,
   );
-  return nowMs - newest > Math.max(stalledMinMs, stalledRounds * usual) ? newest : undefined;
+  // Friends pause for days. Their round begins when this peer and the voters are back.
+  const { status, roster = [], met = [] } = saved ?? {};
+  const returns = met.filter(({ peer, isConnected }) => isConnected && roster.includes(peer));
+  const begunMs = status?.trusted
+    ? Math.max(newest, status.wait?.sinceMs ?? 0, ...returns.map(({ sinceMs }) => sinceMs))
+    : newest;
+  return nowMs - begunMs > Math.max(stalledMinMs, stalledRounds * usual) ? newest : undefined;
 }
 
 /** The copy stops by itself; whoever looks on the next day still hears of it. */

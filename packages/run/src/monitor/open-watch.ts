@@ -49,6 +49,16 @@ export async function statusOf(directory: string): Promise<RunStatus> {
   });
 }
 
+/** The name of the pretrained model that the run of a data directory began with. */
+export async function baseModelIn(directory: string): Promise<string | undefined> {
+  const { baseModelOf } = await import('@murmuration/peer/internal');
+  return readStore(directory, async (store) => {
+    const settings = store.runId && (await store.getBlob(store.runId));
+    const run = settings && decodeRunConfig(settings);
+    return run && baseModelOf(run, await store.getBlob(run.model.graph));
+  });
+}
+
 /** Why the run of a data directory cannot progress; `undefined` if it can, or its settings have not arrived. */
 export async function stallIn(directory: string): Promise<Stall | undefined> {
   const [{ readStatus }, { readFindings }] = await Promise.all([

@@ -9,10 +9,14 @@ export function ownState(status: PeerStatus | undefined, isPaused: boolean): Pee
   if (status?.amendment && status.amendment.needs !== 'signatures') return 'idle';
   if (status?.volunteer && status.volunteer.state !== 'placed')
     return isPaused || status.rests ? 'paused' : 'idle';
-  if (!status || ['starting', 'syncing', 'diverged'].includes(status.phase)) return 'syncing';
+  // Alone, it has nobody to catch up with.
+  const phase = status?.waitsFor ? 'running' : status?.phase;
+  if (!status || phase === 'starting' || phase === 'syncing' || phase === 'diverged') return 'syncing';
   if (status.secure?.training === false) return 'idle';
-  if (status.phase !== 'running' || status.trains === false || status.trusted?.converged) return 'idle';
-  return isPaused || status.rests ? 'paused' : 'training';
+  if (phase !== 'running' || status.trains === false || status.trusted?.converged) return 'idle';
+  if (isPaused || status.rests) return 'paused';
+  const { withoutQuorum: alone, waitsFor } = status;
+  return (alone ? alone.steps >= alone.stepsMax : waitsFor) ? 'idle' : 'training';
 }
 
 export interface OtherPeer {
@@ -25,10 +29,12 @@ export interface OtherPeer {
 
 export interface RunMoment {
   readonly nowMs: number;
-  /** Whether the run has neither ended nor converged. */
+  /** Whether the run has neither ended, converged nor lost its quorum. */
   readonly isLearning: boolean;
   /** Whether any peer is connected, and so may relay deltas of others. */
   readonly hasNeighbours: boolean;
+  /** Since when. Without it, a peer that was never met counts as relayed while its deltas are recent. */
+  readonly neighboursMs?: number | undefined;
   readonly roundMs: number;
 }
 
@@ -39,11 +45,12 @@ const lastDeltaRounds = 2;
 
 export function otherState(
   { contributes, contributedMs = 0, met }: OtherPeer,
-  { nowMs, isLearning, hasNeighbours, roundMs }: RunMoment,
+  { nowMs, isLearning, hasNeighbours, neighboursMs, roundMs }: RunMoment,
 ): PeerState {
   const isTraining = contributes && isLearning;
   if (!met?.isConnected) {
-    const isRelayed = !met || contributedMs > met.sinceMs + lastDeltaRounds * roundMs;
+    const sinceMs = met?.sinceMs ?? neighboursMs;
+    const isRelayed = sinceMs === undefined || contributedMs > sinceMs + lastDeltaRounds * roundMs;
     return isTraining && hasNeighbours && isRelayed ? 'training' : 'offline';
   }
   if (isTraining) return 'training';

@@ -29,6 +29,7 @@ import { latelyRounds, type Participant, Participants, roundsPerDelta } from './
 import { otherState, ownState, type PeerState } from './peer-states.ts';
 import { readFindings } from './read-findings.ts';
 import { type Estimate, estimateOf, roundSecondsOf } from './round-time.ts';
+import { stallOf } from './stall.ts';
 import { type RunStatus, readStatus } from './status.ts';
 import { modelOf, type TrainedModel } from './trained-model.ts';
 import { absentLargePeer, lowWeights, risingLoss, type Warning } from './warnings.ts';
@@ -39,7 +40,7 @@ export interface WatchedPeer extends Participant {
   readonly nickname?: string;
   /** Whether it was met since this peer started, and how. */
   readonly met?: MetPeer;
-  /** Its certified throughput in the latest rounds, while the run is active. */
+  /** Its certified throughput in the latest rounds, while it is online and the run certifies rounds. */
   readonly tokensPerSecond?: number;
   /** As far as the folder's peer can know: while that does not run, all are `offline`. */
   readonly state: PeerState;
@@ -209,13 +210,14 @@ class FolderWatch implements RunWatch {
     const lastRound = saved?.status.rounds || this.run.rounds;
     const certifiedMs = rounds.at(-1)?.timeMs;
     const findings = readFindings(store, this.run, summary, rounds);
+    const isStalled = saved?.status.waitsFor?.cause === 'quorum' || stallOf(findings)?.weight === 'bad';
     const peers = this.#peers({
       nowMs,
       saved,
       nicknames,
       isRunning,
       isPaused,
-      isLearning,
+      isLearning: isLearning && !isStalled,
       rounds,
       roundSeconds,
     });
@@ -298,6 +300,8 @@ class FolderWatch implements RunWatch {
       nowMs,
       isLearning,
       hasNeighbours: connected.length > 0,
+      // Friends' newest rounds may be days old.
+      neighboursMs: this.run.trusted && Math.min(...connected.map((peer) => met.get(peer)?.sinceMs ?? 0)),
       roundMs: 1_000 * (roundSeconds ?? 0),
     };
     const stateOf = ({ peer, round }: Participant): PeerState => {
@@ -313,12 +317,14 @@ class FolderWatch implements RunWatch {
         const line = met.get(participant.peer);
         const seconds = roundSeconds && roundSeconds * participants.roundsLately(participant.peer);
         const nickname = nicknames?.[participant.peer];
+        const state = stateOf(participant);
+        const hasSpeed = isLearning && !saved?.status.waitsFor && state !== 'offline';
         return {
           ...participant,
           ...(nickname && { nickname }),
-          state: stateOf(participant),
+          state,
           ...(line && { met: line }),
-          ...(seconds && isLearning && { tokensPerSecond: participant.tokensLately / seconds }),
+          ...(seconds && hasSpeed && { tokensPerSecond: participant.tokensLately / seconds }),
         };
       });
   }

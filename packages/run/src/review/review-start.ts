@@ -1,7 +1,7 @@
 /** What starting with a form would do, from the dry runs of `train` and `join`. Nothing derived from the data is sent. */
 import { dataSettingsOf, type RunConfig, roleNeeds, sizesOfRun } from '@murmuration/base';
 import { machineMemory } from '@murmuration/machine';
-import { PeerError } from '@murmuration/peer';
+import { lastStatus, PeerError } from '@murmuration/peer';
 import {
   audienceOf,
   consentedNodes,
@@ -19,6 +19,7 @@ import type { Following } from '../create/progress.ts';
 import { checkedRequest, type PeerRequest } from '../create/request.ts';
 import { badOption } from '../errors.ts';
 import { parseRunLink } from '../join/parse-link.ts';
+import { baseModelIn } from '../monitor/open-watch.ts';
 import { firstRendezvous } from '../train/first-rendezvous.ts';
 import { planJoin, planTraining } from '../train/open-training.ts';
 import { termsOf } from '../train/recipes/terms.ts';
@@ -29,8 +30,10 @@ import { estimateJoin } from './estimate-join.ts';
 import { type FilesReview, reviewFiles } from './review-files.ts';
 import { requestOf, type StartForm, storedRun } from './start-form.ts';
 
-interface RunReview extends Pick<DataReview, 'audience'> {
+interface RunReview extends Pick<DataReview, 'audience'>, Pick<JoinPlan, 'baseModel' | 'hasEnded'> {
   readonly name: string;
+  /** Absent if the run's peers do not trust each other. */
+  readonly trusted: RunConfig['trusted'];
   readonly contactsDht: boolean;
   /** Of the model, which each joining peer downloads from the others. */
   readonly downloadBytes: number;
@@ -60,6 +63,8 @@ async function reviewNewRun({ model, name }: StartForm, base: PeerRequest): Prom
   const { run, task, estimate, studyObstacle } = await planTraining(request);
   return {
     name: run.name,
+    baseModel: model,
+    trusted: run.trusted,
     audience: audienceOf({ part: run.partOf, pool: run.pools, closed: termsOf(request).closed }),
     contactsDht: [...firstRendezvous(request, task), ...consentedNodes(request)].length > 0,
     downloadBytes: roleNeeds(sizesOfRun(run), 'training').downloadBytes,
@@ -72,10 +77,13 @@ async function reviewNewRun({ model, name }: StartForm, base: PeerRequest): Prom
 async function planChange(run: RunConfig, config: PeerRequest): Promise<JoinPlan> {
   const lapses = readStore(config.directory, (store) => leftOutWarnings(store, config));
   const store = openStore({ directory: config.directory, readOnly: true });
+  const hasEnded = lastStatus(store)?.status.phase === 'ended';
   const review = await reviewInRun(config, run, store, store.runSecret).finally(() => store.close());
   return {
     run,
     review,
+    baseModel: await baseModelIn(config.directory),
+    hasEnded,
     memorize: config.memorize,
     warnings: [...lapses, ...(await protectionWarnings(config))],
   };
@@ -93,10 +101,13 @@ async function reviewRun(form: StartForm, request: PeerRequest, textBytes: numbe
   const config = { ...(await settledConfig(request)), ...(link && { bootstrap: [...link.peers] }) };
   const plan = link ? await planJoin(link, request) : stored && (await planChange(stored, config));
   if (!plan) return reviewNewRun(form, request);
-  const { run, review, warnings = [] } = plan;
+  const { run, review, baseModel, hasEnded = false, warnings = [] } = plan;
   if (run.data.kind !== 'text' || run.sites) throw notText();
   return {
     name: run.name,
+    baseModel,
+    hasEnded,
+    trusted: run.trusted,
     audience: review.audience,
     contactsDht: consentedNodes(config).length > 0,
     downloadBytes: roleNeeds(sizesOfRun(run), 'training').downloadBytes,

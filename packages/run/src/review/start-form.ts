@@ -20,16 +20,18 @@ export interface StartForm {
   readonly choice: 'style' | 'facts' | 'privacy';
   /** Absent: as the commands decide. */
   readonly rendezvous?: boolean | undefined;
+  /** As `--always-on`. */
+  readonly alwaysOn?: boolean | undefined;
 }
 
 export function savedForm(directory: string): StartForm {
-  const { data = [], exclude = [], privacy, memorize, nickname, rendezvous } = savedIn(directory);
+  const { data = [], exclude = [], privacy, memorize, nickname, rendezvous, alwaysOn } = savedIn(directory);
   const choice = privacy ? 'privacy' : memorize ? 'facts' : 'style';
-  return { data, exclude, choice, nickname: nickname ?? undefined, rendezvous };
+  return { data, exclude, choice, nickname: nickname ?? undefined, rendezvous, alwaysOn };
 }
 
 export const requestOf = (
-  { data, exclude, choice, nickname, rendezvous }: StartForm,
+  { data, exclude, choice, nickname, rendezvous, alwaysOn }: StartForm,
   { directory, privacy }: PeerRequest,
 ): PeerRequest => ({
   directory,
@@ -38,6 +40,7 @@ export const requestOf = (
   confirmData: true,
   nickname: nickname || null,
   ...(rendezvous !== undefined && { rendezvous }),
+  ...(alwaysOn !== undefined && { alwaysOn }),
   ...(privacy ? { privacy } : { memorize: choice === 'facts' }),
 });
 
