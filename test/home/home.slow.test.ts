@@ -212,9 +212,8 @@ describe('the home screen', {
     const { page, button } = friend;
     await friend.state('Training finished');
     process.kill(processUsing(friend.stores()[0]) as number, 'SIGKILL');
-    await page.getByText('ended unexpectedly').waitFor();
     renameSync(join(folder, 'friend/notes'), join(folder, 'friend/moved'));
-    await button('Start').click();
+    await page.getByText('The peer crashed, and restarts').waitFor();
     await page.getByText('The files are missing').waitFor();
     await friend.checkScreen();
     await button('Change files').click();

@@ -1,3 +1,4 @@
+import { lacksQuorum } from './absence.ts';
 import { shortName } from './facts.tsx';
 import type { ViewProps } from './view-props.ts';
 
@@ -15,6 +16,15 @@ export const inOrder = (peers: readonly ShownPeer[], self: string | undefined): 
       Number(b.isMember) - Number(a.isMember) ||
       (a.peer < b.peer ? -1 : 1),
   );
+
+/** Without a quorum no delta shows whether another peer trains. */
+export function stateInWords({ peer, state }: ShownPeer, { heard: { picture }, words }: ViewProps): string {
+  const { states } = words.texts;
+  const { status } = picture;
+  if (state !== 'idle' || !status) return states[state];
+  if (peer !== picture.peer) return lacksQuorum(status) ? states.online : states.idle;
+  return status.waitsFor ? states.waiting : states.idle;
+}
 
 /** Anybody can choose any nickname, so the end of the peer ID always follows it. */
 export function PeerName({ one, heard, words }: ViewProps & { readonly one: ShownPeer }): preact.JSX.Element {

@@ -1,6 +1,6 @@
 /** What the home screen can request, with every field that it accepts. No field names a program. */
 import { isAbsolute } from 'node:path';
-import type { AmendmentPlan } from '@murmuration/run';
+import type { AmendmentPlan, PeerStatus } from '@murmuration/run';
 import type { OfferedModel, StartForm, StartReview } from '@murmuration/run/internal';
 import * as z from 'zod';
 import { pathsMax } from './defaults.ts';
@@ -27,6 +27,7 @@ export const homeFields = {
     exclude: z.array(text).max(pathsMax).readonly(),
     choice: z.enum(['style', 'facts', 'privacy']),
     rendezvous: z.boolean().optional(),
+    alwaysOn: z.boolean().optional(),
   }),
   reviewed: z.strictObject({ review: text }),
   confirm: z.strictObject({ review: text }),
@@ -67,6 +68,11 @@ export interface Activity {
   readonly totalBytes?: number;
 }
 
+/** What a peer's status has about friends that are offline. */
+export type Absence = {
+  readonly [Key in 'waitsFor' | 'withoutQuorum' | 'unfinished']?: PeerStatus[Key] | undefined;
+};
+
 export interface HomeRun {
   /** The name of its data directory. */
   readonly id: string;
@@ -90,6 +96,10 @@ export interface HomeRun {
   readonly notices: readonly string[];
   /** What an amendment needs from the owner. */
   readonly needs: 'consent' | 'link' | undefined;
+  /** Of a running peer. It refines the states `running` and `ready`. */
+  readonly absence: Absence | undefined;
+  /** After crashes in a row. `isDue`: the last of these restarts is still to come. */
+  readonly restarts: { readonly count: number; readonly max: number; readonly isDue: boolean } | undefined;
 }
 
 interface Entry {

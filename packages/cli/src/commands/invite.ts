@@ -1,6 +1,7 @@
 import { formatRunWord, type InvitedRole, invite, parseRunLink } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { printError } from '../print-error.ts';
+import { printInvitationNotes } from './invitation-notes.ts';
 import { wholeNumber, withJson, withStore } from './options.ts';
 
 interface InviteCommandOptions {
@@ -71,6 +72,7 @@ Examples:
             console.error(
               `${invited.signatures} of ${invited.needed} founders have signed. Send this link to the next founder.`,
             );
+          else await printInvitationNotes(store);
         }
       },
     );

@@ -14,6 +14,8 @@ async function showPlan(link: RunLink, options: PeerOptions): Promise<void> {
       console.log(
         JSON.stringify({
           name: plan.run.name,
+          baseModel: plan.baseModel,
+          hasEnded: plan.hasEnded,
           memorize: plan.memorize,
           privacy: plan.privacy,
           ...plan.review,

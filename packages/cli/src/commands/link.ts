@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
 import { reachInWords } from '../words/reach-in-words.ts';
+import { printInvitationNotes } from './invitation-notes.ts';
 import { withJson, withStore } from './options.ts';
 
 interface LinkOptions {
@@ -45,5 +46,6 @@ Example:
       console.log(formatRunWord(link));
       const hint = reachInWords(link);
       if (hint) printError(hint);
+      await printInvitationNotes(directory);
     });
 }

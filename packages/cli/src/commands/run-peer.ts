@@ -22,11 +22,13 @@ import { createPeerScreen } from '../terminal/peer-screen.ts';
 import type { PeerView } from '../terminal/peer-view.ts';
 import { createPreparationView, withPreparation } from '../terminal/preparation-view.ts';
 import { type SignalWatch, stopOnSignals } from '../terminal/signals.ts';
+import { endedWarning } from '../words/absence-in-words.ts';
 import { commandLine } from '../words/command-line.ts';
 import { limitsChangeOf } from '../words/limits-from-words.ts';
 import { excessInWords } from '../words/limits-in-words.ts';
 import { reachInWords } from '../words/reach-in-words.ts';
 import { withSentence } from '../words/remedy.ts';
+import { invitationNotes } from './invitation-notes.ts';
 import type { PeerOptions } from './options.ts';
 import { peerRequestOf } from './peer-request.ts';
 
@@ -189,6 +191,7 @@ async function tellLink(
   // Its keeper starts later, and has the addresses for the model's link.
   if (isPart) await opened;
   const link = await currentLink(store);
+  const notes = view ? await invitationNotes(store) : [];
   // The founders may have replaced the secret while this peer was offline.
   const works = ({ connected, amendment }: PeerStatus): boolean =>
     connected > 0 && amendment?.needs !== 'link';
@@ -211,4 +214,6 @@ async function tellLink(
   view?.give(formatRunWord(link));
   const hint = reachInWords(link);
   if (hint) view?.tell(hint);
+  for (const line of notes) view?.tell(line);
+  if (peer.status().phase === 'ended') view?.tell(endedWarning);
 }

@@ -15,6 +15,7 @@ import {
 import type { Command } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { absenceParts } from '../words/absence-in-words.ts';
 import { advise } from '../words/advice.ts';
 import { planInWords } from '../words/amendment-in-words.ts';
 import { reachableInWords } from '../words/dial-in-words.ts';
@@ -128,7 +129,7 @@ const tagInWords = ({ allowsTag }: PeerStatus): string =>
 
 function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): string[][] {
   const { step, loss, heldOut, sets = [], tokensPerSecond, unit, time, device, blobs, traffic } = status;
-  const speed = tokensPerSecond > 0 ? `, ${formatCount(tokensPerSecond)} ${unit}/s` : '';
+  const speed = isRunning && tokensPerSecond > 0 ? `, ${formatCount(tokensPerSecond)} ${unit}/s` : '';
   const next =
     isRunning && status.stepProgress ? ` (the next is ${Math.floor(100 * status.stepProgress)} % done)` : '';
   const work =
@@ -324,12 +325,15 @@ function linesOf({
   evaluations,
   status: saved,
 }: RunStatus): string[][] {
+  const absence =
+    saved && (pid !== null || saved.status.trusted?.converged) ? absenceParts(saved.status) : [];
   const rulesText = rules && rulesInWords(rules);
   return [
     ['run', `${saved?.status.run ?? ''} ${runId}`.trim()],
     ['peer', `${withNickname(peer, nicknames[peer])}${saved ? ` (${roleInWords(saved.status)})` : ''}`],
     ['process', pid === null ? 'not running' : `running, pid ${pid}`],
     ['round', roundInWords(round, saved?.status)],
+    ...(absence.length > 0 ? [['state', absence.join('; ')]] : []),
     ...amendmentLines(amendments),
     ...(closed ? [['closed', 'connecting requires the run link']] : []),
     ...excluded.map((one) => ['excluded', one]),

@@ -40,7 +40,7 @@ function onEvent(event: PeerEvent): void {
   if (event.kind === 'waiting') show({ kind: 'connecting' });
   if (event.kind === 'fetching' || event.kind === 'downloading') showDownload(event.bytes, event.size);
   if (event.kind === 'reading') show({ kind: 'reading', share: event.doneBytes / (event.totalBytes || 1) });
-  if (['opened', 'installed', 'certified', 'data-unusable'].includes(event.kind)) show(null);
+  if (['documents', 'opened', 'installed', 'certified', 'data-unusable'].includes(event.kind)) show(null);
   if (event.kind === 'documents') void send({ problem: null });
   if (event.kind === 'data-unusable')
     void send({

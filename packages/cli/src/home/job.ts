@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import type { Activity, Problem } from '@murmuration/page/internal';
 import type { StartForm, StartReview } from '@murmuration/run/internal';
 import { entryFile } from '../entry-file.ts';
+import { exitCodes } from '../exit-codes.ts';
 import { HomeProblem } from './problem.ts';
 
 export type Task = { readonly store: string } & (
@@ -25,6 +26,23 @@ export interface Job {
   /** Rejects with a `HomeProblem`. */
   readonly ended: Promise<void>;
 }
+
+const { success, internal, interrupted, hungUp, terminated } = exitCodes;
+const deliberateEnds: readonly unknown[] = [
+  success,
+  interrupted,
+  hungUp,
+  terminated,
+  'SIGINT',
+  'SIGHUP',
+  'SIGTERM',
+];
+
+/** Whether a process ended neither on request, nor with a reason that it reported. */
+export const hasCrashed = (
+  { exitCode, signalCode }: Pick<ChildProcess, 'exitCode' | 'signalCode'>,
+  { code }: Pick<Problem, 'code'>,
+): boolean => !deliberateEnds.includes(signalCode ?? exitCode) && (code === 'crash' || exitCode === internal);
 
 /** The task goes over IPC: a command line would show the link's secret to other users. */
 export function startJob(task: Task, onNews: (news: JobNews) => void, env: NodeJS.ProcessEnv = {}): Job {

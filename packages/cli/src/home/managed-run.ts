@@ -5,6 +5,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
+import { second } from '@murmuration/base';
 import { writeWholeFile } from '@murmuration/files';
 import { type Dashboard, type HomeRun, openDashboard } from '@murmuration/page/internal';
 import { checkLedgerIsRemembered, type PeerStatus } from '@murmuration/peer';
@@ -16,8 +17,8 @@ import { statusNow } from '../overview/run-in-words.ts';
 import { openOwnActions } from '../page/own-actions.ts';
 import { ServiceManager } from '../service/manager.ts';
 import { appendLog } from '../service/supervisor.ts';
-import { jobExitMs, loginKnownMs } from './defaults.ts';
-import { type Job, type JobNews, startJob, type Task } from './job.ts';
+import { jobExitMs, loginKnownMs, recoveredMs, restartDelaysMs } from './defaults.ts';
+import { hasCrashed, type Job, type JobNews, startJob, type Task } from './job.ts';
 import { HomeProblem, problemOf } from './problem.ts';
 
 interface Pending {
@@ -44,11 +45,16 @@ export class ManagedRun {
   #job: Job | undefined;
   #news: JobNews = {};
   #isStopping = false;
+  readonly #restartDelaysMs: readonly number[];
+  /** Restarts in a row, including one that `#restartTimer` waits for. */
+  #restarts = 0;
+  #restartTimer: NodeJS.Timeout | undefined;
   #login: { readonly isOn: boolean; readonly timeMs: number } | undefined;
   #dashboard: Promise<Dashboard> | undefined;
   #changes: Promise<unknown> = Promise.resolve();
 
-  constructor(store: string) {
+  constructor(store: string, delaysMs: readonly number[] = restartDelaysMs) {
+    this.#restartDelaysMs = delaysMs;
     this.store = store;
     this.#service = new ServiceManager({ store, system: false });
   }
@@ -79,6 +85,19 @@ export class ManagedRun {
       problem: problem ?? damage,
       notices,
       needs: needsOf(status),
+      absence: status && {
+        waitsFor: status.waitsFor,
+        withoutQuorum: status.withoutQuorum,
+        unfinished: status.unfinished,
+      },
+      restarts:
+        this.#restarts > 0
+          ? {
+              count: this.#restarts,
+              max: this.#restartDelaysMs.length,
+              isDue: this.#restartTimer !== undefined,
+            }
+          : undefined,
     };
   }
 
@@ -105,7 +124,10 @@ export class ManagedRun {
   }
 
   start(): Promise<void> {
-    return this.#inTurn(async () => this.#resume());
+    return this.#inTurn(async () => {
+      this.#forgetRestarts();
+      this.#resume();
+    });
   }
 
   stop(): Promise<void> {
@@ -117,7 +139,7 @@ export class ManagedRun {
     return this.#inTurn(async () => {
       if (isOn === this.#service.isInstalled()) return;
       if (isOn) this.#checkSaved();
-      const wasRunning = this.#isRunning();
+      const wasRunning = this.#isRunning() || this.#restartTimer !== undefined;
       await this.#stop();
       try {
         if (isOn) checkLedgerIsRemembered(this.store);
@@ -142,7 +164,10 @@ export class ManagedRun {
 
   /** Leaves the peer of a command or a service running. */
   close(): Promise<void> {
-    return this.#inTurn(() => this.#stopJob().finally(() => this.#closeDashboard()));
+    return this.#inTurn(() => {
+      this.#isStopping = true;
+      return this.#stopJob().finally(() => this.#closeDashboard());
+    });
   }
 
   /** Two tabs may change a run at once. */
@@ -185,15 +210,40 @@ export class ManagedRun {
     });
     for (const output of [child.stdout, child.stderr])
       output?.on('data', (text: Buffer) => appendLog(`${this.store}.log`, text));
+    const begunMs = performance.now();
     const end = (error?: unknown): void => {
       this.#job = undefined;
       this.#news =
         error && !this.#isStopping ? { problem: problemOf(error), notices: this.#news.notices ?? [] } : {};
+      const { problem } = this.#news;
+      if (performance.now() - begunMs >= recoveredMs) this.#restarts = 0;
+      if (task.kind === 'peer' && problem && hasCrashed(child, problem) && !this.pending())
+        this.#restartLater();
+      else this.#restarts = 0;
     };
     this.#job = { child, ended: ended.then(end, end) };
   }
 
+  #restartLater(): void {
+    const delayMs = this.#restartDelaysMs[this.#restarts];
+    if (delayMs === undefined) return;
+    this.#restarts++;
+    appendLog(`${this.store}.log`, `the peer crashed; restarting in ${delayMs / second} s\n`);
+    this.#restartTimer = setTimeout(() => {
+      this.#restartTimer = undefined;
+      // A command or a service may have started it meanwhile.
+      if (this.#isRunning()) [this.#restarts, this.#news] = [0, {}];
+      else this.#begin({ kind: 'peer', store: this.store });
+    }, delayMs);
+  }
+
+  #forgetRestarts(): void {
+    clearTimeout(this.#restartTimer);
+    [this.#restarts, this.#restartTimer] = [0, undefined];
+  }
+
   async #stopJob(): Promise<void> {
+    this.#forgetRestarts();
     if (!this.#job) return;
     const { child, ended } = this.#job;
     child.stdin?.destroy();

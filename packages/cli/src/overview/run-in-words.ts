@@ -1,5 +1,6 @@
 import { second } from '@murmuration/base';
 import type { PeerStatus } from '@murmuration/peer';
+import { absenceParts, lacksQuorum } from '../words/absence-in-words.ts';
 import { formatDuration } from '../words/format.ts';
 import { restInBrief } from '../words/limits-in-words.ts';
 import { isQueued, poolParts } from '../words/pool-in-words.ts';
@@ -27,7 +28,8 @@ function headlineOf({ isRunning, round, saved, problem }: RunGlance, nowMs: numb
   const isSilent = passedMs > noteMs;
   if (!isSilent && isQueued(saved.status)) return `${run}; ${poolParts(saved.status).join(', ')}`;
   const rest = !isSilent && phase !== 'ended' && rests ? `, training ${restInBrief(rests)}` : '';
-  return `${run}, ${where}; peer running${isSilent ? ', no status reported yet' : rest}`;
+  const [absence] = absenceParts(saved.status);
+  return `${run}, ${where}; peer running${isSilent ? ', no status reported yet' : `${rest}${absence ? `, ${absence}` : ''}`}`;
 }
 
 /** The newest status of a running peer. */
@@ -41,7 +43,7 @@ function problemOf(status: PeerStatus): string | undefined {
   if (status.phase === 'diverged') return 'this peer diverged from the certified state and is reloading it';
   if (status.volunteer?.state === 'no-host')
     return status.volunteer.evicted ? poolParts(status).join('; ') : 'no reachable host takes this volunteer';
-  if (status.volunteer) return undefined;
+  if (status.volunteer || lacksQuorum(status)) return undefined;
   if (lacksMembers(status))
     return `only ${status.membersConnected} of ${status.members} members are connected; certifying a round needs more than half of them`;
   if (status.connected === 0 && status.members !== 1) return 'no peers are connected';

@@ -1,6 +1,7 @@
 /** What the owner of a data directory can do on its dashboard. */
 import type { Actions } from '@murmuration/page';
 import { currentLink, formatRunWord, limitsOf, ownTexts, policyOf, sumSent } from '@murmuration/run';
+import { baseModelIn } from '@murmuration/run/internal';
 import { rulesInWords } from '../words/policy-in-words.ts';
 import { createComparison } from './comparison.ts';
 import { openExports } from './exports.ts';
@@ -20,7 +21,7 @@ export async function openOwnActions(
     does: {
       invite: async () => {
         const link = await currentLink(store);
-        return { link: formatRunWord(link), reach: link.reach };
+        return { link: formatRunWord(link), reach: link.reach, baseModel: await baseModelIn(store) };
       },
       limits: (asked) => limitsOf(store, limitsAsked(asked)),
       pause: () => limitsOf(store, {}, true),

@@ -5,6 +5,7 @@ import { minute } from '@murmuration/base';
 import type { TextSurvey } from '@murmuration/datasets/internal';
 import type { DataReview, JoinPlan } from '@murmuration/run';
 import type { PeerOptions } from '../commands/options.ts';
+import { endedWarning, invitationLines } from '../words/absence-in-words.ts';
 import { findingsInWords } from '../words/findings-in-words.ts';
 import { counted, formatDuration } from '../words/format.ts';
 import { guaranteeInBrief } from '../words/privacy-in-words.ts';
@@ -67,7 +68,8 @@ export function printReview({ files, study, obstacle, audience, ...survey }: Dat
 
 const flagOf = (memorize: boolean): string => (memorize ? '--memorize' : '--no-memorize');
 
-export function printJoinPlan({ run, review, memorize, privacy, warnings = [] }: JoinPlan): void {
+export function printJoinPlan(plan: JoinPlan): void {
+  const { run, review, memorize, privacy, baseModel, hasEnded, warnings = [] } = plan;
   say(`Run: ${printable(run.name)}`);
   const { study: _, ...unstudied } = review;
   printReview(memorize === false ? { ...unstudied, obstacle: '--no-memorize turns it off' } : review);
@@ -77,6 +79,8 @@ export function printJoinPlan({ run, review, memorize, privacy, warnings = [] }:
   else if (memorize !== undefined) say(`Your choice: ${flagOf(memorize)}.`);
   else if (review.study) say('Without either flag, a new peer in a terminal asks, and any other memorizes.');
   printSurvey({ warnings: warnings.filter((warning) => !review.warnings?.includes(warning)) });
+  for (const line of invitationLines(run, baseModel)) say(line);
+  if (hasEnded) say(`Warning: ${endedWarning}`);
   if (run.data.kind !== 'text') say('Your data were not checked: a dry run reads only text.');
   say(
     'These are the settings of the link. If the run has been amended since, ask for a new link to review it.',

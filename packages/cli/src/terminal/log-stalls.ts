@@ -2,6 +2,8 @@
 import { minute, second } from '@murmuration/base';
 import type { Peer } from '@murmuration/peer';
 import { type Stall, stallIn } from '@murmuration/run';
+import { lacksQuorum } from '../words/absence-in-words.ts';
+import { commandLine } from '../words/command-line.ts';
 import { stallInWords } from '../words/stall-in-words.ts';
 import type { PeerView } from './peer-view.ts';
 
@@ -22,14 +24,23 @@ export function logStalls(peer: Peer, store: string, view: PeerView): void {
     lookedMs = performance.now();
     const stall = await stallIn(store);
     // A pending amendment and a missing round are logged as events.
-    const lines =
+    const details =
       stall && stall.kind !== 'amendment' && !('missingRound' in stall) ? stallInWords(stall, store) : [];
+    const isOrdinary = lacksQuorum(peer.status()) && details.length > 0 && !(stall && 'isExcluded' in stall);
+    const lines = isOrdinary
+      ? [
+          'rounds continue when enough peers are online. If they should be, or are gone for good, see:',
+          `  ${commandLine(['status', '--store', store])}`,
+        ]
+      : details;
     const text = lines.join('\n');
     if (current?.text !== text) current = { text, sinceMs: lookedMs, isLogged: false };
     if (!stall || current.isLogged || lookedMs - current.sinceMs < delayOf(stall)) return;
     current.isLogged = true;
     const isExpected =
-      stall.kind === 'too-few-peers' || (stall.kind === 'sites-missing' && stall.weight !== 'bad');
+      isOrdinary ||
+      stall.kind === 'too-few-peers' ||
+      (stall.kind === 'sites-missing' && stall.weight !== 'bad');
     for (const line of lines) view.tell(line, isExpected ? 'info' : 'warning');
   }
 

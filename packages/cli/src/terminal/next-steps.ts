@@ -6,6 +6,7 @@ import type { Peer, PeerStatus } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
 import { notableRise, outcomeWarnings } from '@murmuration/run/internal';
 import { defaultStore } from '../default-store.ts';
+import { absenceParts } from '../words/absence-in-words.ts';
 import { commandLine } from '../words/command-line.ts';
 import { formatShare } from '../words/format.ts';
 import { ownOutcomeRows } from '../words/own-outcome-in-words.ts';
@@ -121,6 +122,8 @@ export function tellNextSteps(
       );
     else if (kind === 'converged')
       view.tell('this peer stops soon; pass --no-until-end to keep it running for peers that join late');
+    const [absence] = peer.status().unfinished ? absenceParts(peer.status()) : [];
+    if (absence) view.tell(`${absence}: training resumes when they return`);
     const warnings = warningsInWords(outcomeWarnings(outcome, true), unit);
     for (const row of ownOutcomeRows(outcome)) view.tell(row.join(': '));
     if (outcome && privacy)

@@ -2,6 +2,7 @@
 
 import { minute, second } from '@murmuration/base';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
+import { lacksQuorum } from '../words/absence-in-words.ts';
 import { downloadLine } from '../words/download-in-words.ts';
 import { EventWords } from '../words/event-words.ts';
 import { isQueued } from '../words/pool-in-words.ts';
@@ -25,6 +26,7 @@ const savingEveryMs = 5 * second;
 /** Whether a minute without a round is news. */
 const expectsRound = (status: PeerStatus): boolean =>
   status.phase === 'running' &&
+  !lacksQuorum(status) &&
   !status.trusted?.converged &&
   status.secure?.training !== false &&
   !isQueued(status) &&

@@ -8,6 +8,8 @@ import { runPeer } from '../commands/run-peer.ts';
 import { typedSettings } from '../commands/setting-options.ts';
 import { canAsk, printReview, printSurvey } from '../terminal/data-review.ts';
 import { withPreparation } from '../terminal/preparation-view.ts';
+import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { whoMustBeOnline } from '../words/absence-in-words.ts';
 import { advise } from '../words/advice.ts';
 import { printPlan } from './print-plan.ts';
 
@@ -39,7 +41,9 @@ export async function runTraining(
     });
     if (review?.study) printReview(review);
     else if (!options.json) printSurvey(plan);
-    return printPlan(plan, options);
+    printPlan(plan, options);
+    if (!options.json) sayWrapped(whoMustBeOnline(plan.run), 0);
+    return;
   }
   await runPeer(options, (request, onPrepared) =>
     train({

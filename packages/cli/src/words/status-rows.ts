@@ -1,6 +1,7 @@
 /** Where a peer is, in rows that have a name and some parts. */
 
 import type { PeerStatus } from '@murmuration/peer';
+import { absenceParts, lacksQuorum, trainsAlone } from './absence-in-words.ts';
 import { formatBytes, formatCount, formatDuration, formatShare } from './format.ts';
 import { restInBrief } from './limits-in-words.ts';
 import { lossInWords } from './loss-in-words.ts';
@@ -27,6 +28,11 @@ const phases: Readonly<Record<PeerStatus['phase'], string | undefined>> = {
 const isHeld = (amendment: PeerStatus['amendment']): boolean =>
   amendment !== undefined && amendment.needs !== 'signatures';
 
+const phaseParts = (status: PeerStatus): readonly string[] => {
+  const [absence, phase] = [absenceParts(status), phaseInWords(status)];
+  return absence.length > 0 || !phase ? absence : [phase];
+};
+
 /** A founder that nobody has joined yet has only itself to catch up with. */
 const phaseInWords = ({
   phase,
@@ -51,7 +57,7 @@ export function roleInWords({ role, trains, trusted, volunteer, secure }: PeerSt
   return trains === false && role !== 'observer' ? `${role}, not training` : role;
 }
 
-/** Without more than half of the members no round is certified, whoever has a vote. */
+/** Without more than half of the members no round is certified, whoever has a vote. Friends get `absenceParts` instead. */
 export const lacksMembers = ({
   phase,
   members,
@@ -61,7 +67,9 @@ export const lacksMembers = ({
   pools,
   role,
   secure,
+  waitsFor,
 }: PeerStatus): boolean =>
+  !waitsFor &&
   secure?.training !== false &&
   (!pools || role === 'member') &&
   phase === 'running' &&
@@ -84,13 +92,14 @@ function roundRow(status: PeerStatus, certifiedMs: number | undefined): StatusRo
   const phase = phaseInWords(status);
   if (status.secure?.training === false) return { name: 'study', parts: [phase ?? 'summing'] };
   if (phase && isQueued(status)) return { name: 'waiting', parts: [phase] };
+  const parts = phaseParts(status);
   return {
     name: 'round',
     parts: [
       status.trusted?.earlyStopping ? `${status.round}` : `${status.round} of ${status.rounds}`,
-      ...(phase ? [phase] : []),
+      ...parts,
       ...(lacksMembers(status) ? ['waiting for more members'] : []),
-      ...(certifiedMs === undefined || phase ? [] : [certifiedInWords(certifiedMs)]),
+      ...(certifiedMs === undefined || parts.length > 0 ? [] : [certifiedInWords(certifiedMs)]),
     ],
   };
 }
@@ -104,25 +113,14 @@ const connectedInWords = ({ connected, pool }: PeerStatus): string =>
 export const reachParts = ({ surroundings, volunteer }: Partial<PeerStatus>): readonly string[] =>
   surroundings?.reachable === false && !volunteer ? ['not reachable (NAT?)'] : [];
 
-export const trainingParts = ({
-  phase,
-  trains,
-  loss,
-  unit,
-  tokensPerSecond,
-  stepProgress,
-  time,
-  rests,
-  privacy,
-  trusted,
-  amendment,
-  volunteer,
-  secure,
-}: PeerStatus): readonly string[] => {
+export const trainingParts = (status: PeerStatus): readonly string[] => {
+  const { phase, trains, loss, unit, tokensPerSecond, stepProgress, time, rests } = status;
+  const { privacy, trusted, amendment, volunteer, secure } = status;
   if (secure?.training === false) return [];
   if (isHeld(amendment) || trains === false || phase === 'ended' || trusted?.converged) return [];
   if (rests) return [lossInWords(loss, unit), restInBrief(rests)];
   if (volunteer && volunteer.state !== 'placed') return [];
+  if ((status.waitsFor || lacksQuorum(status)) && !trainsAlone(status)) return [];
   const step = stepProgress === undefined ? [] : [`step ${Math.floor(100 * stepProgress)} % done`];
   if (tokensPerSecond === 0)
     return loss === undefined
@@ -207,9 +205,8 @@ export function statusRows(status: PeerStatus, certifiedMs?: number): readonly S
 /** The same in one line of a log, which tells the rounds itself. */
 export function statusLine(status: PeerStatus): string {
   const isKnown = status.phase !== 'starting' || status.members > 0;
-  const phase = phaseInWords(status);
   return [
-    ...(phase ? [phase] : []),
+    ...phaseParts(status),
     connectedInWords(status),
     ...poolParts(status),
     ...mergedParts(status).map((part) => `merged ${part}`),

@@ -102,3 +102,32 @@ test("statusRows shows a volunteer's turn and merged work, and a host's limited 
     /8 of 8 places taken · 5 queued · .* only 8 of 64 places/,
   );
 });
+
+test('statusRows and statusLine name absent friends, and give a waiting peer no speed', () => {
+  const peers = [{ peer: '12D3KooWaaaaaaaa', nickname: 'A "da"' }, { peer: '12D3KooWbbbbbbbb' }];
+  const rowsOf = (change: object) => {
+    const own = { ...status, membersConnected: 1, trusted: {}, ...change } as typeof status;
+    const rows = new Map(statusRows(own).map(({ name, parts }) => [name, parts.join(' · ')]));
+    assert.ok(statusLine(own).startsWith(`${rows.get('round')?.replace('7 of 100 · ', '')} · `));
+    return [rows.get('round'), /tokens\/s/.test(rows.get('training') ?? '')];
+  };
+  const waitsFor = { cause: 'quorum', peers, needed: 1 };
+  const waiting = '7 of 100 · waiting for …aaaaaaaa "A \\"da\\"" or …bbbbbbbb to come online';
+  assert.deepEqual(rowsOf({ waitsFor }), [waiting, false]);
+  assert.deepEqual(rowsOf({ waitsFor: { cause: 'delta', peers: peers.slice(1), needed: 1 } }), [
+    '7 of 100 · waiting for …bbbbbbbb to send a delta',
+    false,
+  ]);
+  assert.deepEqual(rowsOf({ waitsFor, withoutQuorum: { steps: 3, stepsMax: 8 } }), [
+    '7 of 100 · training alone until a friend is online · 3 of 8 steps',
+    true,
+  ]);
+  assert.deepEqual(rowsOf({ waitsFor, withoutQuorum: { steps: 8, stepsMax: 8 } }), [
+    `${waiting} · your work is saved and will be shared then`,
+    false,
+  ]);
+  assert.deepEqual(rowsOf({ trusted: { converged: true }, unfinished: peers.slice(1) }), [
+    '7 of 100 · finished, except for the files of …bbbbbbbb',
+    false,
+  ]);
+});

@@ -1,5 +1,6 @@
 import type { StartReview } from '@murmuration/run/internal';
 import { Facts } from '../facts.tsx';
+import { Terms } from '../views/terms.tsx';
 import { ActivityBar, Choice, English, ProblemNote, ScreenTitle } from './controls.tsx';
 import { FileList, Findings, Passages } from './reviewed-files.tsx';
 import { request, useSession, useWork } from './session.ts';
@@ -100,6 +101,7 @@ export function Review(props: StepProps): preact.JSX.Element {
         )}
       </ScreenTitle>
       <p>{form.run ? texts.review.changes : texts.review.how}</p>
+      {review?.hasEnded && <p class="finding notice">{words.texts.terms.ended}</p>}
       {!review && error && form.choice !== 'style' && <Choices {...props} review={review} />}
       {review && (
         <div class="columns">
@@ -110,6 +112,24 @@ export function Review(props: StepProps): preact.JSX.Element {
           </div>
           <div>
             <Choices {...props} review={review} />
+            <article>
+              <h3>{texts.together.title}</h3>
+              <Terms
+                words={words}
+                baseModel={review.baseModel}
+                online={review.trusted ? 'turns' : 'quorum'}
+                offersAlwaysOn={review.trusted?.alwaysOn}
+              />
+              {review.trusted?.alwaysOn && (
+                <Choice
+                  isOn={form.alwaysOn ?? false}
+                  detail={texts.together.staysOnHow}
+                  onChange={(alwaysOn) => edit({ alwaysOn })}
+                >
+                  {texts.together.staysOn}
+                </Choice>
+              )}
+            </article>
             <article>
               <h3>{texts.audience.title}</h3>
               <p class={review.audience === 'closed' ? undefined : 'finding notice'}>

@@ -1,4 +1,5 @@
 import type { HomeFields, HomeRun } from '../../src/home-actions.ts';
+import { absenceInWords } from '../absence.ts';
 import { AmendmentChanges } from '../overview/amendments-card.tsx';
 import { DialogButton } from '../views/dialog.tsx';
 import { type FormOpener, JoinCard } from './choose-run.tsx';
@@ -40,8 +41,14 @@ export function RunCard({
 }: FormOpener & { readonly run: HomeRun; readonly isOpen?: boolean }): preact.JSX.Element {
   const { accessKey, texts, words, refresh } = useSession();
   const { isBusy, error, perform } = useWork();
-  const { id, name, state, round, activity, needs } = run;
-  const isStopped = state === 'stopped' || state === 'unfinished';
+  const { id, name, state, round, activity, needs, restarts } = run;
+  const isStopped = (state === 'stopped' && !restarts?.isDue) || state === 'unfinished';
+  const absence =
+    run.absence && ['running', 'ready'].includes(state)
+      ? absenceInWords(run.absence, false, words)
+      : undefined;
+  const special = restarts?.isDue ? texts.restarts.due : absence?.title;
+  const restartNote = restarts && (restarts.isDue ? 'soon' : isStopped ? 'givenUp' : 'done');
   const act = <Name extends keyof HomeFields>(action: Name, fields: HomeFields[Name]): void =>
     perform(() => request(accessKey, action, fields).finally(refresh));
   const openForm = (): void => perform(() => request(accessKey, 'form', { run: id }).then(onForm));
@@ -58,8 +65,8 @@ export function RunCard({
         <a href={isOpen ? addressOf(accessKey) : addressOf(accessKey, 'run', id)}>
           <bdi>{isOpen ? texts.runs.title : name}</bdi>
         </a>
-        <span class={`badge ${needs ? 'notice' : isStopped ? '' : 'good'}`} role="status">
-          {texts.states[state]}
+        <span class={`badge ${needs || special ? 'notice' : isStopped ? '' : 'good'}`} role="status">
+          {special || texts.states[state]}
         </span>
         <span class="quiet rest">
           {!isOpen && (
@@ -99,7 +106,13 @@ export function RunCard({
         </button>
       </div>
       {activity && <ActivityBar {...activity} />}
-      <ProblemNote problem={error ?? run.problem} />
+      {absence && !isOpen && <p class="quiet">{absence.detail}</p>}
+      <ProblemNote problem={error ?? (restarts?.isDue ? undefined : run.problem)} />
+      {restartNote && (
+        <p class="finding notice">
+          {words.say(texts.restarts[restartNote], { count: restarts.count, max: restarts.max })}
+        </p>
+      )}
       {needs === 'consent' && (
         <Consent run={id} accept={(successor) => act('accept', { run: id, successor })} />
       )}

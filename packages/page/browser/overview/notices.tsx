@@ -1,4 +1,5 @@
 import type { Finding } from '@murmuration/run';
+import { absenceInWords, lacksQuorum } from '../absence.ts';
 import { asWord, Command, hostOf, Said, shortName } from '../facts.tsx';
 import type { ShownPeer } from '../peer-name.tsx';
 import { isStudy, type ViewProps } from '../view-props.ts';
@@ -169,10 +170,21 @@ function warningInWords(warning: Warning, { heard: { picture }, words }: ViewPro
 /** Of many peers that weigh little, the Peers tab shows the others. */
 const lowWeightsMax = 3;
 
+/** What follows from friends being offline. */
+const isOrdinary = (finding: Finding): boolean =>
+  (finding.kind === 'alone' && !finding.isExcluded) ||
+  (finding.kind === 'members-missing' && !finding.unfollowed) ||
+  (finding.kind === 'stalled' && !finding.missingRound);
+
 /** Whether the peer and the run are healthy, and what keeps the model from learning. */
 export function Notices(props: ViewProps): preact.JSX.Element {
   const { words, heard } = props;
-  const { findings: found, warnings: all, round, peers, store, status } = heard.picture;
+  const { findings: found, warnings: all, round, peers, store, status, isRunning } = heard.picture;
+  const isCurrent = status && (isRunning || status.trusted?.converged) && !heard.problem;
+  const absence = isCurrent && absenceInWords(status, status.rests !== undefined, words);
+  // A stopped peer knows nothing about who is online.
+  const isEvening = status && (lacksQuorum(status) || (status.trusted && !isRunning));
+  const folded = isEvening ? found.filter(isOrdinary) : [];
   const light = all.filter(({ kind }) => kind === 'low-weight');
   const warnings = [...all.filter(({ kind }) => kind !== 'low-weight'), ...light.slice(0, lowWeightsMax)];
   const isUnready =
@@ -180,37 +192,52 @@ export function Notices(props: ViewProps): preact.JSX.Element {
     all.some(({ kind }) => kind === 'damaged' || kind === 'low-recall');
   // Good news is stale once the connection is lost, and misleading beside a warning or before the first round.
   const findings = found
-    .filter((finding) => !(words.isHome && isAskedAtHome(finding)))
+    .filter((finding) => !(words.isHome && isAskedAtHome(finding)) && !folded.includes(finding))
     .filter(({ kind, weight }) =>
-      heard.problem || isUnready
+      heard.problem || isUnready || absence
         ? weight !== 'good'
         : kind !== 'well' || (warnings.length === 0 && round > 0),
     );
-  const goesOn = !findings.some(({ kind }) => kind === 'stalled' || kind === 'alone');
+  const goesOn = !found.some(({ kind }) => kind === 'stalled' || kind === 'alone');
   const commandsOf = (finding: Finding): readonly string[] =>
     store && !words.isHome
       ? [remedyOf(finding, store) ?? [], waysOn(finding, store), invitations(finding, store)].flat()
       : [];
-  return (
-    <div aria-live="polite">
-      {findings.map((finding) => (
-        <div key={finding.kind} class={`finding ${finding.weight}`}>
-          <p>{inWords(finding, { isPublic: !store, isStudy: isStudy(props), goesOn, status }, words)}</p>
-          {(finding.kind === 'sites-missing' || (finding.kind === 'members-missing' && finding.stops)) && (
-            <p>
-              {words.texts.now.waitsFor} {listed(finding.peers, peers)}
-            </p>
-          )}
-          {words.isHome && finding.kind === 'resting' && ownersChoices.includes(finding.reason) && (
-            <p>{words.texts.findings.inActions}</p>
-          )}
-          {commandsOf(finding).map((command) => (
-            <div key={command}>
-              <Command text={command} />
-            </div>
-          ))}
+  const show = (finding: Finding): preact.JSX.Element => (
+    <div key={finding.kind} class={folded.includes(finding) ? undefined : `finding ${finding.weight}`}>
+      <p>{inWords(finding, { isPublic: !store, isStudy: isStudy(props), goesOn, status }, words)}</p>
+      {(finding.kind === 'sites-missing' || (finding.kind === 'members-missing' && finding.stops)) && (
+        <p>
+          {words.texts.now.waitsFor} {listed(finding.peers, peers)}
+        </p>
+      )}
+      {words.isHome && finding.kind === 'resting' && ownersChoices.includes(finding.reason) && (
+        <p>{words.texts.findings.inActions}</p>
+      )}
+      {commandsOf(finding).map((command) => (
+        <div key={command}>
+          <Command text={command} />
         </div>
       ))}
+    </div>
+  );
+  return (
+    <div aria-live="polite">
+      {absence && (
+        <div class="finding notice absence">
+          <p>
+            <strong>{absence.title}</strong>
+          </p>
+          <p>{absence.detail}</p>
+          {folded.length > 0 && (
+            <details>
+              <summary>{words.texts.absence.lasts}</summary>
+              {folded.map(show)}
+            </details>
+          )}
+        </div>
+      )}
+      {findings.map(show)}
       {warnings.map((warning) => (
         <p key={`${warning.kind} ${'peer' in warning && warning.peer}`} class="finding notice">
           <Said text={warningInWords(warning, props)} />

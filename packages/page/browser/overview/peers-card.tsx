@@ -1,4 +1,5 @@
-import { inOrder, PeerName } from '../peer-name.tsx';
+import { lacksQuorum } from '../absence.ts';
+import { inOrder, PeerName, stateInWords } from '../peer-name.tsx';
 import type { ViewProps } from '../view-props.ts';
 import { colorOf, Flock } from './flock.tsx';
 
@@ -13,6 +14,7 @@ export function PeersCard(props: ViewProps): preact.JSX.Element {
   const peers = inOrder(picture.peers, picture.peer);
   const training = peers.filter(({ state }) => state === 'training').length;
   const online = peers.filter(({ state }) => state !== 'offline').length;
+  const isApart = picture.status !== undefined && lacksQuorum(picture.status);
   const deltaBytes = deltas.reduce((sum, delta) => sum + (delta.bytes ?? 0), 0);
   return (
     <article class="participants">
@@ -25,7 +27,7 @@ export function PeersCard(props: ViewProps): preact.JSX.Element {
           })}
         </span>
       </div>
-      <Flock peers={peers} round={round} deltas={training > 0 && !problem ? deltas : []} />
+      <Flock peers={peers} round={round} deltas={training > 0 && !problem && !isApart ? deltas : []} />
       {deltas.length > 0 && (
         <p class="quiet exchanged">
           {say(texts.now.deltas, {
@@ -46,7 +48,7 @@ export function PeersCard(props: ViewProps): preact.JSX.Element {
             </strong>
             <span class="bar" style={{ '--share': one.weight }} />
             <span class="quiet">
-              {texts.states[one.state]}
+              {stateInWords(one, props)}
               {one.tokensPerSecond ? ` · ${rate(one.tokensPerSecond, run.unit)}` : ''}
             </span>
             <span class="quiet" aria-hidden="true">

@@ -86,6 +86,31 @@ export const en = {
       unknown: 'This peer has not followed the founders’ amendment yet.',
     },
   },
+  absence: {
+    waiting: 'Waiting for {names}',
+    friend: 'a friend',
+    alone: 'Training alone until a friend is online',
+    aloneHow:
+      '{steps} of at most {max} steps are done. They are shared when you are online together for about two minutes.',
+    saved: 'Your work is saved, and will be shared when you are online together for about two minutes.',
+    quorum: 'Training continues by itself when you are online together.',
+    delta: 'This round still needs their work. If that does not arrive, the round continues without it.',
+    unfinished: 'Finished, except for {names}’s files',
+    unfinishedHow:
+      'The model was still learning from those files when their training stopped. You can use it already. Training resumes when they return.',
+    lasts: 'If they should be online, or are gone for good',
+  },
+  terms: {
+    baseModel: 'Base model: {model}',
+    joining: 'To join, a peer of the run must be online.',
+    turns:
+      'Afterwards you can train at different times, and must be online together for about two minutes now and then to exchange your work.',
+    alwaysOn: 'A computer that stays on removes that need.',
+    quorum: 'Rounds need a quorum of its members online.',
+    sites: 'Training and sums need all sites online at the same time.',
+    ended:
+      'This run has ended. Whoever joins gets the model, but trains nothing unless the founders extend the run.',
+  },
   noTrainer: {
     observer: 'No round can be certified: this peer is the only member, and it is an observer.',
     resting: 'No round can be certified: training is paused on this peer, and no other member trains.',
@@ -242,6 +267,8 @@ export const en = {
       'The validation loss has risen from {best} after round {round} to {latest}. The model may be overfitting. Add data, or export the best round with `murmur export --best`.',
   },
   states: {
+    waiting: 'waiting',
+    online: 'online',
     training: 'training',
     syncing: 'syncing',
     paused: 'paused',

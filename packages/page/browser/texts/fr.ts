@@ -84,6 +84,32 @@ export const fr: Texts = {
       unknown: 'Ce pair n’a pas encore suivi l’amendement des fondateurs.',
     },
   },
+  absence: {
+    waiting: 'En attente de {names}',
+    friend: 'quelqu’un',
+    alone: 'Entraînement en solo jusqu’à ce qu’un ami soit en ligne',
+    aloneHow:
+      '{steps} pas sur {max} au plus sont faits. Ils seront partagés quand vous serez en ligne ensemble environ deux minutes.',
+    saved:
+      'Votre travail est enregistré, et sera partagé quand vous serez en ligne ensemble environ deux minutes.',
+    quorum: 'L’entraînement reprend de lui-même quand vous êtes en ligne ensemble.',
+    delta: 'Ce tour attend encore leur travail. S’il n’arrive pas, le tour continue sans lui.',
+    unfinished: 'Terminé, sauf pour les fichiers de {names}',
+    unfinishedHow:
+      'Le modèle apprenait encore de ces fichiers quand leur entraînement s’est arrêté. Vous pouvez déjà l’utiliser. L’entraînement reprend à leur retour.',
+    lasts: 'S’ils devraient être en ligne, ou sont partis pour de bon',
+  },
+  terms: {
+    baseModel: 'Modèle de base : {model}',
+    joining: 'Pour rejoindre, un pair de l’entraînement doit être en ligne.',
+    turns:
+      'Ensuite, vous pouvez entraîner à des moments différents, et devez être en ligne ensemble environ deux minutes de temps en temps pour échanger votre travail.',
+    alwaysOn: 'Un ordinateur qui reste allumé vous en dispense.',
+    quorum: 'Les tours exigent un quorum de membres en ligne.',
+    sites: 'L’entraînement et les sommes exigent que tous les sites soient en ligne en même temps.',
+    ended:
+      'Cet entraînement est terminé. Qui le rejoint reçoit le modèle, mais n’entraîne rien, sauf si les fondateurs le prolongent.',
+  },
   noTrainer: {
     observer: 'Aucun tour ne peut être certifié : ce pair est le seul membre, et c’est un observateur.',
     resting:
@@ -244,6 +270,8 @@ export const fr: Texts = {
       'La perte de validation est montée de {best} après le tour {round} à {latest}. Le modèle est peut-être en surapprentissage. Ajoutez des données, ou exportez le meilleur tour avec `murmur export --best`.',
   },
   states: {
+    waiting: 'en attente',
+    online: 'en ligne',
     training: 'entraîne',
     syncing: 'se synchronise',
     paused: 'en pause',

@@ -2,10 +2,12 @@ import { useEffect, useState } from 'preact/hooks';
 import { asWord, Command, CommandHint, Said } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
 import { QrCode } from './qr-code.tsx';
+import { Terms } from './terms.tsx';
 
 interface Invitation {
   readonly link: string;
   readonly reach: string;
+  readonly baseModel?: string;
 }
 
 /** The run's link as text and as a QR code. */
@@ -21,11 +23,19 @@ export function Invite({ heard, words, connection }: ViewProps): preact.JSX.Elem
         <Said text={say(texts.do.failed, { message: answer.message })} />
       </p>
     );
-  const { link, reach } = answer;
+  const { link, reach, baseModel } = answer;
+  const { status } = heard.picture;
   const copy = (): void => void navigator.clipboard.writeText(link).then(() => note(true));
   return (
     <>
       <p>{texts.do.inviteHow}</p>
+      <Terms
+        words={words}
+        baseModel={baseModel}
+        online={status?.secure ? 'sites' : status?.trusted ? 'turns' : 'quorum'}
+        offersAlwaysOn={status?.trusted?.alwaysOn}
+        hasEnded={status?.phase === 'ended'}
+      />
       {!words.isHome && (
         <p>
           <Command text="murmur join LINK --data FILE --nickname NAME" />

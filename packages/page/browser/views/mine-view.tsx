@@ -97,7 +97,7 @@ export function MineView(props: ViewProps): preact.JSX.Element {
   const wasDialled = peers.some((one: Met) => one.met?.isInbound);
   const unknown = wasDialled ? mine.near : mine.unknown;
   const reach = surroundings.reachable === undefined ? unknown : surroundings.reachable ? mine.yes : mine.no;
-  const speed = rate(status.tokensPerSecond, run.unit);
+  const speed = rate(picture.isRunning ? status.tokensPerSecond : 0, run.unit);
   const next = status.stepProgress ? ` · ${say(mine.nextStep, { share: share(status.stepProgress) })}` : '';
   return (
     <section aria-label={texts.parts.mine}>

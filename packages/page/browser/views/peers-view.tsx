@@ -1,6 +1,6 @@
 import type { MetPeer } from '@murmuration/run';
 import { useState } from 'preact/hooks';
-import { inOrder, PeerName, type ShownPeer } from '../peer-name.tsx';
+import { inOrder, PeerName, type ShownPeer, stateInWords } from '../peer-name.tsx';
 import type { ViewProps } from '../view-props.ts';
 import type { Words } from '../words.ts';
 
@@ -96,7 +96,7 @@ function PeerRows({ one, props }: { readonly one: Shown; readonly props: ViewPro
           <span class="less">
             {texts.peers.last} {last} ·{' '}
           </span>
-          {[texts.states[one.state], role, ...(line ? [line] : [])].join(' · ')}
+          {[stateInWords(one, props), role, ...(line ? [line] : [])].join(' · ')}
           {dial && <span class="more"> · {dial}</span>}
         </td>
       </tr>

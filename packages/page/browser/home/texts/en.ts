@@ -33,6 +33,12 @@ export const en = {
     stopped: 'Stopped',
     unfinished: 'Setup not finished',
   },
+  restarts: {
+    due: 'Restarting soon',
+    soon: 'The peer crashed, and restarts by itself shortly (attempt {count} of {max}).',
+    done: 'The peer crashed, and was restarted by itself (attempt {count} of {max}).',
+    givenUp: 'It crashed again after {max} restarts, so it stays stopped until you press Start.',
+  },
   activities: {
     reading: 'Reading your files…',
     connecting: 'Contacting the run’s peers…',
@@ -167,6 +173,12 @@ export const en = {
     guarantee:
       'The guarantee is ε = {epsilon} for each {unit}, and does not cover earlier training without it. From the start, the chosen folders can be trained on here only this way, until that budget is used up.',
     few: 'You have too few documents for this ({count}). Training may fail to start, or only harm the model.',
+  },
+  together: {
+    title: 'The model, and who must be online',
+    staysOn: 'This computer stays on',
+    staysOnHow:
+      'It holds the run’s vote, so that the others can come and go. Choose this only if it never sleeps: while it is off, nobody’s work is exchanged.',
   },
   audience: {
     title: 'Who can get the model',

@@ -34,6 +34,12 @@ export const fr: HomeTexts = {
     stopped: 'Arrêté',
     unfinished: 'Configuration inachevée',
   },
+  restarts: {
+    due: 'Redémarrage imminent',
+    soon: 'Le pair a planté, et redémarre bientôt de lui-même (essai {count} sur {max}).',
+    done: 'Le pair a planté, et a redémarré de lui-même (essai {count} sur {max}).',
+    givenUp: 'Il a encore planté après {max} redémarrages, et reste arrêté jusqu’à ce que vous le démarriez.',
+  },
   activities: {
     reading: 'Lecture de vos fichiers…',
     connecting: 'Connexion aux pairs…',
@@ -169,6 +175,12 @@ export const fr: HomeTexts = {
     guarantee:
       'La garantie est ε = {epsilon} par unité ({unit}), et ne couvre pas un entraînement antérieur sans elle. Dès le démarrage, les dossiers choisis ne pourront servir ici qu’ainsi, jusqu’à épuisement de ce budget.',
     few: 'Vous avez trop peu de documents ({count}). L’entraînement risque de ne pas démarrer, ou de seulement dégrader le modèle.',
+  },
+  together: {
+    title: 'Le modèle, et qui doit être en ligne',
+    staysOn: 'Cet ordinateur reste allumé',
+    staysOnHow:
+      'Il détient le vote, pour que les autres puissent aller et venir. Ne choisissez ceci que s’il ne se met jamais en veille : quand il est éteint, aucun travail n’est échangé.',
   },
   audience: {
     title: 'Qui peut obtenir le modèle',
