@@ -73,8 +73,8 @@ function withWord(settings: Settings, word: string): Settings {
     throw new Error(`Cannot set ${own} for one peer: all peers of a run share it. Omit "${peer}.".`);
   const before = settings.members?.[Number(peer)];
   const change =
-    own === 'online'
-      ? { online: text.split('+').map(spanOf) }
+    own === 'online' || own === 'alone'
+      ? { [own]: text.split('+').map(spanOf) }
       : { options: merged(before?.options, optionOf(own, text)) };
   return { ...settings, members: { ...settings.members, [Number(peer)]: { ...before, ...change } } };
 }

@@ -36,6 +36,13 @@ const unless =
     if (!(error instanceof EngineError && error.code === code)) throw error;
   };
 
+/** A block, and the ledger's state after it. */
+export interface Round {
+  readonly execution: Execution;
+  readonly offers: readonly Offer[];
+  readonly state: LedgerState;
+}
+
 export class LabPeer {
   readonly index: number;
   readonly own: LabEngine;
@@ -49,8 +56,10 @@ export class LabPeer {
   #step = 0;
   #sentStep = 0;
   #sequence = 0;
+  #height = 0;
+  #ledger: LedgerState;
 
-  constructor(index: number, own: LabEngine, config: PeerConfig) {
+  constructor(index: number, own: LabEngine, config: PeerConfig, genesis: LedgerState) {
     const { state } = own;
     const { run, runId, self } = own.init;
     const store = settingsInMemory(self);
@@ -61,6 +70,7 @@ export class LabPeer {
     this.#engine = own.engine as unknown as FullEngine;
     this.#config = config;
     this.#store = store;
+    this.#ledger = genesis;
     this.#stopping =
       plannedStoppingOf(run, state) ??
       earlyStoppingOf({ run, config, dataRevision: undefined }, state, store);
@@ -71,33 +81,56 @@ export class LabPeer {
     return this.#ownText?.isStopped ?? false;
   }
 
-  /** Trains for a round. Returns nothing if the run has converged, the budget is spent, or the model recites. */
-  async contribute(
-    ledger: LedgerState,
-    height: number,
-    connected: readonly PeerId[],
-  ): Promise<Offer | undefined> {
-    if (this.isReciting || (hasConverged(ledger) && !this.#stopping?.isUnfinished)) return undefined;
-    const { run } = this.own.init;
+  get #isIdle(): boolean {
+    return this.isReciting || (hasConverged(this.#ledger) && !this.#stopping?.isUnfinished);
+  }
+
+  get #round(): number {
+    return this.#height - (this.#ledger.restartedAt ?? 0);
+  }
+
+  get #roundSteps(): number {
+    return this.own.state.privacy?.roundSteps ?? this.own.init.run.round.steps;
+  }
+
+  async #train(steps: number, connected: readonly PeerId[], round = this.#round): Promise<void> {
+    if (steps <= 0) return;
+    const [ledger, height] = [this.#ledger, this.#height];
     const view = { roster: ledger, head: { block: blockAt(height), height }, tokens: ledger.tokens };
     const plan = {
-      round: height - (ledger.restartedAt ?? 0),
+      steps,
+      round,
       ...(ledger.samples && { samples: totalOf(ledger.samples) }),
-      absence: absenceOf(run, view, { connected, store: this.#store, formerVolunteers: [] }),
+      absence: absenceOf(this.own.init.run, view, {
+        connected,
+        isOffline: connected.length === 0,
+        store: this.#store,
+        formerVolunteers: [],
+      }),
     };
-    const train = async (steps: number): Promise<void> => {
-      if (steps <= 0) return;
-      const progress = await this.#engine.train({ ...plan, steps }).catch(unless('budget-spent'));
-      this.#step = progress?.step ?? this.#step;
-    };
-    const roundSteps = this.own.state.privacy?.roundSteps ?? run.round.steps;
-    await train(this.#sentStep + roundSteps - this.#step);
+    const progress = await this.#engine.train(plan).catch(unless('budget-spent'));
+    this.#step = progress?.step ?? this.#step;
+  }
+
+  /** A round's steps without a quorum, on the last model that it knows. Returns whether it made any. */
+  async trainAlone(): Promise<boolean> {
+    const before = this.#step;
+    const rounds = Math.floor((before - this.#sentStep) / this.#roundSteps);
+    if (!this.#isIdle) await this.#train(this.#roundSteps, [], this.#round + rounds);
+    return this.#step > before;
+  }
+
+  /** Trains for a round. Returns nothing if the run has converged, the budget is spent, or the model recites. */
+  async contribute(connected: readonly PeerId[]): Promise<Offer | undefined> {
+    if (this.#isIdle) return undefined;
+    const { run } = this.own.init;
+    await this.#train(this.#sentStep + this.#roundSteps - this.#step, connected);
     if (this.#step === this.#sentStep) return undefined;
     const delta = await encode(this.own.engine);
     this.#sentStep = this.#step;
-    await train(Math.min(roundSteps, run.round.overlapSteps));
+    await this.#train(Math.min(this.#roundSteps, run.round.overlapSteps), connected);
     this.#ownText?.noteSteps(delta.steps);
-    const improving = this.#stopping?.announce(delta, this.#validates, plan.round);
+    const improving = this.#stopping?.announce(delta, this.#validates, this.#round);
     const text = declaredSizeOf({ run, state: this.own.state });
     const testimony =
       run.protocol >= strangersVersion
@@ -106,8 +139,14 @@ export class LabPeer {
     return { trainee: this, delta, sequence: this.#sequence++, testimony };
   }
 
-  /** An offline peer follows, too: it would replay the blocks on its return. */
-  async follow(execution: Execution, offers: readonly Offer[]): Promise<void> {
+  /** Applies the rounds that it lacks. */
+  async follow(rounds: readonly Round[]): Promise<void> {
+    for (const round of rounds.filter(({ execution }) => execution.height > this.#height))
+      await this.#apply(round);
+  }
+
+  async #apply({ execution, offers, state }: Round): Promise<void> {
+    [this.#ledger, this.#height] = [state, execution.height];
     const block = blockAt(execution.height);
     const blobs = new Map(offers.map(({ delta }) => [delta.blob, delta.bytes]));
     const own = offers.filter(({ trainee }) => trainee === this).map(({ delta }) => delta.blob);

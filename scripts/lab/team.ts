@@ -12,11 +12,12 @@ import type { TrainingTrouble } from '@murmuration/training';
 import { engineInitOf } from '../../packages/peer/src/engine-init.ts';
 import { genesisState } from '../../packages/protocol/src/ledger/genesis-state.ts';
 import { stateRootOf } from '../../packages/protocol/src/ledger/next-state.ts';
+import type { LedgerState } from '../../packages/protocol/src/state.ts';
 import { checkedRequest, isSetting } from '../../packages/run/src/create/request.ts';
 import { planNewRun } from '../../packages/run/src/train/plan.ts';
 import { type Adapt, openEngine } from './engine.ts';
 import { decide, type Offer, peerOf } from './ledger.ts';
-import { LabPeer } from './peer.ts';
+import { LabPeer, type Round } from './peer.ts';
 
 /** From a round until before another. */
 export type Span = readonly [from: number, until: number];
@@ -37,6 +38,8 @@ export interface Member {
   readonly options?: Options | undefined;
   /** Always, unless given. */
   readonly online?: readonly Span[] | undefined;
+  /** When it trains without a quorum, whatever `online` is. */
+  readonly alone?: readonly Span[] | undefined;
 }
 
 export interface Team {
@@ -91,6 +94,12 @@ export async function checkTeam(team: Team, warn: (warning: string) => void): Pr
   await (await planOf({ ...team, request: { ...team.request, onProgress } })).preview();
 }
 
+const genesisOf = (run: RunConfig, members: readonly Member[]): LedgerState =>
+  genesisState({ ...run, founders: members.map(({ index }) => peerOf(index)) });
+
+const isIn = (spans: readonly Span[] | undefined, time: number): boolean | undefined =>
+  spans?.some(([from, until]) => from <= time && time < until);
+
 async function openPeers(
   team: Team,
   tell: (trouble: TrainingTrouble) => void,
@@ -115,7 +124,7 @@ async function openPeers(
       const directory = join(request.directory, `peer-${index}`);
       const privacy = init.privacy && { ...init.privacy, ledger: join(directory, 'ledger') };
       const engine = await openEngine({ ...init, self: peerOf(index), directory, privacy }, tell, adapt);
-      peers.push(new LabPeer(index, engine, config));
+      peers.push(new LabPeer(index, engine, config, genesisOf(run, members)));
     }
   } finally {
     store.close();
@@ -129,28 +138,38 @@ export async function trainTeam(team: Team): Promise<Trained> {
   const peers = await openPeers(team, ({ kind }) => events.add(kind));
   const { init, engine } = peers[0].own;
   const { run } = init;
-  const arrivals = members.flatMap(({ online = [] }) => online.map(([from]) => from));
-  let ledger = genesisState({ ...run, founders: members.map(({ index }) => peerOf(index)) });
+  const arrivals = members.flatMap(({ online = [], alone = [] }) => [...online, ...alone].flat());
+  const trainsAlone = members.some(({ alone }) => alone);
+  /** Kept only for peers that miss some. */
+  let rounds: readonly Round[] = [];
+  let ledger = genesisOf(run, members);
   let [height, bytes] = [0, 0];
   for (let time = 0; Number.isFinite(time) && height < Math.min(run.rounds, roundsMax); ) {
+    const alone = peers.filter((_, at) => isIn(members[at]?.alone, time));
     const present = peers.filter(
-      (_, at) => members[at]?.online?.some(([from, until]) => from <= time && time < until) ?? true,
+      (peer, at) => !alone.includes(peer) && isIn(members[at]?.online, time) !== false,
     );
     const connected = present.map(({ index }) => peerOf(index));
     const offers: Offer[] = [];
+    let hasTrained = false;
+    for (const peer of alone) hasTrained = (await peer.trainAlone()) || hasTrained;
     for (const peer of present) {
-      const offer = await peer.contribute(ledger, height, connected);
+      await peer.follow(rounds);
+      const offer = await peer.contribute(connected);
       if (offer) offers.push(offer);
     }
     // A run in which nobody trains waits for the next arrival.
-    time = offers.length > 0 ? time + 1 : Math.min(...arrivals.filter((from) => from > time));
+    time = hasTrained || offers.length > 0 ? time + 1 : Math.min(...arrivals.filter((from) => from > time));
     if (offers.length === 0) continue;
     const { execution, state } = decide(run, ledger, offers, ++height);
-    for (const peer of peers) await peer.follow(execution, offers);
+    rounds = [...(trainsAlone ? rounds : []), { execution, offers, state }];
+    // An offline peer would replay the blocks on its return, so it need wait only if it may train before that.
+    for (const peer of trainsAlone ? present : peers) await peer.follow(rounds);
     ledger = state;
     bytes += offers.reduce((sum, { delta }) => sum + delta.bytes.length, 0);
     team.onRound?.(height);
   }
+  for (const peer of peers) await peer.follow(rounds);
   if (peers.some(({ isReciting }) => isReciting)) events.add('reciting');
   const { path, tensors } = await engine.snapshot();
   return {

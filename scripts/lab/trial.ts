@@ -17,7 +17,7 @@ export interface Trial {
   readonly side?: (typeof sides)[number];
   readonly request?: Partial<TrainRequest>;
   /** By the number of the peer. */
-  readonly members?: Readonly<Record<number, Pick<Member, 'options' | 'online'>>>;
+  readonly members?: Readonly<Record<number, Pick<Member, 'options' | 'online' | 'alone'>>>;
   readonly roundsMax?: number;
 }
 
