@@ -357,6 +357,11 @@ export const idlePeersMax = 256;
 
 /** Recitation is checked once per epoch, within these bounds of training samples. A check costs as much as about five of them. */
 export const recitationSamples = { min: 32, max: 512 } as const;
+/**
+ * Training without a quorum begins after this time, in which a starting peer finds the others. It lasts for so many periods of
+ * early stopping's patience, and so many rounds, at most. scripts/lab/screen/README.md has what joint rounds gain afterwards.
+ */
+export const offline = { afterMs: 3 * second, patiencesMax: 3, roundsMax: 1_024, jointRounds: 8 } as const;
 
 /** The final model's generated answers. Its engine still holds the memory of training, so a larger model is left to `eval`. */
 export const finalAnswers = { examples: 32, tokensMax: 1_200, weightBytesMax: 400_000_000 } as const;

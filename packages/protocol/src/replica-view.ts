@@ -13,7 +13,8 @@ import {
   votersOf,
 } from './machine/machine.ts';
 import { peersMissing } from './machine/peers/first-peers.ts';
-import { isOriented, isSyncing, witnessedFinal } from './machine/peers/peer-activity.ts';
+import { isOriented, isSyncing, recentStanding, witnessedFinal } from './machine/peers/peer-activity.ts';
+import { quorum } from './machine/votes/views.ts';
 import { uncountedVoters } from './machine/votes/vote-key.ts';
 import { endNow } from './machine/work/endings.ts';
 import { hasTurn, waitingOwn } from './machine/work/own-contributions.ts';
@@ -32,7 +33,16 @@ function phaseOf(machine: Machine): ReplicaView['phase'] {
 const isIntroduced = (machine: Machine): boolean =>
   isMember(machine) ? machine.peers.heard || membersOf(machine).length === 1 : isOriented(machine);
 
+/** A voter's messages may arrive through other peers. */
+const lacksQuorum = (machine: Machine): boolean =>
+  votersOf(machine).filter(
+    (peer) =>
+      peer === machine.init.self || machine.peers.connected.has(peer) || recentStanding(machine, peer),
+  ).length < quorum(machine);
+
 export interface RosterView extends ReplicaView {
+  /** In a trusted run: too few voters are online. */
+  readonly lacksQuorum?: boolean;
   /** At `head`. */
   readonly roster?: Pick<LedgerState, 'members' | 'guests' | 'convicted'>;
 }
@@ -55,7 +65,10 @@ export function viewOf(machine: Machine): RosterView {
     rekeys: renewalsOf(machine),
     members: membersOf(machine),
     voters: votersOf(machine),
-    ...(machine.rules.run.trusted && { guests: tipOf(machine).state.guests }),
+    ...(machine.rules.run.trusted && {
+      guests: tipOf(machine).state.guests,
+      lacksQuorum: lacksQuorum(machine),
+    }),
     roster: { members, guests, convicted },
     head: { block: head.id, height: head.height },
     final: { block: final.id, height: final.height, stateRoot: final.stateRoot },

@@ -190,6 +190,8 @@ export interface Hooks {
   rests?(): boolean;
   /** Whether nothing is to be trained or sent, because the run has converged. */
   isIdle?(): boolean;
+  /** Without a quorum: how many steps may wait for the next delta, beyond the round's. Call `restChanged` when it changes. */
+  offlineStepsMax?(): number | undefined;
   /** This guest's deltas keep expiring, so the loop pauses training for at most this time; `undefined`: it resumes. */
   onBackoff?(pauseMs: number | undefined): void;
   onProgress?(progress: TrainProgress): void;

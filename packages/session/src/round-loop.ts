@@ -143,6 +143,7 @@ export class RoundLoop {
           host: this.host,
           rests: () => this.#backoff.isPaused || (hooks.rests?.() ?? false),
           isIdle: () => hooks.isIdle?.() ?? false,
+          offlineStepsMax: () => hooks.offlineStepsMax?.(),
           line: () => ({ uplink: ports.transport.uplink(), peers: ports.transport.connected().length }),
           onDelta: (delta) => this.#announce(delta),
         },

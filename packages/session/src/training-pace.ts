@@ -49,6 +49,8 @@ interface TrainingPaceComponents {
   rests?(): boolean;
   /** Whether nothing is to be trained or sent, since the run has converged. Never, unless given. */
   isIdle?(): boolean;
+  /** Without a quorum: how many steps may wait for a frugal peer's next delta. */
+  offlineStepsMax?(): number | undefined;
   /** What our line carries, and to how many. */
   line(): { readonly uplink: Uplink; readonly peers: number };
   view(): ReplicaView;
@@ -202,7 +204,9 @@ export class TrainingPace {
       this.#blockedSinceMs = undefined;
       return isWaiting ? Math.min(left, this.#stepsPerOrder) : left;
     }
-    if (calls > 0 || this.#isFrugal) return 0;
+    if (calls > 0) return 0;
+    if (this.#isFrugal)
+      return Math.min(steps, (this.#components.offlineStepsMax?.() ?? 0) - this.#stepsSinceEncode);
     this.#blockedSinceMs ??= this.#components.clock.now();
     return this.#components.clock.now() - this.#blockedSinceMs >= viewTimeoutMs ? 1 : 0;
   }
@@ -259,9 +263,12 @@ export class TrainingPace {
   }
 
   *#order(steps: number): Task {
-    const { trainer, clock, view, onProgress } = this.#components;
+    const { trainer, clock, view, onProgress, offlineStepsMax } = this.#components;
     const [before, rests] = [this.#step, this.#rests];
-    const progress = yield* wait(trainer.train({ steps, round: view().head.height, ...view().schedule }));
+    const plan = { steps, round: view().head.height, ...view().schedule };
+    // Without a quorum the head stays, and the learning rate's schedule must not.
+    if (offlineStepsMax?.()) plan.round += Math.floor(this.#stepsSinceEncode / this.#run.round.steps);
+    const progress = yield* wait(trainer.train(plan));
     this.#warmupLeft = Math.max(0, (this.#warmupLeft ?? 0) - (progress.step - this.#step));
     this.#step = progress.step;
     this.#noteEncoded(progress.step - progress.stepsSinceEncode);

@@ -63,7 +63,7 @@ export interface LocalTrainer {
   }): Promise<EncodedDelta>;
 }
 
-/** What pools and generative replay need beyond `LocalTrainer`. */
+/** What pools, generative replay and offline training need beyond `LocalTrainer`. */
 export interface PoolTrainer {
   train(plan: Parameters<LocalTrainer['train']>[0] & { readonly absence?: Absence }): Promise<TrainProgress>;
   /** Merges `pool` into the delta, whose tokens, steps and loss remain the host's own. */
@@ -72,4 +72,6 @@ export interface PoolTrainer {
   ): Promise<EncodedDelta>;
   /** A sent delta leaves the local parameters, as if a block had taken it. Does nothing for an unknown one. */
   handOver(blob: Cid): Promise<void>;
+  /** Drops the steps that no delta has yet, and the optimizer's memory of them. Durable when it resolves. */
+  discardUnsent(): Promise<void>;
 }

@@ -16,7 +16,7 @@ import {
 import { handOver } from '@murmuration/parameters/internal';
 import type { Recipe } from '@murmuration/recipe';
 import type { RunModel } from './graph/run-model.ts';
-import type { LocalTrainer, PoolTrainer, TrainProgress } from './local-trainer.ts';
+import type { PoolTrainer, TrainProgress } from './local-trainer.ts';
 import type { OptimizerMemory } from './optimizers/optimizer.ts';
 import type { Lots } from './private/lots.ts';
 import { privateRateShare } from './private/private-plan.ts';
@@ -104,9 +104,11 @@ export class ServedTrainer {
     return this.#source?.position ?? this.#firstPosition;
   }
 
-  async train(plan: Parameters<LocalTrainer['train']>[0]): Promise<TrainProgress> {
+  async train(plan: Parameters<PoolTrainer['train']>[0]): Promise<TrainProgress> {
     if (!this.#training)
       throw new EngineError('Cannot train: this peer has no training data.', { code: 'no-data' });
+    // The higher rate of several contributors relies on their mean.
+    if (plan.absence?.isOffline) this.#contributors = 1;
     const allowed = this.#parts.protection?.stepsAfter(this.#state.counters.stepsSinceEncode) ?? plan.steps;
     const job = this.#training.plan({ ...plan, steps: Math.min(plan.steps, allowed) });
     await this.#queue.run(job);
@@ -198,6 +200,11 @@ export class ServedTrainer {
   handOver(blob: Cid): void {
     handOver(this.#state.head, blob);
     this.vectors?.push('parameters');
+  }
+
+  discardUnsent(): void {
+    this.#reset(false);
+    Object.assign(this.#state.counters, nothingUnsent);
   }
 
   /** The replicated parameters have moved θ_local; an applied block brings second moments. */

@@ -38,6 +38,7 @@ type Work = EngineCall | 'saveIfDue';
 const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
   saveIfDue: 'all',
   encode: 'all',
+  discardUnsent: 'all',
   install: 'all',
   fork: 'all',
   rewind: 'all',
@@ -62,7 +63,14 @@ const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
 const changingTheta: ReadonlySet<Work> = new Set(['apply', 'undo', 'install', 'rewind']);
 
 /** The calls that change what a checkpoint contains. Steps do so after their call, too. */
-const changing: ReadonlySet<Work> = new Set([...changingTheta, 'encode', 'handOver', 'settle', 'expire']);
+const changing: ReadonlySet<Work> = new Set([
+  ...changingTheta,
+  'encode',
+  'handOver',
+  'discardUnsent',
+  'settle',
+  'expire',
+]);
 
 /** The calls as the child serves them: answers may come at once. */
 export type ServedCalls = {
@@ -256,6 +264,10 @@ export function serveEngine(parts: Parts): ServedEngine {
       return delta;
     },
     handOver: (blob) => required().trainer.handOver(blob),
+    discardUnsent() {
+      required().trainer.discardUnsent();
+      required().saver.save();
+    },
     apply(block, execution, blobs, own, carried) {
       const { disowned } = required();
       const contained = own.filter((blob) => !disowned.includes(blob));

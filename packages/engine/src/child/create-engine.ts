@@ -42,6 +42,7 @@ const callNames: { readonly [Call in EngineCall]: true } = {
   pause: true,
   encode: true,
   handOver: true,
+  discardUnsent: true,
   validate: true,
   scoreDeltas: true,
   execute: true,

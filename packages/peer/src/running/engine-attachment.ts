@@ -67,9 +67,9 @@ export interface EngineScope extends SessionInit, SessionSurroundings {
 
 /**
  * `idle`: nothing is to be trained or sent. `finished`: this peer's data improve the model no more. `converged`: the run
- * has, and the model is on the disk. `over`: no further round is expected.
+ * has, and the model is on the disk. `over`: no further round is expected. `offline`: it trains without a quorum.
  */
-export type Condition = 'idle' | 'finished' | 'converged' | 'over' | 'measuringFinal';
+export type Condition = 'idle' | 'finished' | 'converged' | 'over' | 'measuringFinal' | 'offline';
 
 type LoopHook =
   | 'onRestored'
@@ -83,7 +83,9 @@ type LoopHook =
 /** Each hook is called in the order of the features. */
 export interface EngineAttachment extends Pick<Hooks, LoopHook>, Pick<EngineInit, 'onTrouble'> {
   /** The round loop has only one of each: that of the last feature that gives it. */
-  readonly ports?: Partial<Pick<Ports, 'trainer' | 'pool'> & Pick<Hooks, 'claimOf' | 'onProgress'>>;
+  readonly ports?: Partial<
+    Pick<Ports, 'trainer' | 'pool'> & Pick<Hooks, 'claimOf' | 'onProgress' | 'offlineStepsMax'>
+  >;
   /** One holds if it does for any feature. */
   readonly conditions?: Partial<Record<Condition, () => boolean>>;
   status?(): Partial<PeerStatus>;

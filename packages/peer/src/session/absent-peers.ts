@@ -17,6 +17,8 @@ export const enableUntaggedReplay = (store: Pick<Store, 'putSetting'>): void =>
 
 interface Surroundings {
   readonly connected: readonly PeerId[];
+  /** Whether this peer trains without a quorum, so that nobody can miss a round. */
+  readonly isOffline?: boolean;
   readonly store: Pick<Store, 'identity' | 'getSetting' | 'lastHeight'>;
   /** Of this peer's pool. The ledger counts none of their tokens. */
   readonly formerVolunteers: ReturnType<typeof formerVolunteersOf>;
@@ -29,7 +31,7 @@ interface Surroundings {
 export function absenceOf(
   run: RunConfig,
   { roster, head, tokens }: Pick<RosterView, 'roster' | 'head' | 'tokens'>,
-  { connected, store, formerVolunteers }: Surroundings,
+  { connected, store, formerVolunteers, isOffline }: Surroundings,
 ): Absence {
   const { lateHeights, trusted, follows } = run;
   const { members = [], guests = [], convicted = [] } = roster ?? {};
@@ -46,7 +48,7 @@ export function absenceOf(
       round: seen,
       isGone:
         seen < head.height - lateHeights ||
-        (trusted !== undefined && seen < head.height && !connected.includes(peer)),
+        (trusted !== undefined && (isOffline || seen < head.height) && !connected.includes(peer)),
     }),
   );
   const volunteers = formerVolunteers.map((each) => ({ ...each, isGone: true }));
@@ -54,6 +56,7 @@ export function absenceOf(
     peers: [...inLedger, ...volunteers].filter(
       (each) => each.tokens > 0 && each.peer !== store.identity.peer && !barred.has(each.peer),
     ),
+    ...(isOffline && { isOffline }),
     tokens: volunteers.reduce((sum, each) => sum + each.tokens, tokens),
     allowsTag: allowsTag(store),
     allowsUntagged: !hasGivenWeights(run) && barred.size === 0 && getJson(store, untaggedSetting) === true,
@@ -61,10 +64,19 @@ export function absenceOf(
 }
 
 /** Each order to train names the absent peers, for generative replay. */
-export function attachAbsence({ run, engine, store, network, view, loop }: EngineScope): EngineAttachment {
+export function attachAbsence({
+  run,
+  engine,
+  store,
+  network,
+  view,
+  loop,
+  is,
+}: EngineScope): EngineAttachment {
   const absence = (): Absence =>
     absenceOf(run, view(), {
       connected: network.connected(),
+      isOffline: is('offline'),
       store,
       formerVolunteers: formerVolunteersOf(loop()),
     });

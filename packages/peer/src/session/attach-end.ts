@@ -4,10 +4,11 @@ import { recordWithdrawal } from '../memorizing/past-choices.ts';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 import { earlyStoppingOf } from './early-stopping.ts';
 import { EndWatch } from './end-watch.ts';
+import { OfflineTraining, trainsOffline } from './offline-training.ts';
 import { watchOwnText } from './own-text-watch.ts';
 import { plannedStoppingOf } from './planned-stopping.ts';
 
-/** Validation, early stopping and the run's end. */
+/** Validation, early stopping and the run's end, which also bound training without a quorum. */
 export function attachEnd(scope: EngineScope): EngineAttachment {
   const { run, config, measures, state, store, life, view, loop } = scope;
   const planned = plannedStoppingOf(run, state);
@@ -16,12 +17,14 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
     if (isStopped) recordWithdrawal(store);
     scope.rest.note({ reason: 'recites' }, isStopped);
   };
+  const ownText = watchOwnText(scope, state, { ...scope, onReciting });
+  const offline = trainsOffline(scope) ? new OfflineTraining({ ...scope, stopping, ownText }) : undefined;
   const end = new EndWatch(
     { config, run, measures, samples: run.data, studies: state.documents?.training?.study !== undefined },
     {
       ...scope,
       stopping,
-      ownText: watchOwnText(scope, state, { ...scope, onReciting }),
+      ownText,
       isBusy: () => loop().isBusy,
       post: (event) => loop().post(event),
       // A measurement may outlast the session.
@@ -29,15 +32,21 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
     },
   );
   return {
+    ports: { offlineStepsMax: () => offline?.stepsMax },
     conditions: {
-      idle: () => end.isIdle || end.isStopped,
+      idle: () => end.isIdle || end.isStopped || offline?.isChecking === true,
+      offline: () => offline?.stepsMax !== undefined,
       finished: () => stopping?.isUnfinished === false,
       converged: () => end.hasConverged,
       over: () => view().phase === 'ended' || (end.hasConverged && end.isIdle),
       measuringFinal: () => end.isMeasuringFinal,
     },
-    status: () => end.status,
-    look: () => void end.look(scope.wantedEnd()).catch(life.fail),
+    status: () => ({ ...end.status, ...offline?.status }),
+    look() {
+      offline?.look();
+      void end.look(scope.wantedEnd()).catch(life.fail);
+    },
+    onProgress: ({ step }) => offline?.noteStep(step),
     onStarted: () => end.measureStart(),
     onSettled: (block) => end.settled(block),
     onBudgetSpent: () => planned?.noteSpent(),

@@ -15,6 +15,7 @@ import { exposureOf } from '@murmuration/training/internal';
 import {
   fittedShare,
   forgottenRecall,
+  offline,
   quizzesPerPatience,
   recentLossesMax,
   validationBatches,
@@ -54,6 +55,8 @@ export interface EarlyStoppingInit {
   readonly data: string;
   /** Inner steps of one pass over them. */
   readonly epochSteps: number;
+  /** A delta with more steps was trained without a quorum. */
+  readonly deltaStepsMax?: number | undefined;
   /** Rows per step; absent for text. */
   readonly stepRows?: number | undefined;
   readonly rule: Recipe['stopping'];
@@ -125,6 +128,13 @@ export class EarlyStopping {
     return this.#progress.announced;
   }
 
+  /** How many more steps are likely to help, for a peer that cannot validate the shared model meanwhile. */
+  get stepsExpected(): number {
+    const { steps, announced } = this.#progress;
+    const planned = Math.max(this.#init.rule.stepsMin, this.#epochsMax * this.#init.epochSteps);
+    return announced ? Math.min(planned - steps, offline.patiencesMax * this.#patience.steps) : 0;
+  }
+
   /** How many rows a validation takes at most; absent for text. */
   get validationRows(): number | undefined {
     const { stepRows } = this.#init;
@@ -181,6 +191,7 @@ export class EarlyStopping {
 
   /** Counts a delta, and returns `improving` for its contribution. `round` is that of the schedule. */
   announce(delta: { readonly steps: number; readonly loss: number }, validates: boolean, round = 0): boolean {
+    if (delta.steps > (this.#init.deltaStepsMax ?? Infinity)) return this.#announceOffline(delta.steps);
     const epoch = epochOf(this.#init);
     const { steps: patience } = this.#patience;
     const kept = Math.min(recentLossesMax, Math.ceil(epoch / delta.steps));
@@ -205,6 +216,19 @@ export class EarlyStopping {
     const left = announced ? Math.max(delta.steps, scheduled, Math.min(untilImpatient, untilFitted)) : 0;
     this.#save({ announced, stepsLeftMin: left });
     return announced;
+  }
+
+  /** No loss of these steps was that of the shared model, and merging them needs joint rounds. So the patience begins anew. */
+  #announceOffline(added: number): true {
+    const { steps: before, losses } = this.#progress;
+    const steps = before + added;
+    this.#save({
+      steps,
+      recent: [],
+      announced: true,
+      ...(losses && { losses: { ...losses, bestSteps: steps } }),
+    });
+    return true;
   }
 
   #hasGeneralized(round: number, validates: boolean): boolean | undefined {
@@ -260,6 +284,7 @@ export function earlyStoppingOf(
     {
       data,
       epochSteps,
+      deltaStepsMax: run.data.kind === 'text' ? offline.jointRounds * run.round.steps : undefined,
       exposureOf:
         documents?.training?.masked && ((steps, round) => exposureOf({ run, epochSteps }, steps, round)),
       stepRows: { text: undefined, rows: samples && stepSamples }[taskTraitsOf(run.data).patience],

@@ -5,7 +5,7 @@
 import type { Cid } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base/internal';
 import type { EngineError, EngineState } from '@murmuration/engine';
-import type { OwnText } from '@murmuration/engine/internal';
+import type { FullEngine, OwnText } from '@murmuration/engine/internal';
 import type { Store } from '@murmuration/store';
 import { finalAnswers, recitationSamples } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
@@ -33,7 +33,7 @@ interface Saved {
 type OwnTextInit = Pick<EngineScope, 'run' | 'runId' | 'config'>;
 
 interface OwnTextComponents {
-  readonly engine: OwnText;
+  readonly engine: OwnText & Pick<FullEngine, 'discardUnsent'>;
   readonly store: Pick<Store, 'getSetting' | 'putSetting'>;
   /** Whether this peer must not train, because the model recites its text. */
   onReciting?(isStopped: boolean): void;
@@ -87,11 +87,22 @@ export class OwnTextWatch {
     this.#save({ samples: this.#saved.samples + steps * batch * inner.accumulate });
   }
 
+  /** Of a peer that must not memorize. */
+  get isCheckDue(): boolean {
+    return (
+      this.#init.config.memorize === false && this.#saved.samples >= this.#everySamples && !this.isStopped
+    );
+  }
+
   /** The engine stands at this round until the promise resolves. A peer that may memorize measures only if it `isOccasion`. */
   async settled(round: number, isOccasion: boolean): Promise<void> {
-    const isDue =
-      this.#init.config.memorize === false ? this.#saved.samples >= this.#everySamples : isOccasion;
-    if (isDue && !this.isStopped) await this.#check(round, true);
+    if (this.#init.config.memorize === false ? this.isCheckDue : isOccasion) await this.#check(round, true);
+  }
+
+  /** Checks the steps that no delta has yet. If they make the model recite, they never leave. */
+  async checkUnsent(round: number): Promise<void> {
+    await this.#check(round, true, 'local');
+    if (this.isStopped) await this.#components.engine.discardUnsent();
   }
 
   /** A late delta that makes one more round is not worth a second measurement. */
@@ -112,9 +123,9 @@ export class OwnTextWatch {
   }
 
   /** A check that fails stays due. */
-  async #check(round: number, isBrief: boolean): Promise<void> {
+  async #check(round: number, isBrief: boolean, parameters: 'common' | 'local' = 'common'): Promise<void> {
     const { engine, onReciting } = this.#components;
-    const found = await engine.evaluateRecitation({ isBrief }).catch(() => undefined);
+    const found = await engine.evaluateRecitation({ isBrief, parameters }).catch(() => undefined);
     if (!found) return;
     this.#save({
       samples: 0,

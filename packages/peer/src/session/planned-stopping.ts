@@ -25,6 +25,10 @@ export class PlannedStopping {
     return this.#stepsLeft > 0;
   }
 
+  get stepsExpected(): number {
+    return this.#stepsLeft;
+  }
+
   get isValidationDue(): boolean {
     return this.#unvalidatedSteps >= (this.isUnfinished ? privateValidationSteps : 1);
   }

@@ -211,3 +211,15 @@ test('EarlyStopping quizzes a small peer as often in a run with rare validations
     [8, 8, 2],
   );
 });
+
+test('EarlyStopping keeps its patience for the joint rounds after steps without a quorum', () => {
+  const stepsAfterMeeting = (deltaStepsMax) => {
+    const stopping = stoppingOf({ data: 'a', epochSteps: 40, deltaStepsMax }, memoryStore());
+    stopping.noteLoss(1);
+    stopping.announce({ steps: 100, loss: 0.5 }, true);
+    stopping.noteLoss(1.2);
+    return stepsUntilStop(stopping, () => 1.2);
+  };
+  assert.equal(stepsAfterMeeting(undefined), 1);
+  assert.ok(stepsAfterMeeting(8) >= 40);
+});

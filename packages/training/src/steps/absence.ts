@@ -13,6 +13,8 @@ export interface Absence {
     readonly round: number;
     readonly isGone: boolean;
   }[];
+  /** Whether this peer trains without a quorum. */
+  readonly isOffline?: boolean | undefined;
   /** Of all contributors. */
   readonly tokens: number;
   /** Whether this peer's owner has made a choice that lets others replay it. */

@@ -1,0 +1,84 @@
+/**
+ * A peer that trains a language model goes on without a quorum. Its steps stay in the local parameters, and so in every
+ * checkpoint. When it meets a voter, blocks move those parameters along, and its next delta has the steps.
+ */
+import type { RosterView } from '@murmuration/protocol/internal';
+import { offline } from '../defaults.ts';
+import type { PeerStatus } from '../events/peer-status.ts';
+import type { EngineScope } from '../running/engine-attachment.ts';
+import type { OwnTextWatch } from './own-text-watch.ts';
+import type { Stopping } from './planned-stopping.ts';
+
+interface OfflineTrainingComponents
+  extends Pick<EngineScope, 'run' | 'state' | 'clock' | 'life' | 'view' | 'progress' | 'wake'> {
+  readonly stopping: Stopping | undefined;
+  readonly ownText: OwnTextWatch | undefined;
+}
+
+/** A classifier's rounds take moments, and it needs the others' gradients in each. Sites and pools make no step alone. */
+export const trainsOffline = ({ run, trains }: Pick<EngineScope, 'run' | 'trains'>): boolean =>
+  trains && run.trusted !== undefined && run.data.kind === 'text' && !run.sites && !run.pools;
+
+export class OfflineTraining {
+  #stepsMax: number | undefined;
+  readonly #components: OfflineTrainingComponents;
+  #quorumMs: number;
+  #step: number;
+  #isChecking = false;
+
+  constructor(components: OfflineTrainingComponents) {
+    this.#components = components;
+    this.#quorumMs = components.clock.now();
+    this.#step = components.state.step;
+  }
+
+  /** Of steps that no delta has yet; `undefined` with a quorum. */
+  get stepsMax(): number | undefined {
+    return this.#stepsMax;
+  }
+
+  /** Nothing may be trained or sent meanwhile. */
+  get isChecking(): boolean {
+    return this.#isChecking;
+  }
+
+  get status(): Pick<PeerStatus, 'withoutQuorum'> {
+    const { stepsMax } = this;
+    const steps = this.#components.progress()?.stepsSinceEncode ?? 0;
+    return stepsMax ? { withoutQuorum: { steps, stepsMax } } : {};
+  }
+
+  look(): void {
+    const { clock, view, wake } = this.#components;
+    const { lacksQuorum, peersMissing, phase }: RosterView = view();
+    if (!lacksQuorum || peersMissing || phase !== 'running') this.#quorumMs = clock.now();
+    const stepsMax = clock.now() - this.#quorumMs >= offline.afterMs ? this.#bound() : undefined;
+    if (stepsMax === this.#stepsMax) return;
+    this.#stepsMax = stepsMax;
+    wake();
+  }
+
+  noteStep(step: number): void {
+    const { ownText, life, view, wake } = this.#components;
+    const steps = step - this.#step;
+    this.#step = step;
+    if (!this.#stepsMax || !ownText) return;
+    ownText.noteSteps(steps);
+    if (!ownText.isCheckDue || this.#isChecking) return;
+    this.#isChecking = true;
+    ownText.checkUnsent(view().head.height).then(() => {
+      this.#isChecking = false;
+      wake();
+    }, life.fail);
+  }
+
+  /** Some rounds are left for the meeting, in which the peers' updates are reconciled. */
+  #bound(): number {
+    const { run, state, stopping, view } = this.#components;
+    const { end, head } = view();
+    const roundSteps = state.privacy?.roundSteps ?? run.round.steps;
+    const rounds = Math.min(offline.roundsMax, end.rounds - head.height);
+    const steps = Math.min(rounds * roundSteps, stopping?.stepsExpected ?? Number.POSITIVE_INFINITY);
+    return Math.max(0, Math.floor(steps) - offline.jointRounds * roundSteps);
+  }
+}
