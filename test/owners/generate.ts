@@ -68,6 +68,11 @@ export function generate(seed: number): Sequence {
     const who = pick(owners);
     episodes.push([`move ${who} diary`, `start ${who} answer`].slice(0, 1 + random.below(2)));
   }
+  if (seed % 3 === 2 && !features.includes('secure') && !features.includes('pools')) {
+    const [first, next] = [pick(owners), pick(owners)];
+    features.push('turns');
+    episodes.push([`${pick(['stop', 'crash'])} ${first}`, `stop ${next}`, `start ${first}`]);
+  }
   const joins = owners.slice(1).map((who) => `start ${who}`);
   const steps = ['start founder'];
   if (random.below(4) === 0) episodes.push(joins);

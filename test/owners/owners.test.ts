@@ -73,6 +73,15 @@ test("a private friend's personal model stays out of the run, through a crash an
     assert.ok(exercised.includes(name), name);
 });
 
+test('friends take turns through a stop, a crash, a restore and an amendment', async () => {
+  const { exercised, trace } = await holds(
+    'study+turns 1: start founder; start friend; wait 14; backup founder; stop founder; wait 10; crash friend; start founder; wait 30; crash founder; start founder; start friend; wait 14; stop friend; amend founder rate; wait 10; start friend; wait 10; restore founder',
+  );
+  for (const name of ['offline', 'amend rate', 'restore']) assert.ok(exercised.includes(name), name);
+  assert.match(trace.join('\n'), /founder {"kind":"stopping","vote":"handed-over"/);
+  assert.match(trace.join('\n'), /founder {"kind":"contributed".*"steps":6,/);
+});
+
 test('a distant newcomer gets to contribute to a fast run', () =>
   holds('fast 2: start founder; wait 4; join friend far'));
 

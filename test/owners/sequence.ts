@@ -48,8 +48,17 @@ export const allowedPairs: readonly FeaturePair[] = featurePairs.filter(
 );
 
 export interface Sequence {
-  /** `always-on` gives the vote to the friend, and `three` adds an owner. `mixed`: fine-tuning with early stopping, where only the friend is private. `asked`: all decline to memorize. `plan`: sites sum without training. `fast`: many rounds a second. */
-  readonly features: readonly (Feature | 'always-on' | 'three' | 'mixed' | 'asked' | 'plan' | 'fast')[];
+  /** `always-on` gives the vote to the friend, and `three` adds an owner. `mixed`: fine-tuning with early stopping, where only the friend is private. `asked`: all decline to memorize. `plan`: sites sum without training. `fast`: many rounds a second. `turns`: a stop hands the vote over. */
+  readonly features: readonly (
+    | Feature
+    | 'always-on'
+    | 'three'
+    | 'mixed'
+    | 'asked'
+    | 'plan'
+    | 'fast'
+    | 'turns'
+  )[];
   /** Of keys, noise and jitter. */
   readonly seed: number;
   readonly steps: readonly string[];
@@ -87,7 +96,8 @@ export function parseSequence(text: string): Sequence {
   };
   const bad =
     features.find(
-      (name) => ![...featureNames, 'always-on', 'three', 'mixed', 'asked', 'plan', 'fast'].includes(name),
+      (name) =>
+        ![...featureNames, 'always-on', 'three', 'mixed', 'asked', 'plan', 'fast', 'turns'].includes(name),
     ) ?? steps.find((step) => !isStep(step));
   if (bad !== undefined)
     throw new Error(

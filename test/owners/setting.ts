@@ -92,6 +92,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
       ...(!isTable && { exclude: ['draft.*'], field: 'redacted' }),
       ...(has('privacy') && !has('mixed') && privacy),
       ...(has('plan') && { plan }),
+      ...(has('turns') && { handsOver: true }),
       ...(has('trainer') && { trainer: ['random-trainer'] }),
       // The defaults: a peer that is confined to loopback declines rendezvous for that reason alone.
       ...(has('rendezvous') && { listen: undefined, mdns: undefined, mapPort: false }),

@@ -195,6 +195,7 @@ export class Witness {
     this.#mergedDeltas = merged;
     this.status = status;
     if ((status.volunteer ?? status.pool)?.mergedDeltas) this.features.add('pools');
+    if (Number(status.withoutQuorum?.steps) > 2) this.#owner.group.journal.exercised.add('offline');
     if (status.secure && status.round > 0) this.features.add('secure');
     if (!status.privacy) return;
     const { spent } = status.privacy;
