@@ -4,14 +4,16 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { installInto, packInto } from '../../install-package.ts';
+import { jobs as confidential } from '../confidential/jobs.ts';
 import { keepDefault } from '../kept-results.ts';
 import type { Sides } from '../record.ts';
 import { folderOfSource } from '../source.ts';
+import { evenings } from './evenings.ts';
 import { jobs } from './jobs.ts';
 import { type Side, sideOf, type Visit } from './side.ts';
 
 const flags = {
-  jobs: { type: 'string', default: Object.keys(jobs).join() },
+  jobs: { type: 'string', default: [...Object.keys(jobs), 'evenings'].join() },
   replay: { type: 'string', default: 'on,off' },
   visitors: { type: 'string', default: '4' },
   model: { type: 'string', default: 'HuggingFaceTB/SmolLM2-135M-Instruct' },
@@ -74,19 +76,26 @@ export async function bench(options: readonly string[], recorded: Sides): Promis
   }
   const figures: Record<string, object> = {};
   const ratios: number[] = [];
-  for (const name of values.jobs.split(',')) {
+  const names = values.jobs.split(',');
+  const unknown = names.find((name) => !flags.jobs.default.split(',').includes(name));
+  if (unknown !== undefined)
+    throw new Error(`--jobs: expected some of ${flags.jobs.default}, got ${unknown}`);
+  for (const [name, write] of Object.entries(jobs)) {
     const directory = join(keep, name);
-    const write = jobs[name];
-    if (!write) throw new Error(`--jobs: expected some of ${flags.jobs.default}, got ${name}`);
-    console.log(name);
-    mkdirSync(directory, { recursive: true });
-    const full = await write({ directory, model, peers: Number(visitors) + 1, isTuning: tuning, tasks });
-    const job = values.quick ? { ...full, roundsMax: quick.roundsMax } : full;
-    const side = (replay: 'on' | 'off'): Promise<Side> | undefined =>
-      values.replay.includes(replay)
-        ? recorded.once(`${name}/${replay}`, () => sideOf(job, murmur, replay, join(directory, replay)))
-        : undefined;
+    let job: Awaited<ReturnType<typeof write>> | undefined;
+    async function play(replay: 'on' | 'off'): Promise<Side> {
+      console.log(name);
+      mkdirSync(directory, { recursive: true });
+      job ??= await write({ directory, model, peers: Number(visitors) + 1, isTuning: tuning, tasks });
+      const limited = values.quick ? { ...job, roundsMax: quick.roundsMax } : job;
+      return sideOf(limited, murmur, replay, join(directory, replay));
+    }
+    const side = (replay: 'on' | 'off'): Promise<Side> | Side | undefined =>
+      names.includes(name) && values.replay.includes(replay)
+        ? recorded.once(`${name}/${replay}`, () => play(replay))
+        : recorded.carriedOver<Side>(`${name}/${replay}`);
     const [on, off] = [await side('on'), await side('off')];
+    if (!on && !off) continue;
     const costs = on && off && costsOf(on, off);
     const stepRatio = recorded.shareProcessor(`${name}/on`, `${name}/off`) ? costs?.stepRatio : undefined;
     if (stepRatio !== undefined) ratios.push(stepRatio);
@@ -98,6 +107,11 @@ export async function bench(options: readonly string[], recorded: Sides): Promis
       on,
       off,
     };
+  }
+  if (names.includes('evenings')) {
+    const job = confidential.skill({ folder: tasks(), isTuning: tuning, isQuick: values.quick });
+    const directory = join(keep, 'evenings');
+    figures.evenings = await evenings(job, { model, murmur, directory, settings: [] }, recorded);
   }
   return { ...figures, stepRatio: ratios.length > 0 ? Math.max(...ratios) : undefined };
 }

@@ -1,4 +1,5 @@
-import { type Figures, fixed, markdown, spread } from '../cells.ts';
+import { type Figures, fixed, markdown, spread, times } from '../cells.ts';
+import type { Evenings } from './evenings.ts';
 import type { Side } from './side.ts';
 
 type Job = Figures & { readonly on?: Side; readonly off?: Side };
@@ -11,7 +12,7 @@ const stepRatios = ({ stepRatio, on, off }: Job): number[] =>
         .slice(1)
     : [];
 
-export const table = ({ stepRatio: _, ...jobs }: Readonly<Record<string, Job>>): string =>
+const visitsTable = (jobs: Readonly<Record<string, Job>>): string =>
   markdown(
     ['Job', 'Retained', 'Without', 'Newcomers', 'Step', 'Canaries'],
     Object.entries(jobs).map(([name, job]) => {
@@ -26,3 +27,23 @@ export const table = ({ stepRatio: _, ...jobs }: Readonly<Record<string, Job>>):
       ];
     }),
   );
+
+const eveningsTable = ({ together, inTurns, percentOfTogether, idlePercent }: Evenings): string =>
+  markdown(
+    ['`evenings`', 'Accuracy', 'Of together', 'Processor minutes', 'Idle, in the worst turn'],
+    [
+      { name: 'always online', side: together, share: 100, idle: undefined },
+      { name: 'in turns', side: inTurns, share: percentOfTogether, idle: idlePercent },
+    ].map(({ name, side, share, idle }) => [
+      name,
+      fixed(times(side.score, 100), 1, '%'),
+      fixed(share, 0, '%'),
+      fixed(side.processorSeconds / 60),
+      fixed(idle, 0, '%'),
+    ]),
+  );
+
+export function table({ stepRatio: _, evenings, ...jobs }: Readonly<Record<string, Job>>): string {
+  const ofEvenings = evenings ? [eveningsTable(evenings as unknown as Evenings)] : [];
+  return [visitsTable(jobs), ...ofEvenings].join('\n\n');
+}

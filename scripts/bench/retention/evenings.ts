@@ -1,0 +1,151 @@
+/** Three friends take turns, with as much processor time as three who stay online. */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { removeTree } from '@murmuration/files';
+import { freePort } from '@murmuration/network';
+import { type Job, writeFiles } from '../confidential/jobs.ts';
+import { measures } from '../confidential/measures.ts';
+import { openScorer } from '../confidential/scorer.ts';
+import { storeOf, trainPeers } from '../confidential/training.ts';
+import { Friend, stopOnInterrupt } from '../friends/friend.ts';
+import { eventsIn } from '../friends/json-output.ts';
+import type { Sides } from '../record.ts';
+import { startStopwatch } from '../throughput/processor-time.ts';
+import { lineOf, oneThread, type Version } from '../throughput/version.ts';
+
+/** Two for each friend. The second ends by SIGKILL, so the next two have no quorum. */
+const turns = { count: 6, killed: 1, overlapSeconds: 30, pollMs: 500 } as const;
+
+interface Turn {
+  readonly seconds: number;
+  /** In which the engine did nothing, start-up included, until the run converged. */
+  readonly idleSeconds: number;
+  readonly steps: number;
+}
+
+interface Played {
+  readonly processorSeconds: number;
+  readonly turns?: readonly Turn[];
+}
+
+type Scored = Played & { readonly score?: number };
+
+export interface Evenings {
+  readonly percentOfTogether: number;
+  readonly idlePercent: number;
+  readonly together: Scored;
+  readonly inTurns: Scored;
+}
+
+interface Setting extends Omit<Version, 'murmur'> {
+  readonly model: string;
+  murmur(): string;
+}
+
+/** A status is printed every second. */
+function turnOf(output: string, seconds: number): Turn {
+  const all = eventsIn(output, 'status').map(({ status }) => status);
+  const { trainingSeconds = 0, evaluationSeconds = 0, callsSeconds = 0 } = all.at(-1)?.time ?? {};
+  const doneSeconds = all.filter(({ trusted }) => trusted?.converged).length;
+  const idleSeconds = Math.max(0, seconds - doneSeconds - trainingSeconds - evaluationSeconds - callsSeconds);
+  const steps = all.map(({ step }) => step).filter(Boolean);
+  return { seconds, idleSeconds, steps: (steps.at(-1) ?? 0) - (steps[0] ?? 0) };
+}
+
+async function takeTurns(job: Job, setting: Setting, budgetSeconds: number): Promise<Played> {
+  const { model, directory, settings } = setting;
+  const files = writeFiles(job, directory);
+  const murmur = setting.murmur();
+  // Without a DHT, a peer is found again only at its old port.
+  const ports = await Promise.all(files.map(() => freePort()));
+  const friends = Array.from({ length: turns.count }, (_, turn) => {
+    const home = join(directory, `peer-${turn % files.length}`);
+    return new Friend(['env', `XDG_STATE_HOME=${home}`, murmur], home, join(directory, `turn-${turn}.log`));
+  });
+  const stop = stopOnInterrupt(friends);
+  const stopwatch = startStopwatch();
+  const played: Turn[] = [];
+  /** A killed peer's engine drops out of the stopwatch's count. */
+  let killedSeconds = 0;
+  const spent = (): number => stopwatch().processorSeconds + killedSeconds;
+
+  async function end(turn: number, beganSeconds: number): Promise<void> {
+    const friend = friends[turn] as Friend;
+    played.push(turnOf(friend.outputSoFar, stopwatch().wallSeconds - beganSeconds));
+    const before = spent();
+    await friend.stop(turn === turns.killed ? 'SIGKILL' : 'SIGINT');
+    killedSeconds += Math.max(0, before - spent());
+  }
+
+  try {
+    let [link, beganSeconds] = ['', 0];
+    for (const [turn, friend] of friends.entries()) {
+      const first = turn === 0 ? ['train', model, '--min-peers', '1', ...settings] : ['join', link];
+      const command =
+        turn < files.length ? [...first, '--data', files[turn] as string, ...job.choice] : ['start'];
+      const began = stopwatch().wallSeconds;
+      const listen = ['--listen', `/ip4/127.0.0.1/tcp/${ports[turn % files.length]}`, '--no-mdns'];
+      friend.start([...command, '--no-until-end', '--json', ...oneThread, ...listen]);
+      if (turn > 0) {
+        await sleep(1_000 * turns.overlapSeconds);
+        await end(turn - 1, beganSeconds);
+      }
+      beganSeconds = began;
+      if (turn < files.length - 1) ({ link } = await lineOf<{ link: string }>(friend, 'link'));
+      // The next overlap is part of this turn. A peer that idles loses its turn after twice the time.
+      const share = budgetSeconds / turns.count;
+      const untilSeconds = (turn + 1) * share - (turn + 1 < turns.count ? turns.overlapSeconds : 0);
+      while (spent() < untilSeconds && stopwatch().wallSeconds < began + 2 * share) await sleep(turns.pollMs);
+    }
+    await end(turns.count - 1, beganSeconds);
+    return { processorSeconds: spent(), turns: played };
+  } finally {
+    await stop();
+  }
+}
+
+/** Scores a peer's model. A side that is complete in `directory` is not played again. */
+async function sideOf(
+  job: Job,
+  directory: string,
+  peer: number,
+  play: () => Promise<Played>,
+): Promise<Scored> {
+  const file = join(directory, 'played.json');
+  if (!existsSync(file)) {
+    removeTree(directory);
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(file, JSON.stringify(await play()));
+  }
+  const model = openScorer({ directory: join(directory, storeOf(peer)) }, join(directory, 'replies.jsonl'));
+  const scores = await measures.task({ job, model, base: model, directory }).finally(() => model.close());
+  return { ...(JSON.parse(readFileSync(file, 'utf8')) as Played), ...scores };
+}
+
+/** The base model answers nothing of this job, so an accuracy is a gain. */
+export async function evenings(job: Job, setting: Setting, recorded: Sides): Promise<Evenings> {
+  const [online, apart] = ['together', 'turns'].map((side) => join(setting.directory, side)) as [
+    string,
+    string,
+  ];
+  const together = await recorded.once('evenings/together', () =>
+    sideOf(job, online, 0, () =>
+      trainPeers(job, setting.model, { ...setting, murmur: setting.murmur(), directory: online }),
+    ),
+  );
+  const inTurns = await recorded.once('evenings/turns', () =>
+    sideOf(job, apart, (turns.count - 1) % job.peers.length, () =>
+      takeTurns(job, { ...setting, directory: apart }, together.processorSeconds),
+    ),
+  );
+  console.table(inTurns.turns);
+  return {
+    percentOfTogether: (100 * Number(inTurns.score)) / Number(together.score),
+    idlePercent: Math.max(
+      ...(inTurns.turns ?? []).map(({ idleSeconds, seconds }) => (100 * idleSeconds) / seconds),
+    ),
+    together,
+    inTurns,
+  };
+}
