@@ -1,6 +1,7 @@
 /**
  * Follows a tutorial as its reader does. Each `sh` block runs in a shell. A block fenced as `sh keeps-running` has a terminal
  * of its own, and is stopped at the end. A `text` block lists what the block before it must print; `…` stands for any text.
+ * One fenced as `text terminal-1` lists, in order, what the first of those terminals prints; with `ctrl-c`, after that key.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -13,7 +14,14 @@ interface Step {
   readonly prints: RegExp[];
 }
 
+interface Look {
+  readonly terminal: number;
+  readonly interrupts: boolean;
+  readonly prints: RegExp;
+}
+
 interface Terminal {
+  readonly keepsRunning: boolean;
   readonly child: ChildProcess;
   readonly closed: Promise<unknown>;
   output: string;
@@ -27,30 +35,37 @@ export interface Reader {
   readonly signal: AbortSignal;
 }
 
-function stepsOf(page: string): Step[] {
+const patternOf = (line: string): string => line.split('…').map(RegExp.escape).join('.*');
+
+function stepsOf(page: string): (Step | Look)[] {
   // @reads docs/tutorials/*
   const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
-  const steps: Step[] = [];
+  const steps: (Step | Look)[] = [];
   for (const [, fence, body = ''] of text.matchAll(/^```(.+?)\n(.*?)\n```$/gms)) {
-    if (fence === 'text') {
-      const patternOf = (line: string) => new RegExp(line.split('…').map(RegExp.escape).join('.*'));
-      steps.at(-1)?.prints.push(...body.split('\n').map(patternOf));
-      continue;
+    const patterns = body.split('\n').map(patternOf);
+    const [, terminal, key] = /^text terminal-(\d)( ctrl-c)?$/.exec(fence ?? '') ?? [];
+    if (terminal)
+      steps.push({ terminal: Number(terminal), interrupts: !!key, prints: RegExp(patterns.join('[^]*')) });
+    else if (fence === 'text') (steps.at(-1) as Step).prints.push(...patterns.map((each) => RegExp(each)));
+    else {
+      assert.match(fence ?? '', /^sh( keeps-running)?$/, `${page} has a block that would not run`);
+      steps.push({ script: body, keepsRunning: fence !== 'sh', prints: [] });
     }
-    assert.match(fence ?? '', /^sh( keeps-running)?$/, `${page} has a block that would not run`);
-    steps.push({ script: body, keepsRunning: fence !== 'sh', prints: [] });
   }
   assert.ok(steps.length > 0, `${page} has no commands`);
   return steps;
 }
 
-function open({ script }: Step, { shell: [program = '', ...words], cwd, env }: Reader): Terminal {
+function open(
+  { script, keepsRunning }: Step,
+  { shell: [program = '', ...words], cwd, env }: Reader,
+): Terminal {
   const child = spawn(program, [...words, '-e', '-c', script], {
     cwd,
     env,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  const terminal = { child, closed: once(child, 'close'), output: `$ ${script}\n` };
+  const terminal = { keepsRunning, child, closed: once(child, 'close'), output: `$ ${script}\n` };
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding('utf8').on('data', (text: string) => {
       terminal.output += text;
@@ -64,12 +79,34 @@ async function stop({ child, closed }: Terminal): Promise<void> {
   await closed;
 }
 
+async function look(
+  terminal: Terminal,
+  { interrupts, prints }: Look,
+  aborted: Promise<unknown>,
+): Promise<void> {
+  const { child, closed } = terminal;
+  if (interrupts) child.kill('SIGINT');
+  const ready = new Promise((resolve) =>
+    child.on('printed', () => !interrupts && prints.test(terminal.output) && resolve(undefined)),
+  );
+  if (interrupts || !prints.test(terminal.output)) await Promise.race([ready, closed, aborted]);
+  assert.match(terminal.output, prints);
+}
+
 export async function followTutorial(page: string, reader: Reader): Promise<void> {
   const terminals: Terminal[] = [];
   const aborted = once(reader.signal, 'abort');
   const transcript = () => terminals.map(({ output }) => output).join('\n');
   try {
     for (const step of stepsOf(page)) {
+      if ('terminal' in step) {
+        await look(
+          terminals.filter((each) => each.keepsRunning)[step.terminal - 1] as Terminal,
+          step,
+          aborted,
+        );
+        continue;
+      }
       const terminal = open(step, reader);
       terminals.push(terminal);
       const printed = () => terminal.output.slice(step.script.length + 3);
