@@ -124,6 +124,15 @@ async function sideOf(
 }
 
 /** The base model answers nothing of this job, so an accuracy is a gain. */
+const figuresOf = (together: Scored, inTurns: Scored): Evenings => ({
+  percentOfTogether: (100 * Number(inTurns.score)) / Number(together.score),
+  idlePercent: Math.max(
+    ...(inTurns.turns ?? []).map(({ idleSeconds, seconds }) => (100 * idleSeconds) / seconds),
+  ),
+  together,
+  inTurns,
+});
+
 export async function evenings(job: Job, setting: Setting, recorded: Sides): Promise<Evenings> {
   const [online, apart] = ['together', 'turns'].map((side) => join(setting.directory, side)) as [
     string,
@@ -140,12 +149,12 @@ export async function evenings(job: Job, setting: Setting, recorded: Sides): Pro
     ),
   );
   console.table(inTurns.turns);
-  return {
-    percentOfTogether: (100 * Number(inTurns.score)) / Number(together.score),
-    idlePercent: Math.max(
-      ...(inTurns.turns ?? []).map(({ idleSeconds, seconds }) => (100 * idleSeconds) / seconds),
-    ),
-    together,
-    inTurns,
-  };
+  return figuresOf(together, inTurns);
+}
+
+export function carriedOverEvenings(recorded: Sides): Evenings | undefined {
+  const [together, inTurns] = ['together', 'turns'].map((side) =>
+    recorded.carriedOver<Scored>(`evenings/${side}`),
+  );
+  return together && inTurns && figuresOf(together, inTurns);
 }

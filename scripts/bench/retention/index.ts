@@ -8,7 +8,7 @@ import { jobs as confidential } from '../confidential/jobs.ts';
 import { keepDefault } from '../kept-results.ts';
 import type { Sides } from '../record.ts';
 import { folderOfSource } from '../source.ts';
-import { evenings } from './evenings.ts';
+import { carriedOverEvenings, evenings } from './evenings.ts';
 import { jobs } from './jobs.ts';
 import { type Side, sideOf, type Visit } from './side.ts';
 
@@ -74,7 +74,7 @@ export async function bench(options: readonly string[], recorded: Sides): Promis
     installed ??= installInto(join(keep, 'installed'), packInto(join(keep, 'packed')), join(keep, 'npm'));
     return resolve(installed);
   }
-  const figures: Record<string, object> = {};
+  const figures: Record<string, object | undefined> = {};
   const ratios: number[] = [];
   const names = values.jobs.split(',');
   const unknown = names.find((name) => !flags.jobs.default.split(',').includes(name));
@@ -112,6 +112,6 @@ export async function bench(options: readonly string[], recorded: Sides): Promis
     const job = confidential.skill({ folder: tasks(), isTuning: tuning, isQuick: values.quick });
     const directory = join(keep, 'evenings');
     figures.evenings = await evenings(job, { model, murmur, directory, settings: [] }, recorded);
-  }
+  } else figures.evenings = carriedOverEvenings(recorded);
   return { ...figures, stepRatio: ratios.length > 0 ? Math.max(...ratios) : undefined };
 }
