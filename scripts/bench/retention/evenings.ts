@@ -12,7 +12,7 @@ import { Friend, stopOnInterrupt } from '../friends/friend.ts';
 import { eventsIn } from '../friends/json-output.ts';
 import type { Sides } from '../record.ts';
 import { startStopwatch } from '../throughput/processor-time.ts';
-import { lineOf, oneThread, type Version } from '../throughput/version.ts';
+import { oneThread, type Version } from '../throughput/version.ts';
 
 /** Two for each friend. The second ends by SIGKILL, so the next two have no quorum. */
 const turns = { count: 6, killed: 1, overlapSeconds: 30, pollMs: 500 } as const;
@@ -79,9 +79,10 @@ async function takeTurns(job: Job, setting: Setting, budgetSeconds: number): Pro
   }
 
   try {
-    let [link, beganSeconds] = ['', 0];
+    let beganSeconds = 0;
     for (const [turn, friend] of friends.entries()) {
-      const first = turn === 0 ? ['train', model, '--min-peers', '1', ...settings] : ['join', link];
+      const link = (await friends[turn - 1]?.run(['link']))?.trim();
+      const first = !link ? ['train', model, '--min-peers', '1', ...settings] : ['join', link];
       const command =
         turn < files.length ? [...first, '--data', files[turn] as string, ...job.choice] : ['start'];
       const began = stopwatch().wallSeconds;
@@ -92,7 +93,6 @@ async function takeTurns(job: Job, setting: Setting, budgetSeconds: number): Pro
         await end(turn - 1, beganSeconds);
       }
       beganSeconds = began;
-      if (turn < files.length - 1) ({ link } = await lineOf<{ link: string }>(friend, 'link'));
       // The next overlap is part of this turn. A peer that idles loses its turn after twice the time.
       const share = budgetSeconds / turns.count;
       const untilSeconds = (turn + 1) * share - (turn + 1 < turns.count ? turns.overlapSeconds : 0);
