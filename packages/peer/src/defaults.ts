@@ -359,7 +359,7 @@ export const idlePeersMax = 256;
 export const recitationSamples = { min: 32, max: 512 } as const;
 /**
  * Training without a quorum begins after this time, in which a starting peer finds the others. It lasts for so many periods of
- * early stopping's patience, and so many rounds, at most. scripts/lab/screen/README.md has what joint rounds gain afterwards.
+ * early stopping's patience, and so many rounds, at most. scripts/bench/retention/README.md compares ways to merge it.
  */
 export const offline = { afterMs: 3 * second, patiencesMax: 3, roundsMax: 1_024, jointRounds: 8 } as const;
 

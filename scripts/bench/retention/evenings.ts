@@ -15,16 +15,19 @@ import { startStopwatch } from '../throughput/processor-time.ts';
 import { oneThread, type Version } from '../throughput/version.ts';
 
 /** Two for each friend. The second ends by SIGKILL, so the next two have no quorum. */
-const turns = { count: 6, killed: 1, overlapSeconds: 30, pollMs: 500 } as const;
+const turns = { count: 6, killed: 1, overlapSeconds: 60, pollMs: 500, doneShare: 0.9 } as const;
 
 interface Turn {
   readonly seconds: number;
-  /** In which the engine did nothing, start-up included, until the run converged. */
+  /** In which the engine did nothing, start-up included, while the peer had something to learn. */
   readonly idleSeconds: number;
+  /** After that: the run has converged, or the peer has made its steps and awaits a meeting. */
+  readonly doneSeconds: number;
   readonly steps: number;
 }
 
 interface Played {
+  readonly rounds?: number;
   readonly processorSeconds: number;
   readonly turns?: readonly Turn[];
 }
@@ -43,17 +46,23 @@ interface Setting extends Omit<Version, 'murmur'> {
   murmur(): string;
 }
 
-/** A status is printed every second. */
-function turnOf(output: string, seconds: number): Turn {
+/** A status is printed every second. `onlineSteps`: of a peer that stays online. */
+function turnOf(output: string, seconds: number, onlineSteps: number): Turn {
   const all = eventsIn(output, 'status').map(({ status }) => status);
   const { trainingSeconds = 0, evaluationSeconds = 0, callsSeconds = 0 } = all.at(-1)?.time ?? {};
-  const doneSeconds = all.filter(({ trusted }) => trusted?.converged).length;
+  const doneSeconds = all.filter(
+    ({ trusted, withoutQuorum, step }) =>
+      trusted?.converged ||
+      (withoutQuorum &&
+        withoutQuorum.steps >= withoutQuorum.stepsMax &&
+        step >= turns.doneShare * onlineSteps),
+  ).length;
   const idleSeconds = Math.max(0, seconds - doneSeconds - trainingSeconds - evaluationSeconds - callsSeconds);
   const steps = all.map(({ step }) => step).filter(Boolean);
-  return { seconds, idleSeconds, steps: (steps.at(-1) ?? 0) - (steps[0] ?? 0) };
+  return { seconds, idleSeconds, doneSeconds, steps: (steps.at(-1) ?? 0) - (steps[0] ?? 0) };
 }
 
-async function takeTurns(job: Job, setting: Setting, budgetSeconds: number): Promise<Played> {
+async function takeTurns(job: Job, setting: Setting, together: Played): Promise<Played> {
   const { model, directory, settings } = setting;
   const files = writeFiles(job, directory);
   const murmur = setting.murmur();
@@ -72,7 +81,7 @@ async function takeTurns(job: Job, setting: Setting, budgetSeconds: number): Pro
 
   async function end(turn: number, beganSeconds: number): Promise<void> {
     const friend = friends[turn] as Friend;
-    played.push(turnOf(friend.outputSoFar, stopwatch().wallSeconds - beganSeconds));
+    played.push(turnOf(friend.outputSoFar, stopwatch().wallSeconds - beganSeconds, Number(together.rounds)));
     const before = spent();
     await friend.stop(turn === turns.killed ? 'SIGKILL' : 'SIGINT');
     killedSeconds += Math.max(0, before - spent());
@@ -94,7 +103,7 @@ async function takeTurns(job: Job, setting: Setting, budgetSeconds: number): Pro
       }
       beganSeconds = began;
       // The next overlap is part of this turn. A peer that idles loses its turn after twice the time.
-      const share = budgetSeconds / turns.count;
+      const share = together.processorSeconds / turns.count;
       const untilSeconds = (turn + 1) * share - (turn + 1 < turns.count ? turns.overlapSeconds : 0);
       while (spent() < untilSeconds && stopwatch().wallSeconds < began + 2 * share) await sleep(turns.pollMs);
     }
@@ -145,7 +154,7 @@ export async function evenings(job: Job, setting: Setting, recorded: Sides): Pro
   );
   const inTurns = await recorded.once('evenings/turns', () =>
     sideOf(job, apart, (turns.count - 1) % job.peers.length, () =>
-      takeTurns(job, { ...setting, directory: apart }, together.processorSeconds),
+      takeTurns(job, { ...setting, directory: apart }, together),
     ),
   );
   console.table(inTurns.turns);
