@@ -87,8 +87,13 @@ describe('the home screen on different evenings', {
     await friend.page.keyboard.press('Escape');
   });
 
-  test('waits for the founder by name, without an alarm or a speed', async () => {
+  test('trains alone, and then waits for the founder by name, without an alarm or a speed', async () => {
     kill(store);
+    await friend.state(/Training alone/);
+    await until('it has made its steps', async () => {
+      const alone = (await statusOf(friend.stores()[0])).status?.status.withoutQuorum;
+      return alone?.steps >= alone?.stepsMax;
+    });
     await friend.state(/Waiting for .*<img src=x>/);
     await friend.page
       .locator('.absence strong')

@@ -63,16 +63,19 @@ const trainTogether = ({ peers }) => peers.filter(({ tokensPerSecond }) => token
 const stateOf = ({ peers }, name: string) => peers.find(({ nickname }) => nickname === name)?.state;
 
 test(
-  'friends name the absent voter, also after a restart, and nobody trains or has a speed',
+  'friends name the absent voter, also after a restart, and have no speed once they have trained their bound alone',
   story(async (world, ada, bo, cy) => {
-    const { link, id } = await ada.start(endless);
+    const { link, id } = await ada.start({ ...endless, rounds: 40 });
     const visit = await bo.start(link);
     await bo.until(trainTogether);
     ada.machine.crash();
     const waitsFor = { cause: 'quorum', peers: [{ peer: id, nickname: 'Ada' }], needed: 1 };
+    const alone = await bo.until(({ status }) => status.waitsFor && status.withoutQuorum?.steps > 8);
+    assert.ok(alone.status.tokensPerSecond > 0);
+    assert.deepEqual([stateOf(alone, 'Ada'), stateOf(alone, 'Bo')], ['offline', 'training']);
     const waits = async () => {
       const picture = await bo.until(
-        ({ status }) => status.waitsFor && status.withoutQuorum?.steps === status.withoutQuorum?.stepsMax,
+        ({ status }) => status.waitsFor && status.withoutQuorum?.steps >= status.withoutQuorum?.stepsMax,
       );
       assert.deepEqual(picture.status.waitsFor, waitsFor);
       assert.deepEqual([stateOf(picture, 'Ada'), stateOf(picture, 'Bo')], ['offline', 'idle']);

@@ -4,7 +4,7 @@ import type { Contribution, ReplicaView } from '@murmuration/protocol';
 import { listedGuestsMax, relayedMs, roundAuthorsMax } from '../defaults.ts';
 
 export interface RoundWait {
-  /** When the round began here: with the newest block, or when this peer had caught up. */
+  /** When the round began here: with the newest block, when this peer had caught up, or in a trusted run when a member returned. */
   readonly sinceMs: number;
   /** How many members have announced a delta for it; in a trusted run, guests too. */
   readonly deltas: number;
@@ -23,6 +23,7 @@ export class RoundWaitWatch {
   readonly #heardMs = new Map<PeerId, number>();
   /** The base height of each author's newest delta. */
   readonly #bases = new Map<PeerId, number>();
+  #membersOnline = 0;
   #round: { readonly head: number; readonly sinceMs: number } | undefined;
 
   constructor(now: () => number) {
@@ -58,9 +59,12 @@ export class RoundWaitWatch {
   ): RoundWait {
     const { head, members, phase, unheard, uncounted } = view;
     const nowMs = this.#now();
-    if (phase !== 'running' || this.#round?.head !== head.height)
-      this.#round = { head: head.height, sinceMs: nowMs };
     for (const [peer, heardMs] of this.#heardMs) if (nowMs - heardMs > relayedMs) this.#heardMs.delete(peer);
+    const online = members.filter((member) => this.#heardMs.has(member) || connected.includes(member)).length;
+    const hasReturned = isTrusted && online > this.#membersOnline;
+    this.#membersOnline = online;
+    if (phase !== 'running' || this.#round?.head !== head.height || hasReturned)
+      this.#round = { head: head.height, sinceMs: nowMs };
     const authors = [...this.#bases].flatMap(([author, base]) => (base >= head.height ? [author] : []));
     const guests = [...new Set([...authors, ...connected])].filter((peer) => !members.includes(peer));
     return {

@@ -111,11 +111,7 @@ function stalledSince({ nowMs, certifiedMs, saved }: Facts): number | undefined 
     saved?.status.pools?.roundMs ?? 0,
   );
   // Friends pause for days. Their round begins when this peer and the voters are back.
-  const { status, roster = [], met = [] } = saved ?? {};
-  const returns = met.filter(({ peer, isConnected }) => isConnected && roster.includes(peer));
-  const begunMs = status?.trusted
-    ? Math.max(newest, status.wait?.sinceMs ?? 0, ...returns.map(({ sinceMs }) => sinceMs))
-    : newest;
+  const begunMs = Math.max(newest, (saved?.status.trusted && saved.status.wait?.sinceMs) ?? 0);
   return nowMs - begunMs > Math.max(stalledMinMs, stalledRounds * usual) ? newest : undefined;
 }
 
