@@ -108,6 +108,7 @@ test(
     friend.machine.crash();
     await friend.start({}, link);
     await friend.fillsItsBound();
+    assert.ok(friend.of('status').every(({ status }) => !(status.withoutQuorum?.steps < steps)));
     assert.ok(friend.status().step < steps + 10, 'it has not trained anew');
     await friend.stop();
     const file = join(friend.machine.home, 'backup');
@@ -119,6 +120,10 @@ test(
     await friend.start({}, link);
     await friend.contributes(8);
     assert.ok(longestDelta(friend) >= steps);
+    assert.deepEqual(
+      friend.of('offline-steps-sent').map((each) => each.steps),
+      [longestDelta(friend)],
+    );
     assert.equal(friend.status().withoutQuorum, undefined);
     await friend.stop();
     assert.equal(await friend.labels(1), true);

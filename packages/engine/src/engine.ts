@@ -62,6 +62,8 @@ export interface EngineState {
   /** The one among them after which none was made: perhaps nobody heard of it. */
   readonly newest: EncodedDelta | undefined;
   readonly step: number;
+  /** How many of them no delta has yet. */
+  readonly stepsSinceEncode?: number;
   /** Where inner steps run. */
   readonly device: DeviceChoice;
   /** What the program says that it is which does the inner steps; absent where the engine does them. */

@@ -250,6 +250,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'saving':
     case 'contributed':
       return undefined;
+    case 'offline-steps-sent':
+      return `sent the ${event.steps} steps that this peer trained alone; stay online together for about two minutes`;
     case 'checkpoints':
       return `saving a checkpoint of ${formatBytes(event.bytes)} every ${formatDuration(1_000 * event.intervalSeconds)}: a crash loses at most that much unsent training, and no certified round. --daily-writes changes this`;
     case 'entries-missing':

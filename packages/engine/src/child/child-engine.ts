@@ -177,6 +177,7 @@ function stateOf(
     sent: head.sent.map(({ delta }) => delta),
     newest: head.sent.find(({ delta }) => delta.blob === head.newest)?.delta,
     step: counters.step,
+    stepsSinceEncode: counters.stepsSinceEncode,
     device,
     trainer: trainer?.name,
     stepParts,

@@ -191,6 +191,8 @@ export type PeerEvent =
       /** As in `PeerStatus`; absent where the peer uses differential privacy. */
       readonly loss?: number | undefined;
     }
+  /** That delta has the `steps` that this peer made without a quorum. */
+  | { readonly kind: 'offline-steps-sent'; readonly steps: number }
   /**
    * A round is final. `authors` lists the peers whose contributions it contains; `own` is true if this peer is one
    * of them. The event can repeat after a restart: count each `round` once.

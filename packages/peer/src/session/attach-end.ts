@@ -59,6 +59,7 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
       const { tokensPerSecond: speed, stepsPerSecond } = scope.progress() ?? {};
       // A private peer's tokens per second depend on its data, so they must not decide how long validation takes.
       if (speed) end.measureStart((stepsPerSecond ? steps / stepsPerSecond : tokens / speed) * second);
+      offline?.noteDelta(delta);
       const improving = end.announce(delta);
       return improving === undefined ? undefined : { improving };
     },

@@ -10,7 +10,7 @@ import type { OwnTextWatch } from './own-text-watch.ts';
 import type { Stopping } from './planned-stopping.ts';
 
 interface OfflineTrainingComponents
-  extends Pick<EngineScope, 'run' | 'state' | 'clock' | 'life' | 'view' | 'progress' | 'wake'> {
+  extends Pick<EngineScope, 'run' | 'state' | 'clock' | 'life' | 'view' | 'progress' | 'wake' | 'onEvent'> {
   readonly stopping: Stopping | undefined;
   readonly ownText: OwnTextWatch | undefined;
 }
@@ -44,7 +44,8 @@ export class OfflineTraining {
 
   get status(): Pick<PeerStatus, 'withoutQuorum'> {
     const { stepsMax } = this;
-    const steps = this.#components.progress()?.stepsSinceEncode ?? 0;
+    const { progress, state } = this.#components;
+    const steps = (progress() ?? state).stepsSinceEncode ?? 0;
     return stepsMax ? { withoutQuorum: { steps, stepsMax } } : {};
   }
 
@@ -72,11 +73,21 @@ export class OfflineTraining {
     }, life.fail);
   }
 
+  /** With a quorum, a delta has the steps of one round, and at most as many that overlapped the one before. */
+  noteDelta({ steps }: { readonly steps: number }): void {
+    if (steps > 2 * this.#roundSteps) this.#components.onEvent({ kind: 'offline-steps-sent', steps });
+  }
+
+  get #roundSteps(): number {
+    const { run, state } = this.#components;
+    return state.privacy?.roundSteps ?? run.round.steps;
+  }
+
   /** Some rounds are left for the meeting, in which the peers' updates are reconciled. */
   #bound(): number {
-    const { run, state, stopping, view } = this.#components;
+    const { stopping, view } = this.#components;
     const { end, head } = view();
-    const roundSteps = state.privacy?.roundSteps ?? run.round.steps;
+    const roundSteps = this.#roundSteps;
     const rounds = Math.min(offline.roundsMax, end.rounds - head.height);
     const steps = Math.min(rounds * roundSteps, stopping?.stepsExpected ?? Number.POSITIVE_INFINITY);
     return Math.max(0, Math.floor(steps) - offline.jointRounds * roundSteps);
