@@ -4,7 +4,6 @@ import type { TrainProgress } from '@murmuration/engine';
 import { toString as textOf } from 'uint8arrays/to-string';
 import type { Copies } from '../connecting/copies.ts';
 import { saveStatusEveryMs, stepSilenceMaxMs } from '../defaults.ts';
-import { AwaitedPeers } from '../events/awaited-peers.ts';
 import { MetPeers } from '../events/met-peers.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
@@ -16,6 +15,7 @@ import { retentionStatus } from '../pruning/retention.ts';
 import { type LoopDelay, measureLoopDelay } from '../session/loop-delay.ts';
 import type { Session } from '../session/session.ts';
 import type { PeerScope } from './attachment.ts';
+import { AwaitedPeers } from './awaited-peers.ts';
 
 interface StatusComponents extends PeerScope {
   readonly history: { readonly engineBytes?: number };

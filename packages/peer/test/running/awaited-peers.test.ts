@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { PeerId } from '@murmuration/base';
 import { overdueDeltaMs } from '../../src/defaults.ts';
-import { AwaitedPeers } from '../../src/events/awaited-peers.ts';
 import { RoundWaitWatch } from '../../src/events/round-wait.ts';
+import { AwaitedPeers } from '../../src/running/awaited-peers.ts';
 
 const [self, ada, bo] = ['self', 'ada', 'bo'] as PeerId[] as [PeerId, PeerId, PeerId];
 const run = { quorum: 'crash' } as const;

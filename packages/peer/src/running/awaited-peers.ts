@@ -3,8 +3,8 @@ import type { PeerId, RunConfig } from '@murmuration/base';
 import { quorumOf } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { overdueDeltaMs } from '../defaults.ts';
+import type { PeerStatus } from '../events/peer-status.ts';
 import { namedPeers } from '../nicknames/stored-nicknames.ts';
-import type { PeerStatus } from './peer-status.ts';
 
 interface RoundFacts {
   readonly nowMs: number;
