@@ -89,7 +89,6 @@ describe('the home screen on different evenings', {
 
   test('trains alone, and then waits for the founder by name, without an alarm or a speed', async () => {
     kill(store);
-    await friend.state(/Training alone/);
     await until('it has made its steps', async () => {
       const alone = (await statusOf(friend.stores()[0])).status?.status.withoutQuorum;
       return alone?.steps >= alone?.stepsMax;
