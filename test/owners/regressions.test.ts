@@ -33,5 +33,7 @@ const regressions = {
     'pools 1: start founder; start friend; wait 4; stop friend; exclude friend; amend founder rate; readmit friend; wait 4',
   'an exclusion on a full disk is no uncaught error':
     'pools 1: start founder; start friend; wait 1.5; exclude friend; fill founder wholly; wait 1',
+  'a step without a quorum on a full disk is no uncaught error':
+    'study 102: start founder; start friend; wait 10; crash founder; wait 4; fill friend wholly; wait 4',
 };
 for (const [name, text] of Object.entries(regressions)) test(name, () => holds(text));

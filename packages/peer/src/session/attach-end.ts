@@ -46,7 +46,7 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
       offline?.look();
       void end.look(scope.wantedEnd()).catch(life.fail);
     },
-    onProgress: ({ step }) => offline?.noteStep(step),
+    onProgress: ({ step }) => void offline?.noteStep(step).catch(life.fail),
     onStarted: () => end.measureStart(),
     onSettled: (block) => end.settled(block),
     onBudgetSpent: () => planned?.noteSpent(),

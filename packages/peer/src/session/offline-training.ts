@@ -10,7 +10,7 @@ import type { OwnTextWatch } from './own-text-watch.ts';
 import type { Stopping } from './planned-stopping.ts';
 
 interface OfflineTrainingComponents
-  extends Pick<EngineScope, 'run' | 'state' | 'clock' | 'life' | 'view' | 'progress' | 'wake' | 'onEvent'> {
+  extends Pick<EngineScope, 'run' | 'state' | 'clock' | 'view' | 'progress' | 'wake' | 'onEvent'> {
   readonly stopping: Stopping | undefined;
   readonly ownText: OwnTextWatch | undefined;
 }
@@ -59,18 +59,17 @@ export class OfflineTraining {
     wake();
   }
 
-  noteStep(step: number): void {
-    const { ownText, life, view, wake } = this.#components;
+  async noteStep(step: number): Promise<void> {
+    const { ownText, view, wake } = this.#components;
     const steps = step - this.#step;
     this.#step = step;
     if (!this.#stepsMax || !ownText) return;
     ownText.noteSteps(steps);
     if (!ownText.isCheckDue || this.#isChecking) return;
     this.#isChecking = true;
-    ownText.checkUnsent(view().head.height).then(() => {
-      this.#isChecking = false;
-      wake();
-    }, life.fail);
+    await ownText.checkUnsent(view().head.height);
+    this.#isChecking = false;
+    wake();
   }
 
   /** With a quorum, a delta has the steps of one round, and at most as many that overlapped the one before. */
