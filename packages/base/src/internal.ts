@@ -1,6 +1,16 @@
 /** For our other packages only: any release may change these. */
 
 export { type ByteQuantizer, createByteQuantizer, doubles } from './byte-quantizer.ts';
+export {
+  addOuter,
+  addScaled,
+  Cholesky,
+  dot,
+  quadraticForm,
+  type Triangle,
+  triangleIn,
+  triangleSize,
+} from './cholesky.ts';
 export { applicableMap, isNeutralClass } from './class-names.ts';
 export {
   choiceNames,

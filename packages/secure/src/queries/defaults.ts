@@ -24,8 +24,6 @@ export const newtonStepsMax = 25;
 export const convergedDecrement = 1e-15;
 /** Below it, a variance that still grows belongs to an infinite coefficient. */
 export const separatedDecrement = 1e-7;
-/** A term is collinear if those before it leave less than this share of its sum of squares. */
-export const pivotShareMin = 1e-10;
 /** Risks from 10⁻⁷ on are told apart. */
 export const logitMax = 16;
 /** The places for a group's mean score. A study has a histogram for each model. */

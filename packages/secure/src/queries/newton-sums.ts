@@ -1,6 +1,7 @@
 /** The vector of one Newton step: the loss, the score, and a symmetric matrix. */
+
+import { quadraticForm, triangleSize } from '@murmuration/base/internal';
 import { type Asking, ask } from './asking.ts';
-import { quadraticForm, triangleSize } from './cholesky.ts';
 import { possibleTermsOf } from './design.ts';
 import { toFixedPoint } from './fixed-point.ts';
 import { Likelihood, type NewtonSums, newtonSumsIn, type Point } from './likelihood.ts';

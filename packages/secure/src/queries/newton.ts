@@ -1,6 +1,7 @@
 /** Newton's method from 0, with step halving. */
+
+import { Cholesky, dot, type Triangle } from '@murmuration/base/internal';
 import type { Asking } from './asking.ts';
-import { Cholesky, dot, type Triangle } from './cholesky.ts';
 import { blurring, convergedDecrement, newtonStepsMax, separatedDecrement } from './defaults.ts';
 import { bitsFor } from './fixed-point.ts';
 import type { Model, Point } from './likelihood.ts';

@@ -1,7 +1,8 @@
 /** A regression of the label, in the columns' own units. The conventions are those of statsmodels and lifelines. */
+
+import { dot, quadraticForm } from '@murmuration/base/internal';
 import type { Interval } from '@murmuration/base/metrics/internal';
 import { type Asking, ask } from './asking.ts';
-import { dot, quadraticForm } from './cholesky.ts';
 import type { Cohort } from './cohort.ts';
 import { freedomMin, normalPercentile } from './defaults.ts';
 import { type CodedTerm, codingsOf, type Family, outcomeOf, type Term } from './design.ts';

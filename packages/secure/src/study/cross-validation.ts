@@ -3,7 +3,7 @@
  * one of its own folds out of the pooled score and Hessian, and predicts that fold after one Newton step.
  */
 import { createRandom } from '@murmuration/base';
-import { addScaled, Cholesky } from '../queries/cholesky.ts';
+import { addScaled, Cholesky } from '@murmuration/base/internal';
 import { Likelihood, newtonSumsIn, type Point } from '../queries/likelihood.ts';
 import { byPatient, type SiteRows, selected, type Table } from '../queries/variables.ts';
 import { folds } from './defaults.ts';

@@ -2,8 +2,9 @@
  * Searches a study's stored sums for single patients. It knows all rows, as no peer does, and shares no logic with the
  * sites' own check. Bare counts, as in a cross table or a life table, are no rows.
  */
+
+import { addScaled, dot } from '@murmuration/base/internal';
 import { readSums, type SiteRows, type Table, variablesOf } from '../../src/index.ts';
-import { addScaled, dot } from '../../src/queries/cholesky.ts';
 import { meets, readerOf } from '../../src/queries/variables.ts';
 
 /** Rows of leverage 1: a combination of the columns is 0 in all others. By Gram–Schmidt. */

@@ -1,5 +1,7 @@
 /** Symmetric matrices as the rows of their lower triangle. Only + − × ÷ √ in a fixed order, so all platforms get the same bits. */
-import { pivotShareMin } from './defaults.ts';
+
+/** A row is dependent if those before it leave less than this share of its sum of squares. */
+const pivotShareMin = 1e-10;
 
 export type Triangle = readonly Float64Array[];
 
