@@ -44,6 +44,14 @@ def notes():
         yield next(each["score"] for each in classify(row.note, top_k=None) if each["label"] == row.outcome)
 
 
+def scans():
+    import transformers
+
+    classify = transformers.pipeline("image-classification", "out")
+    for path in pathlib.Path("mislabeled").glob("*/*.png"):
+        yield next(each["score"] for each in classify(str(path)) if each["label"] == path.parent.name)
+
+
 def table_outputs():
     """The schema, the test set, and the export's second output."""
     import onnxruntime

@@ -1,4 +1,5 @@
 /** Every kind of run that the commands create. Paths are relative to the folder of a test. */
+
 import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
 import { cnn, writeModel } from '@murmuration/onnx';
@@ -7,6 +8,7 @@ import type { TrainRequest } from '@murmuration/run';
 import { writeFiles } from '../image-files.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { tinyEncoders } from '../tiny-encoders.ts';
+import { tinyImages, writeImageModel } from '../tiny-image-models.ts';
 import { cohort, conversations, documents, type Files, followUps, images, notes, words } from './datasets.ts';
 
 export interface Kind {
@@ -99,6 +101,15 @@ export const kinds: Readonly<Record<string, Kind>> = {
     declared: { classes: ['red', 'green'] },
     unit: 'row',
     exported: ['model.onnx', 'images', 'mislabeled'],
+  },
+  'image-encoder': {
+    data: images,
+    writeModel: (folder) => writeImageModel(join(folder, 'model'), tinyImages.models.dinov2),
+    job: { model: 'model' },
+    quick: { ...smallSteps, learningRate: 0.01, batch: 32 },
+    declared: { classes: ['red', 'green'] },
+    unit: 'row',
+    exported: ['out', 'scans', 'mislabeled'],
   },
   onnx: {
     data: images,

@@ -138,7 +138,12 @@ const separating = (items: unknown[]) =>
   );
 
 /** There the value is the default: the tiny models have no copy to tie, nor the encoder a matrix to quantize, and ONNX reads arrays. */
-const defaultsOf = { 'fine-tune': ['tying'], encoder: ['frozenBits'], onnx: ['samples', 'tying'] };
+const defaultsOf = {
+  'fine-tune': ['tying'],
+  encoder: ['frozenBits'],
+  'image-encoder': ['frozenBits'],
+  onnx: ['samples', 'tying'],
+};
 
 /** Every plan reads the data again, so they are short. */
 async function writeShortInputs(folder: string, kind: Kind) {

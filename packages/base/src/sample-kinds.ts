@@ -1,6 +1,8 @@
 /** What runs can train on. `@murmuration/engine` has a reader for each kind. */
+
 import * as z from 'zod';
 import { classesSchema, nameSchema, namesSchema } from './class-names.ts';
+import { imageResizeSchema } from './image-resize.ts';
 import { pixelRangeSchema } from './pixel-range.ts';
 import { cid, count } from './schemas.ts';
 
@@ -69,6 +71,8 @@ const kindSchemas = [
     kind: z.literal('arrays'),
     classes: classesSchema.exactOptional(),
     pixelRange: pixelRangeSchema.exactOptional(),
+    /** Of a pretrained image model. Without it, an image is scaled until it covers the input. */
+    resize: imageResizeSchema.exactOptional(),
   }),
   /** Rows of a table, whose columns are found by name. The label is a class, or a number in a regression. */
   z.strictObject({

@@ -9,6 +9,7 @@ import { type SampleSettings, textColumnOf } from './sample-kinds.ts';
 export type TaskKind =
   | 'language-model'
   | 'text-classifier'
+  | 'image-classifier'
   | 'table-classifier'
   | 'table-regression'
   | 'survival'
@@ -40,6 +41,15 @@ const tableTraits: TaskTraits = {
   exportsRawColumns: true,
 };
 
+const encoderTraits: TaskTraits = {
+  generates: false,
+  metrics: 'predictions',
+  validation: 'timed-rows',
+  patience: 'rows',
+  exports: ['transformers'],
+  exportsRawColumns: false,
+};
+
 const taskTraits: Readonly<Record<TaskKind, TaskTraits>> = {
   'language-model': {
     generates: true,
@@ -49,18 +59,12 @@ const taskTraits: Readonly<Record<TaskKind, TaskTraits>> = {
     exports: ['transformers', 'onnx', 'gguf', 'ollama', 'peft', 'gguf-adapter'],
     exportsRawColumns: false,
   },
-  'text-classifier': {
-    generates: false,
-    metrics: 'predictions',
-    validation: 'timed-rows',
-    patience: 'rows',
-    exports: ['transformers'],
-    exportsRawColumns: false,
-  },
+  'text-classifier': encoderTraits,
+  'image-classifier': encoderTraits,
   'table-classifier': tableTraits,
   'table-regression': tableTraits,
   survival: { ...tableTraits, metrics: 'survival' },
-  // Images too. The loss is in the graph, so the settings do not tell a classifier from a regression.
+  // Images too, unless the model is from Hugging Face. The loss is in the graph, so the settings do not tell a classifier from a regression.
   'array-model': {
     generates: false,
     metrics: 'predictions',
@@ -77,7 +81,7 @@ export function taskKindOf(data: SampleSettings): TaskKind {
     case 'text':
       return 'language-model';
     case 'arrays':
-      return 'array-model';
+      return data.resize ? 'image-classifier' : 'array-model';
     case 'table':
       if (textColumnOf(data)) return 'text-classifier';
       if (data.survival) return 'survival';

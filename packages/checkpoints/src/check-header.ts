@@ -5,15 +5,24 @@ import { encoderOf } from './encoders/encoder.ts';
 import { isEncoder } from './encoders/families.ts';
 import { decoderIn } from './graph-of.ts';
 import { buildDecoder } from './graphs/build-decoder.ts';
+import { checkReadsText, imageFamilyOf, isSupportedImageModel } from './vision/families.ts';
+import { buildImageClassifier, imageClassifierOf } from './vision/image-classifier.ts';
 
 /** Throws the `CheckpointError` that `graphOf`, or for an encoder `classifierOf`, would throw for this config. */
 export function checkArchitecture(
   config: ModelHeader['config'],
-  kind: 'decoder' | 'encoder' = 'decoder',
+  kind: 'decoder' | 'encoder' | 'image' = 'decoder',
 ): void {
-  if (kind === 'encoder') encoderOf(config);
-  else decoderIn({ config });
+  if (kind === 'image') imageFamilyOf(config);
+  else if (kind === 'decoder') decoderIn({ config });
+  else {
+    checkReadsText(config);
+    encoderOf(config);
+  }
 }
+
+/** No weight's shape depends on the preprocessing. */
+const anyInput = { height: 32, width: 32, mean: [0], deviation: [1] };
 
 /**
  * Shapes of the weights that `graphOf` would read: no tied copy, no vision tower, no pretraining head. Reads none, and throws the same
@@ -33,6 +42,8 @@ export function weightShapes({ config, tensors }: ModelHeader): readonly (readon
   const options = { texts: 'whole', lastOnly: false, bits: 32 } as const;
   const checkpoint = { config, tensors: empty, tokenizer: undefined };
   if (isEncoder(config)) buildClassifier(classifierOf(checkpoint, [''], ''));
+  else if (isSupportedImageModel(config))
+    buildImageClassifier(imageClassifierOf(checkpoint, [''], ''), anyInput);
   else buildDecoder(checkpoint, decoderIn({ config }), options);
   return [...shapes.values()];
 }

@@ -7,6 +7,8 @@ export interface Checkpoint {
   /** By the names that `transformers` gives them. */
   readonly tensors: ReadonlyMap<string, CheckpointTensor>;
   readonly tokenizer: TokenizerSource | undefined;
+  /** The `preprocessor_config.json` of an image model. */
+  readonly preprocessor?: Readonly<Record<string, unknown>>;
   /** Low-rank changes of its matrices, which `tensors` do not have. */
   readonly adapters?: readonly CheckpointAdapter[];
   /** What its files say about themselves, if they do. */

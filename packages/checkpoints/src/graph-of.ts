@@ -10,6 +10,8 @@ import { type Decoder, decoderOf } from './graphs/decoder.ts';
 import { type Config, createSettings, ofDecoder } from './graphs/settings.ts';
 import { hasPart } from './part-names.ts';
 import { rememberedIn, rememberSettings } from './remembered.ts';
+import { checkReadsText, isImageModel } from './vision/families.ts';
+import { buildImageClassifier } from './vision/image-classifier.ts';
 
 export function architectureOf(config: Config): Architecture {
   const { model_type: type } = config;
@@ -21,6 +23,7 @@ export function architectureOf(config: Config): Architecture {
     );
   if (typeof type === 'string' && Object.hasOwn(architectures, type))
     return architectures[type] as Architecture;
+  checkReadsText(config);
   throw new CheckpointError(
     'config.json: ' +
       `${type === undefined ? 'model_type is missing' : `model_type ${JSON.stringify(type)} is not supported`} ` +
@@ -45,7 +48,9 @@ export function contextOf({ config }: Pick<Checkpoint, 'config'>): number {
 /** The same of a graph that was made of a decoder's checkpoint; absent for any other. */
 export function contextIn(model: Model): number | undefined {
   const remembered = rememberedIn(model);
-  return remembered && !isEncoder(remembered.config) ? contextOf(remembered) : undefined;
+  return remembered && !isEncoder(remembered.config) && !isImageModel(remembered.config)
+    ? contextOf(remembered)
+    : undefined;
 }
 
 /** Beyond this length, rotary frequencies depend on the longest text of a pass. Infinite for most models. */
@@ -76,14 +81,14 @@ export function graphOf(checkpoint: Checkpoint): Model {
 
 /**
  * The same for a checkpoint from `classifierOf`: inputs `input_ids` and `attention_mask` (int64 [batch, tokens]), output
- * `logits` (float32 [batch, classes]).
+ * `logits` (float32 [batch, classes]). That of an image model has the input `images`.
  */
 export function classifierGraphOf(checkpoint: Checkpoint): Model {
-  const model = buildClassifier(checkpoint);
+  const model = (checkpoint.preprocessor ? buildImageClassifier : buildClassifier)(checkpoint);
   return { ...model, metadata: { ...model.metadata, ...rememberSettings(checkpoint) } };
 }
 
-/** Whether `classifierGraphOf` made the graph. */
+/** Whether `classifierGraphOf` made the graph of a text encoder. */
 export const isEncoderGraph = (model: Model): boolean => isEncoder(rememberedIn(model)?.config ?? {});
 
 export interface ContinuingOptions {

@@ -16,6 +16,7 @@ interface Remembered {
   readonly tensors: readonly string[];
   /** Absent in graphs of earlier versions. */
   readonly origin?: Origin;
+  readonly preprocessor?: Checkpoint['config'];
 }
 
 /** Metadata for the graph of a checkpoint. */
@@ -23,11 +24,13 @@ export const rememberSettings = ({
   config,
   tensors,
   origin,
+  preprocessor,
 }: Checkpoint): Readonly<Record<string, string>> => ({
   [checkpointKey]: JSON.stringify({
     config,
     tensors: [...tensors.keys()],
     ...(origin && { origin }),
+    ...(preprocessor && { preprocessor }),
   } satisfies Remembered),
 });
 
@@ -36,9 +39,9 @@ const isHead = (name: string): boolean => /(^|\.)(lm_head|embed_out)\.weight$/.t
 
 const isRemembered = (value: unknown): value is Remembered => {
   if (!isConfig(value)) return false;
-  const { config, tensors, origin = {} } = value;
+  const { config, tensors, origin = {}, preprocessor = {} } = value;
   const hasNames = Array.isArray(tensors) && tensors.every((name) => typeof name === 'string');
-  return isConfig(config) && hasNames && isConfig(origin);
+  return isConfig(config) && hasNames && isConfig(origin) && isConfig(preprocessor);
 };
 
 /** Nothing for a text that is no JSON. */
@@ -141,5 +144,6 @@ export function checkpointIn(
     tensors: new Map([...tensors, ...(head ? [['lm_head.weight', asTensor(head)] as const] : [])]),
     ...(adapters.length > 0 && { adapters }),
     ...(remembered.origin && { origin: remembered.origin }),
+    ...(remembered.preprocessor && { preprocessor: remembered.preprocessor }),
   };
 }

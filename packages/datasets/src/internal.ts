@@ -14,6 +14,7 @@ export { isWithin } from './documents/selection/folders.ts';
 export { compareSelection, type Lapse, type SelectedFiles } from './documents/selection/lapsed-exclusions.ts';
 export { type ChosenFiles, movedExclusions } from './documents/selection/moved-exclusions.ts';
 export { surveyFiles, surveyTexts, type TextSurvey } from './documents/survey-texts.ts';
+export { mayHoldImages } from './images/list-classes.ts';
 export { splitByLabels } from './sampling/rows.ts';
 export { readItems } from './study/read-items.ts';
 export { readStudy } from './study/read-study.ts';

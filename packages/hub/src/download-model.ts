@@ -16,11 +16,12 @@ import {
   shardNames,
   weightShapes,
 } from '@murmuration/checkpoints';
+import { preprocessorName } from '@murmuration/checkpoints/internal';
 import { RepositoryCache } from './cache.ts';
 import { cachedTimeoutMs, parallelFiles } from './defaults.ts';
 import { downloadBlob, presentBytes } from './download-blob.ts';
 import { HubError } from './errors.ts';
-import type { HubName } from './hub-name.ts';
+import { type HubName, hubNameOf } from './hub-name.ts';
 import {
   configName,
   isGguf,
@@ -49,6 +50,8 @@ export interface DownloadInit {
   readonly isTokenizer?: boolean;
   /** The model must be a text encoder, such as BERT, instead of a text generation model. */
   readonly isEncoder?: boolean;
+  /** The model must be an image model, such as ViT. */
+  readonly isImageModel?: boolean;
   /** May throw to refuse a model before its weights are downloaded. */
   check?(header: ModelHeader): void | Promise<void>;
   onProgress?(progress: DownloadProgress): void;
@@ -70,11 +73,15 @@ interface Cached {
   readonly isComplete: boolean;
 }
 
-function findCached(cache: RepositoryCache, name: HubName, isTokenizer: boolean): Cached | undefined {
+function findCached(
+  cache: RepositoryCache,
+  name: HubName,
+  { isTokenizer = false, isImageModel }: DownloadInit,
+): Cached | undefined {
   const commit = cache.commitOf(name.revision ?? 'main');
   if (commit === undefined) return undefined;
   const [folder, names] = [cache.snapshot(commit), cache.names(commit)];
-  const main = mainFileOf(names, name, isTokenizer);
+  const main = mainFileOf(names, name, isTokenizer, isImageModel);
   if (main === undefined) return undefined;
   if (isGguf(main)) return { commit, path: join(folder, main), isComplete: true };
   if (main === shardsName && !shardNames(join(folder, main)).every((shard) => names.includes(shard)))
@@ -155,7 +162,7 @@ async function checkedWeights(
 }
 
 async function download(job: Job, commit: string): Promise<string> {
-  const { name, cache, remote, isTokenizer = false } = job;
+  const { name, cache, remote, isTokenizer = false, isImageModel } = job;
   const files = await remote.list(commit);
   const find = (wanted: string): RemoteFile => {
     const file = files.get(wanted);
@@ -165,7 +172,7 @@ async function download(job: Job, commit: string): Promise<string> {
     });
   };
   const names = [...files.keys()];
-  const main = mainFileOf(names, name, isTokenizer);
+  const main = mainFileOf(names, name, isTokenizer, isImageModel);
   const isFile = main !== undefined && isGguf(main);
   let config: ModelHeader['config'] = {};
   // An unsupported architecture comes first: converting that model's files would not help.
@@ -178,11 +185,17 @@ async function download(job: Job, commit: string): Promise<string> {
   ) {
     await fetchFiles(job, [find(configName)]);
     config = readConfig(cache.pathOf(find(configName)), name.repository);
-    checkArchitecture(config, job.isEncoder ? 'encoder' : 'decoder');
+    checkArchitecture(config, isImageModel ? 'image' : job.isEncoder ? 'encoder' : 'decoder');
   }
-  if (main === undefined) throw noModelError(names, name, isTokenizer);
+  if (main === undefined) throw noModelError(names, name, isTokenizer, isImageModel);
   const weights = isTokenizer && !isFile ? [] : await checkedWeights(job, find(main), config, find);
-  const small = isFile ? [] : [...smallNames, ...(files.has(tokenizerName) ? [] : [wordPiecesName])];
+  const small = isFile
+    ? []
+    : [
+        ...smallNames,
+        ...(files.has(tokenizerName) ? [] : [wordPiecesName]),
+        ...(isImageModel ? [preprocessorName] : []),
+      ];
   await fetchFiles(job, [...small.flatMap((each) => files.get(each) ?? []), ...weights], job.onProgress);
   for (const each of small) if (!files.has(each)) cache.setLacking(commit, each);
   cache.setCommit(name.revision ?? 'main', commit);
@@ -204,10 +217,10 @@ function withName(error: unknown, { repository }: HubName): unknown {
  * @throws HubError, CheckpointError, and what `check` throws
  */
 export async function downloadModel(name: HubName, init: DownloadInit = {}): Promise<string> {
-  const { settings = hubSettings(), isTokenizer = false } = init;
+  const { settings = hubSettings() } = init;
   const { repository, revision = 'main' } = name;
   const cache = new RepositoryCache(settings.cache, repository);
-  const cached = findCached(cache, name, isTokenizer);
+  const cached = findCached(cache, name, init);
   const isPinned = REGEX_COMMIT_HASH.test(revision);
   const asksForNewest = name.revision !== undefined && !isPinned;
   if (cached && (settings.isOffline || (cached.isComplete && !asksForNewest))) return cached.path;
@@ -235,5 +248,31 @@ export async function downloadModel(name: HubName, init: DownloadInit = {}): Pro
     throw withName(error, name);
   } finally {
     controller.abort();
+  }
+}
+
+/**
+ * The `config.json` of a Hugging Face name: from the cache, or else downloaded. It gives `undefined` on any failure, which
+ * `downloadModel` then reports.
+ */
+export async function findConfig(
+  text: string,
+  { mayDownload, signal }: Pick<DownloadInit, 'signal'> & { mayDownload(): boolean },
+): Promise<ModelHeader['config'] | undefined> {
+  try {
+    const [name, settings] = [hubNameOf(text), hubSettings()];
+    if (!name || name.quantization !== undefined) return undefined;
+    const { repository, revision = 'main' } = name;
+    const cache = new RepositoryCache(settings.cache, repository);
+    const cached = join(cache.snapshot(cache.commitOf(revision) ?? ''), configName);
+    if (existsSync(cached)) return readConfig(cached, repository);
+    if (settings.isOffline || !mayDownload()) return undefined;
+    const remote = openRemote(name, settings, signal ?? new AbortController().signal, undefined);
+    const file = (await remote.list(await remote.commitOf(revision))).get(configName);
+    if (file) await fetchFiles({ name, cache, remote }, [file]);
+    return file && readConfig(cache.pathOf(file), repository);
+  } catch {
+    signal?.throwIfAborted();
+    return undefined;
   }
 }

@@ -1,4 +1,5 @@
 /** Which files of a repository are the model. */
+import { preprocessorName } from '@murmuration/checkpoints/internal';
 import { quantizations } from './defaults.ts';
 import { HubError } from './errors.ts';
 import type { HubName } from './hub-name.ts';
@@ -41,14 +42,12 @@ export function mainFileOf(
   names: readonly string[],
   { quantization }: HubName,
   isTokenizer: boolean,
+  isImageModel = false,
 ): string | undefined {
   if (quantization !== undefined) return ggufOf(names, quantization);
-  const needed = isTokenizer
-    ? [tokenizerName]
-    : [
-        configName,
-        names.includes(wordPiecesName) && !names.includes(tokenizerName) ? wordPiecesName : tokenizerName,
-      ];
+  const vocabulary =
+    names.includes(wordPiecesName) && !names.includes(tokenizerName) ? wordPiecesName : tokenizerName;
+  const needed = isTokenizer ? [tokenizerName] : [configName, isImageModel ? preprocessorName : vocabulary];
   const main = (isTokenizer ? [tokenizerName] : [weightsName, shardsName]).find((name) =>
     names.includes(name),
   );
@@ -61,11 +60,14 @@ function problemOf(
   names: readonly string[],
   { repository, quantization }: HubName,
   isTokenizer: boolean,
+  isImageModel: boolean,
 ): string {
   const has = (pattern: RegExp): boolean => names.some((name) => pattern.test(name));
   const tags = [...new Set(ggufsIn(names).map((name) => /[-.](\w+)\.gguf$/i.exec(name)?.[1] ?? name))];
   const inPython = (loader: string): string =>
     `Convert it in Python, and pass the folder: transformers.${loader}.from_pretrained("${repository}").save_pretrained("model")`;
+  if (isImageModel)
+    return `has no ${has(/^model\.safetensors/) ? preprocessorName : 'safetensors weights'}. ${inPython('AutoModelForImageClassification')}, and the same with AutoImageProcessor`;
   if (has(/-\d+-of-\d+\.gguf$/) && tags.every((tag) => /^\d+$/.test(tag)))
     return 'has only GGUF files that are split into parts. Choose the repository of the original model';
   if (tags.length > 0)
@@ -81,8 +83,13 @@ function problemOf(
 }
 
 /** Why `mainFileOf` found nothing. */
-export const noModelError = (names: readonly string[], name: HubName, isTokenizer: boolean): HubError =>
-  new HubError(`${name.repository} ${problemOf(names, name, isTokenizer)}`, {
+export const noModelError = (
+  names: readonly string[],
+  name: HubName,
+  isTokenizer: boolean,
+  isImageModel = false,
+): HubError =>
+  new HubError(`${name.repository} ${problemOf(names, name, isTokenizer, isImageModel)}`, {
     code: 'unsupported',
     repository: name.repository,
   });

@@ -17,7 +17,7 @@ import type { Checkpoint } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
 import type { WeightedGraph } from '../graphs/activations.ts';
 import { float32Code, hidden, sizeOf } from '../graphs/span.ts';
-import { createWeights } from '../graphs/weights.ts';
+import { createWeights, type Weights } from '../graphs/weights.ts';
 import { type Encoder, encoderOf } from './encoder.ts';
 
 interface EncoderGraph extends WeightedGraph {
@@ -30,7 +30,13 @@ interface EncoderGraph extends WeightedGraph {
 /** The code of int64 in ONNX files. */
 const int64Code = 7;
 
-function linear({ graph, weights }: EncoderGraph, x: string, name: string, from: number, to: number): string {
+export function linear(
+  { graph, weights }: WeightedGraph,
+  x: string,
+  name: string,
+  from: number,
+  to: number,
+): string {
   const inputs = [x, weights.take(`${name}.weight`, [to, from]), weights.take(`${name}.bias`, [to])];
   return graph.node('Gemm', inputs, { transB: int(1) }, name);
 }
@@ -149,6 +155,11 @@ export function buildClassifier(checkpoint: Checkpoint): Model {
   const [classes = 0] = weights.shapeOf(`${family.head.output}.weight`);
   const logits = linear(building, pooled, family.head.output, width, classes);
   graph.output(graph.node('Identity', [logits], {}, 'logits'), 'float32', ['batch', classes]);
+  return finishedModel(graph, weights);
+}
+
+/** Throws `CheckpointError` for a weight that the graph has not taken. */
+export function finishedModel(graph: GraphBuilder, weights: Weights): Model {
   const [unknown] = weights.left();
   if (unknown === undefined) return withRunnableOpset(graph.model());
   throw new CheckpointError(

@@ -24,7 +24,7 @@ function currentName(name: string, { root }: EncoderFamily): string {
   return prefixed.replace(/\.gamma$/, '.weight').replace(/\.beta$/, '.bias');
 }
 
-function newLayer(
+export function newLayer(
   name: string,
   [to, from]: readonly [number, number],
   seed: string,
@@ -41,7 +41,7 @@ function newLayer(
 }
 
 /** For each class, its row in the checkpoint's output layer; absent unless the checkpoint has exactly these classes. */
-function rowsOfClasses(
+export function rowsOfClasses(
   { id2label }: Checkpoint['config'],
   classes: readonly string[],
 ): readonly number[] | undefined {
@@ -55,13 +55,25 @@ function rowsOfClasses(
   return indices.length === classes.length && !rows.includes(-1) ? rows : undefined;
 }
 
-const withRows = (tensor: CheckpointTensor, rows: readonly number[]): CheckpointTensor => ({
+export const withRows = (tensor: CheckpointTensor, rows: readonly number[]): CheckpointTensor => ({
   ...tensor,
   read() {
     const values = tensor.read();
     const size = values.length / rows.length;
     return Float32Array.from(rows.flatMap((row) => [...values.subarray(row * size, (row + 1) * size)]));
   },
+});
+
+export const configFor = (
+  config: Checkpoint['config'],
+  classifierClass: string,
+  classes: readonly string[],
+): Checkpoint['config'] => ({
+  ...Object.fromEntries(Object.entries(config).filter(([name]) => !staleSettings.includes(name))),
+  architectures: [classifierClass],
+  problem_type: 'single_label_classification',
+  id2label: Object.fromEntries(classes.entries()),
+  label2id: Object.fromEntries(classes.map((name, index) => [name, index])),
 });
 
 /**
@@ -91,13 +103,7 @@ export function classifierOf(checkpoint: Checkpoint, classes: readonly string[],
   ]);
   return {
     ...checkpoint,
-    config: {
-      ...Object.fromEntries(Object.entries(config).filter(([name]) => !staleSettings.includes(name))),
-      architectures: [family.classifierClass],
-      problem_type: 'single_label_classification',
-      id2label: Object.fromEntries(classes.entries()),
-      label2id: Object.fromEntries(classes.map((name, index) => [name, index])),
-    },
+    config: configFor(config, family.classifierClass, classes),
     tensors: new Map([...body, ...layers]),
     tokenizer: tokenizer && {
       ...tokenizer,

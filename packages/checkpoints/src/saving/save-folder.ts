@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import type { Checkpoint, CheckpointTensor } from '../checkpoint.ts';
 import { weightsBytesMax } from '../defaults.ts';
 import { classifierTokenizerFiles } from '../encoders/tokenizer-files.ts';
+import { savedImageClassifier } from '../vision/image-classifier.ts';
+import { preprocessorName } from '../vision/preprocessing.ts';
 import { type Encoding, encodings } from './encodings.ts';
 import { encodedBytes } from './output.ts';
 import { writeFiles, writeJson, writeSettings } from './settings-files.ts';
@@ -55,12 +57,15 @@ export async function saveFolder(
   await writeWeights(folder, tensors, options);
 }
 
-/** The same for a checkpoint from `classifierOf`. Its tokenizer truncates at `context` tokens. */
+/** The same for a checkpoint from `classifierOf`, or an image classifier. A tokenizer truncates at `context` tokens. */
 export async function saveClassifier(
   folder: string,
-  { config, tensors, tokenizer }: Checkpoint,
+  checkpoint: Checkpoint,
   options: SaveFolderOptions & { readonly context?: number | undefined } = {},
 ): Promise<void> {
+  const { config, tensors, tokenizer, preprocessor } = checkpoint.preprocessor
+    ? savedImageClassifier(checkpoint)
+    : checkpoint;
   const { dtype: _, ...settings } = config;
   // Not `writeJson`, which would take a class named "risk_factor" for a setting and give its index a decimal point.
   const json = JSON.stringify({ ...settings, torch_dtype: options.storage ?? 'float32' }, undefined, 2);
@@ -68,6 +73,7 @@ export async function saveClassifier(
     'config.json': new TextEncoder().encode(`${json}\n`),
     ...(tokenizer && classifierTokenizerFiles(tokenizer, options.context)),
   });
+  if (preprocessor) await writeJson(join(folder, preprocessorName), preprocessor);
   await writeWeights(folder, tensors, options);
 }
 

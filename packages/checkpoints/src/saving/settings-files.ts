@@ -7,7 +7,8 @@ import { endsOf, tokenizerFiles } from './tokenizer-files.ts';
 type Json = Readonly<Record<string, unknown>>;
 
 /** Settings that `transformers` refuses, or warns of, unless they have a point. */
-const decimals = /("(?:\w+_softcapping|\w*factor|rope_theta)": |"time_step_limit": \[\s*)(-?\d+)(?=,?\n)/g;
+const decimals =
+  /("(?:\w+_softcapping|\w*factor|rope_theta|crop_pct)": |"time_step_limit": \[\s*)(-?\d+)(?=,?\n)/g;
 
 /** Writes some JSON as people read it. */
 export const writeJson = (path: string, value: unknown): Promise<void> =>

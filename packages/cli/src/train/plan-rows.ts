@@ -9,7 +9,12 @@ import {
   type TableLabel,
   tokenizerFileOf,
 } from '@murmuration/base';
-import { isStatisticsOnly, maskedTraffic } from '@murmuration/base/internal';
+import {
+  imageResizeInWords,
+  imageResizeOf,
+  isStatisticsOnly,
+  maskedTraffic,
+} from '@murmuration/base/internal';
 import type { TrainingPlan } from '@murmuration/run';
 import { roundsMax, summedDataOf } from '@murmuration/run/internal';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
@@ -61,12 +66,16 @@ function sharedParts(column: TableColumn | TableLabel): readonly string[] {
 function schemaRows({ data }: RunConfig): Rows {
   const classes = classNamesOf(data);
   const range = data.kind === 'arrays' && data.pixelRange;
+  const resize = imageResizeOf(data);
   const scaling =
     typeof range === 'object' ? `from ${range.min} to ${range.max}` : 'by their own range (--pixel-range)';
   if (data.kind !== 'table')
     return {
       classes: classes && [classesInWords(classes)],
-      pixels: range && [`16-bit and float images are scaled ${scaling}`],
+      pixels: range && [
+        resize && `resized to ${imageResizeInWords(resize)}`,
+        `16-bit and float images are scaled ${scaling}`,
+      ],
     };
   const { survival } = data;
   return {

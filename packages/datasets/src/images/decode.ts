@@ -1,10 +1,10 @@
 /** One picture, brought to the size and the channels that a model wants. */
-import type { PixelRange } from '@murmuration/base/internal';
+import type { ImageResize, PixelRange } from '@murmuration/base/internal';
 import type { Metadata, Sharp, SharpOptions } from 'sharp';
 import { deepPicturesAtOnce, pixelsMax } from '../defaults.ts';
 import { ImagesError } from '../errors.ts';
 import type { GreyPicture } from './collection.ts';
-import { type DeepPicture, fitDeepPicture } from './deep-pixels.ts';
+import { type DeepPicture, fitBytes, fitDeepPicture } from './deep-pixels.ts';
 
 /** What a model wants of a picture. */
 export interface Frame {
@@ -12,6 +12,8 @@ export interface Frame {
   readonly width: number;
   /** Grey, RGB, or RGB with opacity. */
   readonly channels: 1 | 3 | 4;
+  /** A pretrained model's own resizing, in place of scaling until the picture covers the frame. */
+  readonly resize?: ImageResize | undefined;
 }
 
 type CreateSharp = (input: string | Uint8Array, options: SharpOptions) => Sharp;
@@ -64,12 +66,33 @@ function spread({ data }: GreyPicture, channels: Frame['channels']): Uint8Array 
   return values;
 }
 
+const turns: Promise<unknown>[] = Array(deepPicturesAtOnce).fill(Promise.resolve());
+
+/** For work that holds a picture at its full size. */
+function inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+  const result = Promise.resolve(turns.shift()).then(work);
+  turns.push(result.catch(() => undefined));
+  return result;
+}
+
+/** As `transformers` reads an image: without its color profile and its opacity. */
+async function decodeAsPillow(picture: string | GreyPicture, frame: Frame): Promise<Uint8Array> {
+  loading ??= loadSharp();
+  const image = open(await loading, picture, { ignoreIcc: true })
+    .autoOrient()
+    .toColourspace('srgb')
+    .removeAlpha();
+  const { data, info } = await image.raw({ depth: 'uchar' }).toBuffer({ resolveWithObject: true });
+  return fitBytes(data, info, frame);
+}
+
 /**
  * Gives the values [height, width, channels]. A picture is turned as its camera says, scaled until it covers the frame,
  * and cut to its middle. Throws `ImagesError` `no-decoder`, and what the decoder says of a picture.
  */
 export async function decodePicture(picture: string | GreyPicture, frame: Frame): Promise<Uint8Array> {
   const { height, width, channels } = frame;
+  if (frame.resize) return inTurn(() => decodeAsPillow(picture, frame));
   if (typeof picture !== 'string' && picture.height === height && picture.width === width)
     return spread(picture, channels);
   loading ??= loadSharp();
@@ -147,8 +170,6 @@ async function readDeepPicture(path: string, metadata: Metadata): Promise<DeepPi
   return { ...info, values };
 }
 
-const turns: Promise<unknown>[] = Array(deepPicturesAtOnce).fill(Promise.resolve());
-
 /** Passes a deep image's stored values to `use`; `undefined` for other images. Throws as `decodePicture`. */
 export async function withDeepPicture<Result>(
   picture: string | GreyPicture,
@@ -157,11 +178,7 @@ export async function withDeepPicture<Result>(
   if (typeof picture !== 'string') return undefined;
   const metadata = await metadataOf(picture, true);
   if (!headerOf(metadata).isDeep) return undefined;
-  const result = Promise.resolve(turns.shift()).then(async () =>
-    use(await readDeepPicture(picture, metadata)),
-  );
-  turns.push(result.catch(() => undefined));
-  return result;
+  return inTurn(async () => use(await readDeepPicture(picture, metadata)));
 }
 
 /** From 0 to 255. */

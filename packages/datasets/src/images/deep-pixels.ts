@@ -1,5 +1,5 @@
 /** Scales and resizes images whose values are not bytes. In floats: a lesion can be a thousandth of a scan's range. */
-import type { PixelRange } from '@murmuration/base/internal';
+import type { ImageResize, PixelRange } from '@murmuration/base/internal';
 
 interface Size {
   readonly height: number;
@@ -45,29 +45,76 @@ function scale(picture: DeepPicture, range: PixelRange, keepsOpacity: boolean): 
   }
 }
 
-/**
- * Pillow's bilinear filter along the middle axis of [any, from, inner]. The `to` results are `step` apart, around the
- * axis's center.
- */
-function resample(values: Float32Array, from: number, inner: number, to: number, step: number): Float32Array {
-  const [result, reach] = [new Float32Array((values.length / from) * to), Math.max(1, step)];
-  for (let place = 0; place < to; place++) {
-    const center = (from - 1) / 2 + (place - (to - 1) / 2) * step;
-    const first = Math.max(0, Math.ceil(center - reach));
-    const weights = Array.from(
-      { length: Math.min(from, Math.ceil(center + reach)) - first },
-      (_, tap) => reach - Math.abs(first + tap - center),
+interface Target extends Size {
+  readonly resize?: ImageResize | undefined;
+}
+
+/** Pillow's, by the distance in pixels. */
+const filters = {
+  bilinear: { support: 1, at: (x: number): number => 1 - x },
+  bicubic: {
+    support: 2,
+    at: (x: number): number => (x < 1 ? (1.5 * x - 2.5) * x * x + 1 : (((x - 5) * x + 8) * x - 4) * -0.5),
+  },
+} as const;
+
+/** An axis of `from` pixels that is resized to `whole`, of which `to` are kept from `start` on. */
+type Axis = Readonly<Record<'from' | 'whole' | 'start' | 'to', number>>;
+
+/** Along the middle axis of [any, from, inner]. Like Pillow, it rounds after each axis if the values are bytes. */
+function resample(
+  values: ArrayLike<number>,
+  { from, whole, start, to }: Axis,
+  inner: number,
+  { support, at: weightAt }: (typeof filters)[keyof typeof filters],
+  rounds: boolean,
+): Float32Array {
+  const [result, step] = [new Float32Array((values.length / from) * to), from / whole];
+  const stretch = Math.max(1, step);
+  const taps = Array.from({ length: to }, (_, place) => {
+    const center = (start + place + 0.5) * step - 0.5;
+    const first = Math.max(0, Math.ceil(center - support * stretch));
+    const weights = Float64Array.from(
+      { length: Math.min(from, Math.ceil(center + support * stretch)) - first },
+      (_, tap) => weightAt(Math.abs(first + tap - center) / stretch),
     );
     const total = weights.reduce((sum, weight) => sum + weight, 0);
-    for (let outer = 0; outer < values.length / (from * inner); outer++)
+    return { first, weights: weights.map((weight) => weight / total) };
+  });
+  for (let outer = 0, place = 0; place < result.length; outer++)
+    for (const { first, weights } of taps)
       for (let i = 0; i < inner; i++) {
         let sum = 0;
         for (let tap = 0, at = (outer * from + first) * inner + i; tap < weights.length; tap++, at += inner)
           sum += (weights[tap] as number) * (values[at] as number);
-        result[(outer * to + place) * inner + i] = sum / total;
+        result[place++] = Math.min(white, Math.max(0, rounds ? Math.floor(sum + 0.5) : sum));
       }
-  }
   return result;
+}
+
+/** With a model's own resizing, sizes and the crop are rounded as in `transformers`. */
+function axisOf(side: 'height' | 'width', picture: Size, frame: Target): Axis {
+  const [from, to, { resize }] = [picture[side], frame[side], frame];
+  if (!resize) {
+    const whole = from / Math.min(picture.height / frame.height, picture.width / frame.width);
+    return { from, to, whole, start: (whole - to) / 2 };
+  }
+  const shortest = Math.min(picture.height, picture.width);
+  const whole = 'shortestEdge' in resize ? Math.floor((resize.shortestEdge * from) / shortest) : resize[side];
+  return { from, to, whole, start: Math.max(0, Math.floor((whole - to) / 2)) };
+}
+
+function fit(values: ArrayLike<number>, picture: Size, frame: Target, rounds: boolean): Float32Array {
+  const [{ channels }, filter] = [picture, filters[frame.resize?.filter ?? 'bilinear']];
+  const narrowed = resample(values, axisOf('width', picture, frame), channels, filter, rounds);
+  const resized = resample(
+    narrowed,
+    axisOf('height', picture, frame),
+    frame.width * channels,
+    filter,
+    rounds,
+  );
+  return withChannels(resized, channels, frame.channels);
 }
 
 function withChannels(values: Float32Array, from: number, to: number): Float32Array {
@@ -83,11 +130,11 @@ function withChannels(values: Float32Array, from: number, to: number): Float32Ar
 }
 
 /** Unrounded values from 0 to 255, of the picture's middle once it covers the frame. Overwrites the picture. */
-export function fitDeepPicture(picture: DeepPicture, frame: Size, range: PixelRange): Float32Array {
-  const { values, height, width, channels } = picture;
+export function fitDeepPicture(picture: DeepPicture, frame: Target, range: PixelRange): Float32Array {
   scale(picture, range, frame.channels === 4);
-  const step = Math.min(height / frame.height, width / frame.width);
-  const narrowed = resample(values, width, channels, frame.width, step);
-  const resized = resample(narrowed, height, frame.width * channels, frame.height, step);
-  return withChannels(resized, channels, frame.channels);
+  return fit(picture.values, picture, frame, false);
 }
+
+/** The same for bytes, as Pillow resizes them. */
+export const fitBytes = (values: Uint8Array, size: Size, frame: Target): Uint8Array =>
+  new Uint8Array(fit(values, size, frame, true));

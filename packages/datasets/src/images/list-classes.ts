@@ -27,7 +27,7 @@ function sorted(labels: readonly string[]): readonly string[] {
   return [...new Set(distinct.map(Number))].sort((left, right) => left - right).map(String);
 }
 
-function mayHoldImages(path: string, isSure: boolean): boolean {
+export function mayHoldImages(path: string, isSure: boolean): boolean {
   const entry = statSync(path, { throwIfNoEntry: false });
   if (entry?.isDirectory()) return isSure || hasMostlyPictures(path);
   return idxPictures.test(path) || (isSure && (tableName.test(path) || /\.(jsonl?|ndjson)$/i.test(path)));

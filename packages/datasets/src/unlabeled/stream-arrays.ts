@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { EngineError } from '@murmuration/base';
-import type { PixelRange } from '@murmuration/base/internal';
+import type { ImageResize, PixelRange } from '@murmuration/base/internal';
 import { sizeInputs } from '../batches/inputs.ts';
 import type { SampleFiles } from '../batches/reader.ts';
 import { arrayFileName, openArrays } from '../batches/rows/array-files.ts';
@@ -18,7 +18,10 @@ import { idxPictures, readIdxPictures } from '../images/read-idx.ts';
 import { type BatchTaker, readBatch } from './batch.ts';
 
 /** `inputs` are those that the predictions depend on. */
-type ModelInputs = Pick<SampleFiles, 'inputs' | 'rules'> & { readonly range?: PixelRange | undefined };
+type ModelInputs = Pick<SampleFiles, 'inputs' | 'rules'> & {
+  readonly range?: PixelRange | undefined;
+  readonly resize?: ImageResize | undefined;
+};
 
 function picturesAt(path: string): PictureList {
   const own = existsSync(path) ? [path] : [];
@@ -36,7 +39,7 @@ function picturesAt(path: string): PictureList {
 
 function open(
   path: string,
-  { inputs, rules, range }: ModelInputs,
+  { inputs, rules, range, resize }: ModelInputs,
   caveats: Map<number, string>,
 ): { readonly columns: readonly Column[]; nameOf(row: number): string } {
   const [input, ...others] = inputs.map(pictureInputOf);
@@ -44,7 +47,7 @@ function open(
     return { columns: openArrays(path, inputs, rules), nameOf: (row) => `${path}, row ${row}` };
   const pictures = picturesAt(path);
   const { count, nameOf } = pictures;
-  const decode = decoderOf(pictures, input.frame, range);
+  const decode = decoderOf(pictures, { ...input.frame, resize }, range);
   const read = async (row: number): Promise<Pixels> => {
     const [pixels, picture] = [await decode(row), pictures.pictureAt(row)];
     const header =

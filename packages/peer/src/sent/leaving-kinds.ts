@@ -180,6 +180,7 @@ export const leavingKinds = {
         within('seed', 'value founder'),
         within('model', 'graph bytes frozen.tensors frozen.values frozen.bytes'),
         within('data', 'kind context tokenizer reading patient pixelRange pixelRange.min pixelRange.max'),
+        within('data.resize', 'filter shortestEdge height width'),
         within('data.tokenizer', 'file bytes vocabulary begin end chat'),
         within('data.columns', 'name type center scale missing categories context'),
         within('data.columns.tokenizer', 'file bytes vocabulary begin end chat'),

@@ -56,6 +56,12 @@ export const encoderDefaults = {
   fullLearningRate: 5e-5,
 } as const;
 
+/** Small micro-batches: the activations of one image take about 100 MB in a vision transformer. */
+export const imageEncoderPresets = {
+  lora: { usual: { ...encoderPresets.usual, batch: 8, accumulate: 4 }, private: encoderPresets.private },
+  weights: { usual: { ...onnxPresets.usual, batch: 8, accumulate: 4 }, private: encoderPresets.private },
+} as const;
+
 export const tablePresets = {
   usual: { batch: 128, learningRate: 1e-2, weightDecay: 0.3, k: 1_024, bits: 4 },
   // The intercept must arrive within 100 steps.

@@ -38,6 +38,7 @@ async function download(
       ? { isTokenizer: true }
       : {
           isEncoder: use.kind === 'training' && use.isEncoder === true,
+          isImageModel: use.kind === 'training' && use.isImageModel === true,
           check: (header) => checkModelSize(name.repository, header, use),
         }),
   });

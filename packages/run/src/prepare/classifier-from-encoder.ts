@@ -3,7 +3,7 @@ import type { FrozenBits, Trainable } from '@murmuration/autodiff';
 import { createLayout, type SettingsOf } from '@murmuration/base';
 import { weightsSeedOf } from '@murmuration/base/internal';
 import { classifierGraphOf, classifierOf, openCheckpoint } from '@murmuration/checkpoints';
-import { initializeParameters, parametersOf } from '@murmuration/onnx';
+import { initializeParameters, type Model, parametersOf } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
 
@@ -42,15 +42,49 @@ function withHead(trains: Trainable, head: readonly string[]): Trainable {
   return isChoice ? { ...trains, patterns: [...trains.patterns, ...head] } : trains;
 }
 
+/** The training graph of a pretrained classifier, and its weights. Those of `head` train in full. */
+export async function trainableClassifier(
+  forward: Model,
+  {
+    head,
+    trains,
+    frozenBits,
+    seed,
+  }: Pick<EncoderOptions, 'trains' | 'frozenBits'> & {
+    readonly head: readonly string[];
+    readonly seed: string;
+  },
+): Promise<Omit<RunModel, 'data'>> {
+  const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
+  const prepared = prepareTraining(forward, {
+    loss: { kind: 'cross-entropy' },
+    trains: withHead(trains, head),
+    tying: false,
+    frozenBits,
+  });
+  const declarations = parametersOf(prepared.model);
+  const adapters = declarations.filter(({ initial }) => initial.kind !== 'given');
+  const parameters = new Float32Array(createLayout(declarations).length);
+  parameters.set(prepared.parameters);
+  parameters.set(initializeParameters(adapters, seed), prepared.parameters.length);
+  const frozen = frozenOf(prepared.model);
+  return {
+    graph: prepared.model,
+    parameters,
+    ...(frozen.length > 0 && {
+      frozen: { values: createLayout(frozen).length, blob: storeWeights(frozen, prepared.frozen) },
+    }),
+  };
+}
+
 /**
  * Builds a trainable text classifier from a pretrained encoder, such as BERT. Throws `RunError` `bad-tokenizer`,
  * `bad-option`, and the errors of reading and preparing the checkpoint.
  */
 export async function classifierFromEncoder(options: EncoderOptions): Promise<EncoderModel> {
-  const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
   const { freshNonce, nameTokenizer } = await import('@murmuration/peer');
   const { specialTokensMetadata } = await import('@murmuration/tokenizer');
-  const { path, classes, frozenBits } = options;
+  const { path, classes } = options;
   const seed = weightsSeedOf(options, freshNonce());
   const classifier = classifierOf(openCheckpoint(path), classes, seed);
   const { tokenizer, head, keepsOutput, config } = classifier;
@@ -65,27 +99,10 @@ export async function classifierFromEncoder(options: EncoderOptions): Promise<En
     throw new RunError(`The context of an encoder must be at least ${contextMin} tokens, got ${context}.`, {
       code: 'bad-option',
     });
-  const prepared = prepareTraining(classifierGraphOf(classifier), {
-    loss: { kind: 'cross-entropy' },
-    trains: withHead(options.trains, head),
-    tying: false,
-    frozenBits,
-  });
-  const declarations = parametersOf(prepared.model);
-  const adapters = declarations.filter(({ initial }) => initial.kind !== 'given');
-  const parameters = new Float32Array(createLayout(declarations).length);
-  parameters.set(prepared.parameters);
-  parameters.set(initializeParameters(adapters, seed), prepared.parameters.length);
-  const frozen = frozenOf(prepared.model);
+  const weights = await trainableClassifier(classifierGraphOf(classifier), { ...options, head, seed });
   const model: RunModel = {
-    graph: {
-      ...prepared.model,
-      metadata: { ...prepared.model.metadata, ...specialTokensMetadata(tokenizer) },
-    },
-    parameters,
-    ...(frozen.length > 0 && {
-      frozen: { values: createLayout(frozen).length, blob: storeWeights(frozen, prepared.frozen) },
-    }),
+    ...weights,
+    graph: { ...weights.graph, metadata: { ...weights.graph.metadata, ...specialTokensMetadata(tokenizer) } },
     data: {
       kind: 'table',
       ...options.rules,

@@ -18,6 +18,8 @@ export type ModelUse =
       readonly accumulate?: number | undefined;
       /** The model is to be a text encoder, such as BERT. */
       readonly isEncoder?: boolean;
+      /** The model is to be an image model, such as ViT. */
+      readonly isImageModel?: boolean;
       /** The data directory into which the weights are streamed. Without it they must fit into memory. */
       readonly directory?: string | undefined;
       /** Of the peer that starts in that directory. Without it the run is only founded here. */
@@ -92,7 +94,8 @@ export async function checkModelSize(
   memoryBytes?: number,
 ): Promise<void> {
   const { machineMemory } = await import('@murmuration/machine');
-  checkArchitecture(header.config, use.kind === 'training' && use.isEncoder ? 'encoder' : 'decoder');
+  const { isEncoder, isImageModel } = use.kind === 'training' ? use : {};
+  checkArchitecture(header.config, isImageModel ? 'image' : isEncoder ? 'encoder' : 'decoder');
   const shapes = weightShapes(header);
   const count = shapes.reduce((sum, shape) => sum + countOf(shape), 0);
   const { gigabytes, machineRoom, misfitInWords } = await import('@murmuration/peer');

@@ -59,7 +59,7 @@ const notText = (): Error =>
 
 async function reviewNewRun({ model, name }: StartForm, base: PeerRequest): Promise<RunReview> {
   const request = checkedRequest({ ...base, model, name: name || undefined });
-  if (taskNameOf(request) !== 'fine-tune') throw notText();
+  if ((await taskNameOf(request)) !== 'fine-tune') throw notText();
   const { run, task, estimate, studyObstacle } = await planTraining(request);
   return {
     name: run.name,

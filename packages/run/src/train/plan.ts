@@ -79,7 +79,7 @@ function withShortestRounds(facts: PlanFacts, { pools, rounds }: RunConfig): Pla
 
 export async function planNewRun(given: Request, workspace: string): Promise<NewRun> {
   const request = combine(given);
-  const task = taskNameOf(request);
+  const task = await taskNameOf(request);
   checkBeforeDownload(request, task);
   checkSitesRequest(request, task);
   const terms = { ...termsOf(request), ...(request.model && { name: runNameOf(request.model) }) };

@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   readEncoderTokenizer,
@@ -9,6 +9,8 @@ import {
 import type { Checkpoint } from '../../checkpoint.ts';
 import { isEncoder } from '../../encoders/families.ts';
 import { CheckpointError } from '../../errors.ts';
+import { isSupportedImageModel } from '../../vision/families.ts';
+import { preprocessorName } from '../../vision/preprocessing.ts';
 import { isObject, readJsonObject } from '../storage/read-json.ts';
 import { configForHead, type FolderHeader } from './config-for-head.ts';
 import { missingError } from './missing-error.ts';
@@ -28,6 +30,9 @@ const shardsName = 'model.safetensors.index.json';
  */
 export function openFolder(folder: string): Checkpoint {
   const weights = openFolderWeights(folder);
+  const preprocessor = join(folder, preprocessorName);
+  if (isSupportedImageModel(weights.config) && existsSync(preprocessor))
+    return { ...weights, preprocessor: readJsonObject(preprocessor), ...readOrigin(folder) };
   return { ...weights, tokenizer: readTokenizer(folder, weights), ...readOrigin(folder) };
 }
 

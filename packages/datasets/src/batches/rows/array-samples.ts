@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SampleSettings, SettingsOf } from '@murmuration/base';
 import { classNamesOf, EngineError } from '@murmuration/base';
-import { type PixelRange, pixelRangeOf } from '@murmuration/base/internal';
 import type { NamedClasses } from '../../images/pictures.ts';
 import type { SampleFiles, SampleReader } from '../reader.ts';
 import { type UnitField, unitFieldOf } from '../unit-samples.ts';
@@ -35,11 +34,12 @@ async function openRows(
   { inputs, rules, ignored }: Pick<SampleFiles, 'inputs' | 'rules' | 'ignored'>,
   unitField: UnitField | undefined,
   named: NamedClasses | undefined,
-  range: PixelRange | undefined,
+  settings: SampleSettings,
 ): Promise<readonly Column[]> {
   const holdsArrays = inputs.some(({ name }) => existsSync(join(folder, arrayFileName(name))));
+  const images = settings.kind === 'arrays' ? settings : {};
   return (
-    (holdsArrays ? undefined : await openPictureColumns(folder, inputs, rules, unitField, named, range)) ??
+    (holdsArrays ? undefined : await openPictureColumns(folder, inputs, rules, unitField, named, images)) ??
     (named ? openNamedArrays(folder, { inputs, rules, ignored, named }) : openArrays(folder, inputs, rules))
   );
 }
@@ -68,7 +68,7 @@ export const arrayReader = {
     return readRowData({
       ...from,
       unit,
-      open: (paths) => openRows(folderOf(paths), from, field, named, pixelRangeOf(settings)),
+      open: (paths) => openRows(folderOf(paths), from, field, named, settings),
       marksOf: unit === undefined ? undefined : marksOf,
     });
   },

@@ -1,7 +1,6 @@
 /** Pictures as rows: one column for the input that takes them, one for the input that takes their classes. */
 import { hash } from 'node:crypto';
-import { EngineError } from '@murmuration/base';
-import type { PixelRange } from '@murmuration/base/internal';
+import { EngineError, type SettingsOf } from '@murmuration/base';
 import { isHeld } from '@murmuration/files/internal';
 import type { ValueInfo } from '@murmuration/onnx';
 import { pictureSide } from '../../defaults.ts';
@@ -153,7 +152,7 @@ export async function openPictureColumns(
   rules: ValueRules,
   unit?: UnitField,
   named?: NamedClasses,
-  range?: PixelRange,
+  { pixelRange, resize }: Omit<SettingsOf<'arrays'>, 'kind'> = {},
 ): Promise<readonly Column[] | undefined> {
   const input = inputs.map(pictureInputOf).find((found) => found !== undefined);
   if (!input) return undefined;
@@ -168,7 +167,8 @@ export async function openPictureColumns(
     );
   try {
     const classes = rules.get(target.name)?.classes;
-    const pictures = await openRunPictures({ path, frame: input.frame, classes, named, unit }, range);
+    const frame = { ...input.frame, resize };
+    const pictures = await openRunPictures({ path, frame, classes, named, unit }, pixelRange);
     if (pictures) return columnsOf(pictures, input, target);
   } catch (error) {
     throw engineErrorOf(error);

@@ -52,3 +52,12 @@ export async function settleClasses(
     notify(request, `Classes from --data: ${namesInWords(names)}; all peers will see these names.`);
   return names;
 }
+
+/** The classes of a model that reads only images. `remedy` is for data without any. */
+export async function classesOfImages(request: Request, remedy: string): Promise<string[]> {
+  const path = folderOf(request);
+  const found = path === undefined ? undefined : imagesIn(path, request);
+  if (path !== undefined && !found)
+    throw badOption(`Cannot train a classifier on ${path}: it has no images. ${remedy}`);
+  return [...(await settleClasses(request.classes, found?.names, found, request))];
+}

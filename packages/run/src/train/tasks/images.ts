@@ -5,8 +5,7 @@ import { cnn } from '@murmuration/onnx';
 import { freshNonce } from '@murmuration/peer';
 import { imagePresets } from '@murmuration/recipe/presets';
 import type { Request } from '../../create/request.ts';
-import { badOption } from '../../errors.ts';
-import { folderOf, imagesIn, settleClasses } from '../recipes/image-classes.ts';
+import { classesOfImages, imagesIn } from '../recipes/image-classes.ts';
 import { supervisedRecipe } from '../recipes/supervised.ts';
 import type { PreparedTask, Task } from './task.ts';
 
@@ -16,14 +15,10 @@ function matches(request: Request): boolean {
 }
 
 async function prepare(request: Request): Promise<PreparedTask> {
-  const path = folderOf(request);
-  const found = path === undefined ? undefined : imagesIn(path, request);
-  if (path !== undefined && !found)
-    throw badOption(
-      `Cannot train a classifier on ${path}: it has no images. ` +
-        'Pass a folder of images, name the label column of a table with --label, or name an ONNX model for arrays.',
-    );
-  const classes = [...(await settleClasses(request.classes, found?.names, found, request))];
+  const classes = await classesOfImages(
+    request,
+    'Pass a folder of images, name the label column of a table with --label, or name an ONNX model for arrays.',
+  );
   const random = createRandom(weightsSeedOf(request, freshNonce()));
   const { model: graph, parameters } = prepareTraining(cnn(classes.length, random), {
     loss: { kind: 'cross-entropy' },

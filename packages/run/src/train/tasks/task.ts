@@ -7,7 +7,7 @@ import type { PlanFacts } from '../recipes/plan-facts.ts';
 
 /** One kind of job: how it is recognized, its model, and its recipe. */
 export interface Task {
-  matches(request: Request): boolean;
+  matches(request: Request): boolean | Promise<boolean>;
   /**
    * Gets only requests that match, and refuses data that the founder's peer would refuse. It may write to `workspace` alone:
    * the data directory, or a temporary one in a dry run.

@@ -1,6 +1,7 @@
 import type { Request } from '../../create/request.ts';
 import { encoder } from './encoder.ts';
 import { fineTune } from './fine-tune.ts';
+import { imageEncoder } from './image-encoder.ts';
 import { images } from './images.ts';
 import { onnx } from './onnx.ts';
 import { part } from './part.ts';
@@ -12,6 +13,7 @@ import { table } from './table.ts';
 export const tasks = {
   part,
   survival,
+  'image-encoder': imageEncoder,
   encoder,
   table,
   onnx,
@@ -22,5 +24,7 @@ export const tasks = {
 
 export type TaskName = keyof typeof tasks;
 
-export const taskNameOf = (request: Request): TaskName =>
-  Object.entries(tasks).find(([, task]) => task.matches(request))?.[0] as TaskName;
+export async function taskNameOf(request: Request): Promise<TaskName> {
+  for (const [name, task] of Object.entries(tasks)) if (await task.matches(request)) return name as TaskName;
+  return 'pretrain';
+}

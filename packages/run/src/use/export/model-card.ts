@@ -1,5 +1,5 @@
 /** The page that Hugging Face shows of a model: what it is, and how anybody can check where it comes from. */
-import { pixelRangeInWords } from '@murmuration/base/internal';
+import { imageResizeInWords, pixelRangeInWords } from '@murmuration/base/internal';
 import type { Origin } from '@murmuration/checkpoints';
 import type { NamedResult } from '@murmuration/protocol';
 import type { PastAmendment } from '../../audit/amendments-of.ts';
@@ -20,9 +20,11 @@ export interface CardInit {
   readonly origin: Origin | undefined;
   /** How the weights are stored. */
   readonly storage: string;
-  /** A text classifier instead of a language model. */
-  readonly isClassifier?: boolean;
+  /** Absent for a language model. */
+  readonly classifies?: 'text' | 'image' | undefined;
 }
+
+const classifiers = { text: 'A text classifier', image: 'An image classifier' } as const;
 
 const codeOf = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 
@@ -50,7 +52,7 @@ const libraries: Readonly<Record<FolderKind, string>> = {
 };
 
 /** Lines of YAML that the hub reads. */
-function headOf({ kind, origin = {}, isClassifier }: CardInit): readonly string[] {
+function headOf({ kind, origin = {}, classifies }: CardInit): readonly string[] {
   const { languages = [], license, licenseName, licenseLink, repository } = origin;
   const line = (key: string, value: string | undefined): string[] =>
     value === undefined ? [] : [`${key}: ${inYaml(value)}`];
@@ -63,7 +65,7 @@ function headOf({ kind, origin = {}, isClassifier }: CardInit): readonly string[
       ? [...line('base_model', repository), ...line('base_model_relation', relations[kind])]
       : []),
     `library_name: ${libraries[kind]}`,
-    `pipeline_tag: ${isClassifier ? 'text-classification' : 'text-generation'}`,
+    `pipeline_tag: ${classifies ? `${classifies}-classification` : 'text-generation'}`,
     'tags:',
     '- murmuration',
     ...(kind === 'onnx' ? ['- onnx'] : []),
@@ -71,13 +73,13 @@ function headOf({ kind, origin = {}, isClassifier }: CardInit): readonly string[
 }
 
 /** How a program opens the folder. */
-function usageOf({ kind, origin, isClassifier }: CardInit): string {
-  if (isClassifier)
+function usageOf({ kind, origin, classifies }: CardInit): string {
+  if (classifies)
     return `\`\`\`python
 from transformers import pipeline
 
-classify = pipeline('text-classification', 'this folder')
-print(classify('A text', truncation=True))
+classify = pipeline('${classifies}-classification', 'this folder')
+print(classify(${classifies === 'text' ? "'A text', truncation=True" : "'image.png'"}))
 \`\`\``;
   const base = isRepository(origin?.repository) ? origin.repository : 'the model that the run began with';
   if (kind === 'ollama') return '```sh\nollama create our-model  # in this folder\nollama run our-model\n```';
@@ -155,6 +157,10 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
     ['label', facts.label && inMarkdown(facts.label)],
     ['classes', facts.classes?.map((name, index) => `${index}: ${inMarkdown(name)}`).join(', ')],
     ['preprocessing', facts.pixelRange && pixelRangeInWords(facts.pixelRange)],
+    [
+      'resizing',
+      facts.resize && `To ${imageResizeInWords(facts.resize)}, then a center crop to the input's size.`,
+    ],
     ['certified rounds', `${round.toLocaleString('en')} of ${rounds.toLocaleString('en')}`],
     ...(facts.amendments ?? []).map(amendmentRow),
     ['training peers', ofLedger(peers)],
@@ -279,9 +285,9 @@ ${headOf(init).join('\n')}
 
 # ${inMarkdown(facts.name) || 'A model'}
 
-A ${init.isClassifier ? 'text classifier' : 'language model'} ${trained}.${originText(init)}
+${init.classifies ? classifiers[init.classifies] : 'A language model'} ${trained}.${originText(init)}
 
-${init.isClassifier ? '' : memorizationText(facts)}${usageOf(init)}
+${init.classifies ? '' : memorizationText(facts)}${usageOf(init)}
 
 ${metricsSection(facts.metrics)}${evaluationText(init)}${training}`;
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Cid, classNamesOf, type RunConfig, unitOf } from '@murmuration/base';
-import { type PixelRange, pixelRangeOf } from '@murmuration/base/internal';
+import { type ImageResize, imageResizeOf, type PixelRange, pixelRangeOf } from '@murmuration/base/internal';
 import type { MeasuredRound } from '@murmuration/peer';
 import type { Outcome, PastChoices } from '@murmuration/peer/internal';
 import {
@@ -42,6 +42,8 @@ export interface RunFacts {
   /** A classifier's class names, by index. */
   readonly classes?: readonly string[] | undefined;
   readonly pixelRange?: PixelRange | undefined;
+  /** Of a pretrained image model. */
+  readonly resize?: ImageResize | undefined;
   /** The columns that a model of a table reads, and the one that it predicts. */
   readonly columns?: readonly { readonly name: string; readonly type: string }[];
   readonly label?: string;
@@ -232,6 +234,7 @@ export async function runFactsOf(
     unit: unitOf(run satisfies RunConfig),
     classes: classNamesOf(run.data),
     pixelRange: pixelRangeOf(run.data),
+    resize: imageResizeOf(run.data),
     ...(run.data.kind === 'table' && {
       columns: run.data.columns.map(({ name, type }) => ({ name, type })),
       label: run.data.label.name,

@@ -124,19 +124,18 @@ async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
   );
   const { name, runId: run, round, stateRoot } = facts;
   await writeWholeFolder(path, { name, run, round, stateRoot }, async (folder) => {
-    const { origin } = checkpoint;
+    const { origin, preprocessor } = checkpoint;
+    const classifies = preprocessor ? 'image' : context === undefined ? undefined : 'text';
     const options = { storage: storage as FolderStorage, signal };
     if (kind === 'ollama') await saveOllama(folder, checkpoint, ggufOptionsOf(saving));
     else if (kind === 'peft')
       await saveAdapters(folder, checkpoint, { ...options, base: origin?.repository });
     else if (kind === 'onnx') await saveOnnx(folder, checkpoint, { signal });
-    else if (context !== undefined) await saveClassifier(folder, checkpoint, { ...options, context });
+    else if (classifies) await saveClassifier(folder, checkpoint, { ...options, context });
     else await saveFolder(folder, checkpoint, options);
-    await writeFile(
-      join(folder, 'README.md'),
-      modelCard({ kind, facts, origin, storage, isClassifier: context !== undefined }),
-      { flush: true },
-    );
+    await writeFile(join(folder, 'README.md'), modelCard({ kind, facts, origin, storage, classifies }), {
+      flush: true,
+    });
   });
 }
 

@@ -1,6 +1,6 @@
 /** This process reads the samples, and the engine that `evaluate` uses computes each batch. */
 import { dataSettingsOf, textColumnOf } from '@murmuration/base';
-import { pixelRangeOf } from '@murmuration/base/internal';
+import { imageResizeOf, pixelRangeOf } from '@murmuration/base/internal';
 import { openRunTokenizer, valueRulesOf } from '@murmuration/datasets';
 import { streamArrays, streamTable, type UnlabeledBatch } from '@murmuration/datasets/internal';
 import { predictionHeadOf } from '@murmuration/evaluator/internal';
@@ -83,7 +83,8 @@ async function stream(
     throw badOption('--id names a column of a table, but this model reads images or arrays. Omit it.');
   const needed = pruneModel(runModel.model, [output]).graph.inputs.map(({ name }) => name);
   const inputs = runModel.inputs.filter(({ name }) => needed.includes(name));
-  await streamArrays(data, { inputs, rules: valueRulesOf(runModel), range: pixelRangeOf(run.data) }, take);
+  const [range, resize] = [pixelRangeOf(run.data), imageResizeOf(run.data)];
+  await streamArrays(data, { inputs, rules: valueRulesOf(runModel), range, resize }, take);
   return [];
 }
 

@@ -55,6 +55,7 @@ const survival: ColumnsOf = (data) => {
 const byTask: Readonly<Record<TaskKind, ColumnsOf | undefined>> = {
   'language-model': undefined,
   'text-classifier': classes,
+  'image-classifier': classes,
   'table-classifier': classes,
   'table-regression': numbers,
   survival,

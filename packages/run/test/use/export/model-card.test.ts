@@ -127,5 +127,5 @@ test('modelCard denies quoting only if the run required differential privacy', (
   assert.match(cardOf({ memorized: false }), /may quote.*chose not to/);
   assert.match(cardOf({}), /may quote its training text\.\*\* The run does not record/);
   assert.match(cardOf({ privacy: { epsilon: 8, delta: 1e-6 } }), /was not trained to quote/);
-  assert.doesNotMatch(cardOf({ round: 0 }) + modelCard({ ...init, isClassifier: true }), /quote/);
+  assert.doesNotMatch(cardOf({ round: 0 }) + modelCard({ ...init, classifies: 'text' }), /quote/);
 });
