@@ -16,7 +16,7 @@ export function dot(left: ArrayLike<number>, right: ArrayLike<number>, length: n
   return sum;
 }
 
-export function addScaled(target: Float64Array, x: ArrayLike<number>, factor: number): void {
+export function addScaled(target: Float64Array | Float32Array, x: ArrayLike<number>, factor: number): void {
   if (factor === 0) return;
   for (let at = 0; at < target.length; at++) (target[at] as number) += factor * (x[at] as number);
 }

@@ -36,6 +36,7 @@ export {
   pixelRangeSchema,
 } from './pixel-range.ts';
 export { problemOfOrder, problemOfPlan } from './plan-checks.ts';
+export { type ProbeSettings, probeLimits } from './probe-settings.ts';
 export { genesisHeightOf, originOf, skippedRoundsOf } from './run-lineage.ts';
 export { peerSeedsOf, splitSeedOf, weightsSeedOf } from './run-seeds.ts';
 export { cid as cidSchema, peerId as peerIdSchema } from './schemas.ts';

@@ -26,6 +26,7 @@ export function problemBetween(run: RunConfig): string | undefined {
   return (
     problemOfFormat(run) ??
     problemOfStatistics(run) ??
+    problemOfProbe(run) ??
     problemOfSpares(run) ??
     problemOfMembership(run) ??
     problemOfWeights(run) ??
@@ -54,6 +55,22 @@ function problemOfStatistics({ delta, initial }: RunConfig): string | undefined 
     .sort((a, b) => a.start - b.start);
   return ranges.some(({ end }, index) => end > (ranges[index + 1]?.start ?? initial.parameters))
     ? `delta.statistics: expected disjoint ranges within ${initial.parameters} parameters`
+    : undefined;
+}
+
+/** Counts cannot be verified, and a probe ends the run by itself. */
+function problemOfProbe({ probe, trusted, sites, delta, initial }: RunConfig): string | undefined {
+  if (!probe) return undefined;
+  if (!trusted?.earlyStopping || sites || delta.statistics || delta.localFrom)
+    return 'probe: expected a trusted run with early stopping, and without sites, running statistics or a local part';
+  const ranges = [
+    { start: probe.weight, length: probe.classes * probe.width },
+    { start: probe.bias, length: probe.classes },
+    ...probe.adapters,
+  ].sort((a, b) => a.start - b.start);
+  return probe.state >= initial.parameters ||
+    ranges.some(({ start, length }, at) => start + length > (ranges[at + 1]?.start ?? probe.state))
+    ? `probe: expected disjoint ranges before its state, within ${initial.parameters} parameters`
     : undefined;
 }
 

@@ -23,6 +23,7 @@ type FormatSettings = {
     | 'partOf'
     | 'sites'
     | 'recipe'
+    | 'probe'
     | 'study'
     | 'follows'
     | 'pools'
@@ -60,7 +61,7 @@ const isLaterTable = (data: FormatSettings['data']): boolean =>
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
   if ('pixelRange' in Object(settings.data) || 'ordered' in Object(settings.study)) return scalesVersion;
   if ('resize' in Object(settings.data)) return scalesVersion;
-  if (settings.recipe || settings.seed !== undefined) return scalesVersion;
+  if (settings.recipe || settings.probe || settings.seed !== undefined) return scalesVersion;
   if ((settings.delta?.k ?? 0) > earlierKMax) return scalesVersion;
   if (settings.study) return studyVersion;
   if (settings.fineTuning || settings.aggregation?.weights === 'samples') return fineTuningVersion;

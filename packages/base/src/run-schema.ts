@@ -5,6 +5,7 @@
  */
 import * as z from 'zod';
 import { blobSizeMax } from './blob.ts';
+import { probeSchema } from './probe-settings.ts';
 import { samplesSchema } from './sample-kinds.ts';
 import { cid, count, largeCount, peerId } from './schemas.ts';
 import { studySchema } from './study-settings.ts';
@@ -322,6 +323,8 @@ export const runConfigSchema = z.strictObject({
       alwaysOn: z.literal(true).exactOptional(),
     })
     .exactOptional(),
+  /** Blocks compute the output layer from the sites' class sums (R160). Absent: it is trained by gradients alone. */
+  probe: probeSchema.exactOptional(),
   /** The run trains a part of a larger model: the id of the trunk's settings. No rule reads it. */
   partOf: cid.exactOptional(),
   /**

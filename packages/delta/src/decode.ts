@@ -12,6 +12,7 @@ import {
   readHeader,
 } from './header.ts';
 import { readMoments } from './moments.ts';
+import { type ProbeMessage, readMessage } from './probe/message.ts';
 import { createRoomy, type SparseScratch } from './roomy-sparse.ts';
 import { lengthOfShard, shardCount } from './shards.ts';
 import { addSquares, type SparseDelta } from './sparse-delta.ts';
@@ -25,6 +26,8 @@ interface DeltaFields {
   readonly moments: Float32Array;
   /** The author's running statistics; empty when it sent none. */
   readonly statistics: Float32Array;
+  /** Only in a run with a probe. */
+  readonly probe?: ProbeMessage;
 }
 
 /** A delta with all its values decoded. */
@@ -42,19 +45,23 @@ export interface IndexedDelta extends DeltaFields {
   readonly offsets: Float64Array;
   /** The number of values sent. */
   readonly count: number;
-  /** `deltaNorm` of the decoded delta, bit for bit. */
+  /** `deltaNorm` of the decoded delta, bit for bit; 1 if it only carries a probe's message. */
   readonly norm: number;
 }
+
+/** A contribution's norm must be positive, so a delta without values has 1. */
+export const announcedNorm = (norm: number): number => norm || 1;
 
 /**
  * Validates bytes that may come from anyone, in the memory of one shard. Throws `DeltaError`, with any code but
  * `bad-input`.
  */
 export function indexDelta(bytes: Uint8Array, limits: DeltaLimits): IndexedDelta {
-  const { header, settings, statistics: layers } = readHeader(bytes, limits);
+  const { header, settings, statistics: layers, probe } = readHeader(bytes, limits);
   const length = limits.parameters;
   const statistics = readStatistics(bytes.subarray(headerLengthOf(length)), layers);
-  const body = bytes.subarray(0, bytes.length - statistics.byteLength);
+  const { message, size = 0 } = probe ? readMessage(bytes.subarray(headerLengthOf(length)), probe) : {};
+  const body = bytes.subarray(0, bytes.length - statistics.byteLength - size);
   let reader = new BitReader(body, 8 * headerLengthOf(length));
   const offsets = new Float64Array(shardCount(length));
   let count = 0;
@@ -72,7 +79,8 @@ export function indexDelta(bytes: Uint8Array, limits: DeltaLimits): IndexedDelta
       `delta: expected ${limits.moments ? `0 or ${limits.moments}` : 'no'} bytes after the last chunk, got ${rest.length}`,
       { code: 'trailing', expected: limits.moments ?? 0, length: rest.length },
     );
-  if (count === 0) throw new DeltaError('delta: expected at least one value, got none', { code: 'zero' });
+  if (count === 0 && !message)
+    throw new DeltaError('delta: expected at least one value, got none', { code: 'zero' });
   return {
     header,
     settings,
@@ -80,9 +88,10 @@ export function indexDelta(bytes: Uint8Array, limits: DeltaLimits): IndexedDelta
     bytes,
     offsets,
     count,
-    norm: Math.sqrt(squares),
+    norm: announcedNorm(Math.sqrt(squares)),
     moments: readMoments(rest),
     statistics,
+    ...(message && { probe: message }),
   };
 }
 
@@ -111,7 +120,7 @@ export function decodeShard(delta: ShardSource, shard: number, scratch?: SparseS
 export function decodeDelta(bytes: Uint8Array, limits: DeltaLimits): DecodedDelta {
   assert(limits.parameters <= 2 ** 32, 'at most 2³² parameters in one sparse vector');
   const indexed = indexDelta(bytes, limits);
-  const { header, settings, length, count, moments, statistics } = indexed;
+  const { header, settings, length, count, moments, statistics, probe } = indexed;
   const delta = createRoomy(length, count);
   let at = 0;
   for (let shard = 0; shard < shardCount(length); shard++) {
@@ -120,5 +129,5 @@ export function decodeDelta(bytes: Uint8Array, limits: DeltaLimits): DecodedDelt
     for (let i = 0; i < indices.length; i++)
       delta.indices[at++] = shard * shardLength + (indices[i] as number);
   }
-  return { header, settings, delta, moments, statistics };
+  return { header, settings, delta, moments, statistics, ...(probe && { probe }) };
 }

@@ -9,6 +9,7 @@ import {
   type DeltaSettings,
   deltaBytesMax,
   headerLengthOf,
+  probeVersion,
   writeHeader,
 } from './header.ts';
 import { writeMoments } from './moments.ts';
@@ -61,8 +62,8 @@ export function encodeShard(
 
 /**
  * The bytes of a delta of `length` values, from all its shards in order. The author's second moments (≥ 0, in any form
- * that readers know) may follow, at a byte each, and its running statistics. Throws `DeltaError` `zero` when no shard
- * sends a value, `bad-settings`, `wrong-header`, and `bad-input` for a wrong number of shards.
+ * that readers know) may follow, at a byte each, and its running statistics or a probe's message. Throws `DeltaError` `zero` when no shard
+ * sends a value and there is no message, `bad-settings`, `wrong-header`, and `bad-input` for a wrong number of shards.
  */
 export function joinShards(
   shards: readonly EncodedShard[],
@@ -71,6 +72,7 @@ export function joinShards(
   settings: DeltaSettings,
   moments: Float32Array = new Float32Array(),
   statistics: Float32Array = new Float32Array(),
+  message: Uint8Array = new Uint8Array(),
 ): Uint8Array {
   checkSettings(settings);
   if (shards.length !== shardCount(length))
@@ -80,15 +82,17 @@ export function joinShards(
       got: shards.length,
     });
   const end = headerLengthOf(length) + Math.ceil(shards.reduce((sum, { bits }) => sum + bits, 0) / 8);
-  const bytes = new Uint8Array(end + moments.length + statistics.byteLength);
+  const bytes = new Uint8Array(end + moments.length + statistics.byteLength + message.length);
   writeHeader(bytes, header, settings, length, statistics.length > 0);
-  if (shards.every(({ count }) => count === 0))
+  if (message.length > 0) bytes[2] = probeVersion;
+  else if (shards.every(({ count }) => count === 0))
     throw new DeltaError(`delta: all ${length} values are zero`, { code: 'zero', parameters: length });
   const writer = new BitWriter(bytes, headerLengthOf(length));
   for (const shard of shards) writer.append(shard.bytes, shard.bits);
   writer.finish();
   bytes.set(writeMoments(moments), end);
   bytes.set(writeStatistics(statistics), end + moments.length);
+  bytes.set(message, bytes.length - message.length);
   return bytes;
 }
 

@@ -8,15 +8,18 @@ import {
   digestOfCid,
   nameVector,
   type PeerId,
+  peerIdOf,
   publicKeyOf,
   type RunConfig,
   runDigest,
   type StatisticsLayer,
 } from '@murmuration/base';
+import type { ProbeSettings } from '@murmuration/base/internal';
 import { aggregate, applyUpdate, revertUpdate, type UpdateUndo } from './aggregate.ts';
 import { averageStatistics } from './average-statistics.ts';
 import { type DecodedDelta, decodeDelta } from './decode.ts';
 import { type DeltaLimits, deltaLimits } from './header.ts';
+import { type AuthoredMessage, probeAfter } from './probe/rule.ts';
 import type { AggregationChoice, WeightedDelta } from './rules/aggregator.ts';
 import type { SparseDelta } from './sparse-delta.ts';
 import { statisticsIndices } from './statistics.ts';
@@ -83,19 +86,39 @@ export const statisticsIn = (
     ? { layers, sent: decoded.map(({ statistics }) => statistics) }
     : undefined;
 
-/** Averages the statistics into θ, and returns `undo` with their old values. */
-function applyStatistics(
+/** A run's probe, and the messages for it in the inputs of a block. */
+interface BlockProbe {
+  readonly settings: ProbeSettings;
+  readonly messages: readonly AuthoredMessage[];
+}
+
+/** `execute`'s `probe` for the decoded inputs of a block; absent if none has a message. */
+export function probeIn(
+  decoded: readonly Pick<DecodedDelta, 'header' | 'probe'>[],
+  { probe: settings }: Pick<RunConfig, 'probe'>,
+): BlockProbe | undefined {
+  const messages = decoded.flatMap(({ header, probe: message }) =>
+    message ? [{ author: peerIdOf(header.author), message }] : [],
+  );
+  return settings && messages.length > 0 ? { settings, messages } : undefined;
+}
+
+function averagedStatistics(
   theta: Float32Array,
   { inputs, outerStep }: ExecutedBlock,
   { layers, sent }: BlockStatistics,
   aggregation: AggregationChoice | undefined,
-  undo: UpdateUndo,
 ): UpdateUndo {
   const indices = statisticsIndices(layers);
   const current = Float32Array.from(indices, (index) => theta[index] as number);
   const weighted = inputs.map(({ weight }, index) => ({ weight, statistics: sent[index] as Float32Array }));
-  const next = averageStatistics(current, weighted, layers, { ...aggregation, outerStep });
-  for (const [at, index] of indices.entries()) theta[index] = next[at] as number;
+  return { indices, values: averageStatistics(current, weighted, layers, { ...aggregation, outerStep }) };
+}
+
+/** Writes values into θ, and returns `undo` with their old ones. */
+function overwrite(theta: Float32Array, { indices, values }: UpdateUndo, undo: UpdateUndo): UpdateUndo {
+  const current = Float32Array.from(indices, (index) => theta[index] as number);
+  revertUpdate(theta, { indices, values });
   const length = indices.length + undo.indices.length;
   const both = { indices: new Uint32Array(length), values: new Float32Array(length) };
   both.indices.set(indices);
@@ -116,6 +139,7 @@ export function execute(
   by: {
     readonly aggregation?: AggregationChoice | undefined;
     readonly statistics?: BlockStatistics | undefined;
+    readonly probe?: BlockProbe | undefined;
     readonly hash?: (bytes: Uint8Array) => Uint8Array;
     /** In place of `aggregate`. */
     readonly aggregate?: typeof aggregate | undefined;
@@ -133,10 +157,11 @@ export function execute(
     kappa,
     length: theta.length,
   });
+  const { probe, statistics } = by;
+  const probed = probe && probeAfter(probe.settings, theta.subarray(probe.settings.state), probe.messages);
   const stepped = applyUpdate(theta, update, outerStep);
-  const undo = by.statistics
-    ? applyStatistics(theta, block, by.statistics, by.aggregation, stepped)
-    : stepped;
+  const replaced = statistics ? averagedStatistics(theta, block, statistics, by.aggregation) : probed;
+  const undo = replaced ? overwrite(theta, replaced, stepped) : stepped;
   try {
     return { tensors: nameVector(theta, by.hash).cid, undo };
   } catch (error) {

@@ -4,6 +4,8 @@ import { chunkCountMax, chunkLength, type ValueBits, valueBits } from './default
 import { DeltaError } from './errors.ts';
 import { indexBitsMax } from './indices.ts';
 import { scaleCount } from './levels.ts';
+import type { ProbeShape } from './probe/class-sums.ts';
+import { messageBytesMax } from './probe/message.ts';
 import { statisticsCount } from './statistics.ts';
 
 /** What a delta is bound to. Each field has 32 bytes. */
@@ -40,6 +42,8 @@ export interface DeltaLimits {
   readonly moments?: number;
   /** Running statistics that may end the delta. None by default. */
   readonly statistics?: readonly StatisticsLayer[];
+  /** Of the run's probe, whose message may end the delta. None by default. */
+  readonly probe?: ProbeShape;
   /** Header fields that must be equal. */
   readonly expected?: Partial<DeltaHeader>;
 }
@@ -48,7 +52,9 @@ const isLong = (parameters: number): boolean => parameters >= 2 ** 32;
 /** 1, or 2 with running statistics at the end; 3 and 4 are the same with a 64-bit number of parameters. */
 const versionOf = (parameters: number, hasStatistics: boolean): number =>
   (isLong(parameters) ? 3 : 1) + (hasStatistics ? 1 : 0);
-const versions = [1, 2, 3, 4];
+/** 1 with a probe's message at the end. */
+export const probeVersion = 5;
+const versions = [1, 2, 3, 4, probeVersion];
 const magic = [0x6d, 0x64];
 const digestsAt = 10;
 const digestFields = ['runDigest', 'base', 'author'] as const;
@@ -89,13 +95,15 @@ export function checkSettings(
 export const deltaLimits = ({
   delta: { k, kMin, bits, moments, statistics },
   initial,
-}: Pick<RunConfig, 'delta' | 'initial'>): DeltaLimits => ({
+  probe,
+}: Pick<RunConfig, 'delta' | 'initial' | 'probe'>): DeltaLimits => ({
   parameters: initial.parameters,
   kMin,
   kMax: k,
   bits,
   moments: moments?.values ?? 0,
   ...(statistics && { statistics }),
+  ...(probe && { probe }),
 });
 
 /** Most bytes that `encodeDelta` makes of `parameters` values, moments and statistics: what a reader may have to hold. */
@@ -150,7 +158,12 @@ export function deltaAuthor(bytes: Uint8Array): Uint8Array | undefined {
 export function readHeader(
   bytes: Uint8Array,
   limits: DeltaLimits,
-): { header: DeltaHeader; settings: DeltaSettings; statistics: readonly StatisticsLayer[] } {
+): {
+  header: DeltaHeader;
+  settings: DeltaSettings;
+  statistics: readonly StatisticsLayer[];
+  probe: ProbeShape | undefined;
+} {
   const headerLength = headerLengthOf(limits.parameters);
   if (bytes.length < headerLength)
     throw new DeltaError(`delta: expected at least ${headerLength} bytes of header, got ${bytes.length}`, {
@@ -161,7 +174,8 @@ export function readHeader(
     throw new DeltaError('delta: the magic bytes "md" are missing', { code: 'bad-magic' });
   const formatVersion = versionOf(limits.parameters, false);
   const statistics = (bytes[2] === versionOf(limits.parameters, true) && limits.statistics) || [];
-  if (bytes[2] !== formatVersion && statistics.length === 0)
+  const probe = bytes[2] === probeVersion && !isLong(limits.parameters) ? limits.probe : undefined;
+  if (bytes[2] !== formatVersion && statistics.length === 0 && !probe)
     throw new DeltaError(`delta: expected format version ${formatVersion}, got ${bytes[2]}`, {
       code: 'unknown-version',
       version: bytes[2],
@@ -177,7 +191,9 @@ export function readHeader(
     });
   const settings = { k: view.getUint16(8, true), bits: bytes[3] as ValueBits };
   checkSettings(settings, limits);
-  const bytesMax = deltaBytesMax(parameters, settings, limits.moments, statisticsCount(statistics));
+  const bytesMax =
+    deltaBytesMax(parameters, settings, limits.moments, statisticsCount(statistics)) +
+    (probe ? messageBytesMax(probe) : 0);
   if (bytes.length > bytesMax)
     throw new DeltaError(`delta: expected at most ${bytesMax} bytes, got ${bytes.length}`, {
       code: 'trailing',
@@ -194,5 +210,5 @@ export function readHeader(
       });
     return digest;
   }) as [Uint8Array, Uint8Array, Uint8Array];
-  return { header: { runDigest, base, author }, settings, statistics };
+  return { header: { runDigest, base, author }, settings, statistics, probe };
 }

@@ -17,6 +17,7 @@ import {
   type EncodedShard,
   joinShards,
 } from '@murmuration/delta';
+import { type ProbeMessage, writeMessage } from '@murmuration/delta/internal';
 import { sentMax } from './defaults.ts';
 import type { DeltaReader } from './delta-reader.ts';
 import type { EncodedDelta } from './parameters.ts';
@@ -105,9 +106,10 @@ export function encodeTrained(
     readonly moments: { say(height: number): Float32Array | undefined } | undefined;
     /** Keeps that so many steps are given away, before they are; gives ε of all so far. Throws `budget-spent`. */
     readonly pay?: ((steps: number) => number) | undefined;
+    readonly probe?: ProbeMessage | undefined;
   },
 ): EncodedDelta {
-  const { run, runDigest, self, kept, k, moments, pay, pool = [] } = from;
+  const { run, runDigest, self, kept, k, moments, pay, pool = [], probe } = from;
   const { bits, k: kMax, kMin, fragments } = deltaSettings(run);
   assert(k >= kMin && k <= kMax, `k from ${kMin} to ${kMax}, got ${k}`);
   const problem = hindrance(head, counters);
@@ -122,14 +124,33 @@ export function encodeTrained(
     const fragment = encodeFragment(head, kept, { k, bits }, { index: counters.fragment, count });
     // With differential privacy only the noised gradients may leave.
     const statistics = pay ? undefined : statisticsToSend(head, run);
-    const bytes = joinShards(fragment.shards, head.residual.length, header, { k, bits }, said, statistics);
+    const message = probe && writeMessage(probe);
+    const bytes = joinShards(
+      fragment.shards,
+      head.residual.length,
+      header,
+      { k, bits },
+      said,
+      statistics,
+      message,
+    );
     const { cid: blob } = nameBlob(bytes, reader.hash);
     const decoded = reader.read(blob, bytes, self, base);
     const { norm } = decoded;
     const steps = counters.stepsSinceEncode;
     const tokens = Math.max(1, steps * tokensPerStep(run) + (counters.moreTokens ?? 0));
     const told = spent === undefined ? { loss: counters.lossSum / steps } : { loss: 0, spent };
-    const delta = { blob, bytes, base, baseHeight, norm, tokens, steps, ...told };
+    const delta = {
+      blob,
+      bytes,
+      base,
+      baseHeight,
+      norm,
+      tokens,
+      steps,
+      ...told,
+      ...(probe && { probe: probe.kind }),
+    };
     noteSent(head, { delta, decoded: encodedOf(decoded) });
     if (spent === undefined) counters.stepsWithoutNoise += steps;
     counters.stepsSinceEncode = 0;

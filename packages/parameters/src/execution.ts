@@ -1,6 +1,7 @@
 import { type Cid, EngineError, FactError } from '@murmuration/base';
 import type { Blobs, DeltaReader, ReadInput, SaidMoments } from './delta-reader.ts';
 import { type Head, noStep, type OuterStep, type OwnInclusion } from './parameters.ts';
+import { probeValuesAfter } from './probe-values.ts';
 import type { ExecutionInput } from './replicated-parameters.ts';
 import { statisticsAfter } from './running-statistics.ts';
 import { encodedOf, type Mean } from './shards/sparse.ts';
@@ -40,7 +41,7 @@ export function planBlock(
     const { all, heard } = reader.readBlock(execution, blobs);
     const { kappa, outerStep } = execution;
     const inputs = heard.map(({ delta, clip, weight }) => ({ delta: encodedOf(delta), clip, weight }));
-    const values = statisticsAfter(head, reader.run, execution, all);
+    const values = (reader.run.probe ? probeValuesAfter : statisticsAfter)(head, reader.run, execution, all);
     return {
       step: all.length > 0 ? { update: { inputs, kappa }, outerStep, values } : noStep,
       inputs: all,

@@ -15,9 +15,10 @@
 import { type Cid, EngineError, type NamedBlob } from '@murmuration/base';
 import { undoMax } from '@murmuration/base/internal';
 import type { EncodedShard } from '@murmuration/delta';
+import type { ProbeMessage } from '@murmuration/delta/internal';
 import type { LocalBorrower } from './lent-local.ts';
 import type { StepPiece } from './shards/outer-step.ts';
-import { runPass, type Shard, type ShardRunner, type Vector } from './shards/sharded.ts';
+import { runPass, type Shard, type ShardRunner, shardAt, type Vector } from './shards/sharded.ts';
 import { type Addend, type Mean, nothing, pieceOf, type Sparse, type SparseShards } from './shards/sparse.ts';
 import type { Encoding, TaskInput } from './shards/tasks.ts';
 import type { TrainedPiece } from './shards/trained.ts';
@@ -44,6 +45,8 @@ export interface EncodedDelta {
   readonly loss: number;
   /** With `privacy`: ε of all that was given away of the data, this delta included. */
   readonly spent?: number | undefined;
+  /** The kind of its message, in a run with a probe. */
+  readonly probe?: ProbeMessage['kind'];
 }
 
 /** Our delta on its way into a block. */
@@ -59,7 +62,7 @@ export interface OwnInclusion {
   readonly decoded: Sparse;
 }
 
-/** What a block does to θ: a step against the update, and new `values` at coordinates that the update leaves out. */
+/** What a block does to θ: a step against the update, and new `values` that replace the result. */
 export interface OuterStep {
   readonly update: Mean | undefined;
   readonly outerStep: number;
@@ -321,6 +324,22 @@ export function stepsSince({ applied, position }: Head, block: Cid): OuterStep[]
     .slice(index)
     .map(({ step }) => step)
     .reverse();
+}
+
+/**
+ * Visits old values of θ back to those after `block`, newest first. They are complete for coordinates that no update has.
+ * Throws as `stepsSince`.
+ */
+export function forEachOverwritten(
+  head: Head,
+  block: Cid,
+  visit: (index: number, value: number) => unknown,
+): void {
+  for (const { values } of stepsSince(head, block))
+    for (const [shard, old] of values.entries()) {
+      const { start } = shardAt(shard, head.parameters.length);
+      for (const [at, index] of old.indices.entries()) visit(start + index, old.values[at] as number);
+    }
 }
 
 /** The name of θ after `parent`, and after one more step. θ stays as it is. Throws as `stepsSince`. */

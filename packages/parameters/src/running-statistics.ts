@@ -5,9 +5,8 @@
 import type { RunConfig } from '@murmuration/base';
 import { areValidStatistics, averageStatistics, statisticsIndices } from '@murmuration/delta';
 import type { ReadInput } from './delta-reader.ts';
-import { type Head, stepsSince, type TrainingHead } from './parameters.ts';
+import { forEachOverwritten, type Head, type TrainingHead } from './parameters.ts';
 import type { ExecutionInput } from './replicated-parameters.ts';
-import { shardAt } from './shards/sharded.ts';
 import type { SparseShards } from './shards/sparse.ts';
 import { assignValues, placeValues, valuesAt } from './shards/whole-vectors.ts';
 
@@ -55,13 +54,7 @@ export function statisticsAfter(
   const indices = statisticsIndices(layers);
   const now = valuesAt(head.runner, head.parameters, indices);
   const known = new Map(Array.from(indices, (index, at) => [index, now[at] as number]));
-  // No update has a value at these coordinates, so undo records hold all their old values.
-  for (const { values } of stepsSince(head, parent))
-    for (const [shard, old] of values.entries()) {
-      const { start } = shardAt(shard, head.parameters.length);
-      for (const [at, index] of old.indices.entries())
-        if (known.has(start + index)) known.set(start + index, old.values[at] as number);
-    }
+  forEachOverwritten(head, parent, (index, value) => known.has(index) && known.set(index, value));
   const weighted = inputs.map(({ weight, delta }) => ({ weight, statistics: delta.statistics }));
   const current = Float32Array.from(known.values());
   return placeValues(indices, averageStatistics(current, weighted, layers, { ...aggregation, outerStep }));

@@ -18,6 +18,7 @@ import {
 } from '@murmuration/base';
 import { usualStudyOf, weightsSeedOf, withColumnsReading } from '@murmuration/base/internal';
 import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
+import { messageBytesMax } from '@murmuration/delta/internal';
 import { type GptConfig, gpt, type Model, parametersOf, writeModel } from '@murmuration/onnx';
 import { type Overrides, withOverrides } from '@murmuration/recipe';
 import {
@@ -301,6 +302,7 @@ function runAround(
     aggregation,
     ...(options.scores && { scores: options.scores }),
     ...(options.trusted && { trusted: options.trusted }),
+    ...(model.probe && { probe: model.probe }),
     ...(pools && { pools }),
     ...(options.sites && { sites: options.sites.toSorted() }),
     ...(study && { study }),
@@ -330,7 +332,9 @@ function runAround(
       ...delta,
       kMin: options.kMin ?? Math.min(runDefaults.kMin, delta.k),
       ...(values > 0 && { moments: { values, every } }),
-      blobBytesMax: deltaBytesMax(parameters, delta, values, statisticsCount(statistics)),
+      blobBytesMax:
+        deltaBytesMax(parameters, delta, values, statisticsCount(statistics)) +
+        (model.probe ? messageBytesMax(model.probe) : 0),
     },
   });
   const runId = runIdOf(run);

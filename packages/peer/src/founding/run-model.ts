@@ -12,6 +12,8 @@ export interface RunModel {
   readonly isRandom?: boolean;
   /** The parameters from this index on are each peer's own part. */
   readonly localFrom?: number;
+  /** Blocks compute the output layer from the sites' class sums. */
+  readonly probe?: RunConfigInput['probe'];
   /** The weights that never train: how many values, and their blob. */
   readonly frozen?: { readonly values: number; readonly blob: Uint8Array };
   /** In the place of `parameters` and `frozen`: the same values, read from a file while the run is founded. */

@@ -1,5 +1,6 @@
 import { EngineError } from '@murmuration/base';
 import { deltaRules, execute, readDelta, statisticsIn } from '@murmuration/delta';
+import { probeIn } from '@murmuration/delta/internal';
 import { readNamed } from '@murmuration/files';
 import type { AggregationInput, Block } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
@@ -32,6 +33,12 @@ export function applyStored(
   if (decoded.length < execution.inputs.length) return false;
   const deltas = decoded.map(({ delta }) => delta);
   const statistics = statisticsIn(decoded, rules);
-  if (deltas.length > 0) execute(parameters, execution, deltas, { ...rules, statistics, hash: noHash });
+  if (deltas.length > 0)
+    execute(parameters, execution, deltas, {
+      ...rules,
+      statistics,
+      probe: probeIn(decoded, run),
+      hash: noHash,
+    });
   return true;
 }

@@ -12,6 +12,7 @@ import {
   readDelta,
   statisticsIn,
 } from '@murmuration/delta';
+import { announcedNorm, probeIn } from '@murmuration/delta/internal';
 import { initializeParameters, parametersOf, readModel } from '@murmuration/onnx';
 import type { AggregationInput, Block } from '@murmuration/protocol';
 import { hashBytes } from '@murmuration/store';
@@ -115,6 +116,7 @@ class ThetaReplay implements Replay {
     const { tensors: name } = execute(theta, execution, deltas, {
       aggregation: this.#rules.aggregation,
       statistics: statisticsIn(decoded, this.#rules),
+      probe: probeIn(decoded, this.#source.run),
       hash: hashBytes,
     });
     return name === tensors
@@ -125,7 +127,7 @@ class ThetaReplay implements Replay {
   #decode({ author, base, norm }: AggregationInput, bytes: Uint8Array): DecodedDelta | string {
     try {
       const decoded = readDelta(bytes, this.#rules, { author, base });
-      const found = deltaNorm(decoded.delta);
+      const found = announcedNorm(deltaNorm(decoded.delta));
       return found === norm
         ? decoded
         : `the delta of ${author} has the norm ${found}, but ${norm} was announced`;

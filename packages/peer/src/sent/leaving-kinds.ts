@@ -72,12 +72,21 @@ export const leavingKinds = {
     what: "this peer's compressed model update",
     hasLines: true,
     fields: {
-      unrelated: 'header.runDigest header.base header.author settings.k settings.bits delta.length',
-      noised: 'delta.indices delta.values moments',
+      unrelated:
+        'header.runDigest header.base header.author settings.k settings.bits delta.length probe.tunes',
+      noised: `delta.indices delta.values moments ${within('probe', 'added removed curve')}`,
+      public: 'probe.kind probe.version',
+      unprotected: 'probe.check probe.gain',
       constant: 'statistics',
     },
     notes: {
       'delta.values': 'with --sites, computed only from the sums over all sites',
+      'probe.added':
+        'counts, sums and second moments of the features by class; they have some noise even without --privacy',
+      'probe.removed': 'an earlier probe.added, which is replaced or withdrawn',
+      'probe.curve': 'validation scores at several temperatures',
+      'probe.gain': 'how much fine-tuning has improved the validation score; never sent with --privacy',
+      'probe.check': 'the number of that validation',
       'settings.k': "depends on the bandwidth and the machine's speed",
       statistics: 'running means and variances of batch normalization; never sent with --privacy',
     },
@@ -196,6 +205,10 @@ export const leavingKinds = {
         within('study.plan.models', 'name covariates.column covariates.reference missing adjustForSite'),
         within('study.plan.models.subgroup', 'column levels min max'),
         within('pools', 'roundMs anonymousShare'),
+        within(
+          'probe',
+          'classes width multiple radius offset weight bias adapters.start adapters.length state',
+        ),
         within('follows', 'run origin height block tensors state back skipped excluded secret'),
         within('initial', 'tensors parameters seed random'),
         within('inner', 'learningRate weightDecay decaySamples clipNorm warmupRounds accumulate'),

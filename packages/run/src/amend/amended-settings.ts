@@ -2,6 +2,7 @@
 
 import { formatFor, parseRunConfig, type RunConfig } from '@murmuration/base';
 import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
+import { messageBytesMax } from '@murmuration/delta/internal';
 import { afterHold } from '@murmuration/peer/internal';
 import { foundersNeeded } from '@murmuration/protocol';
 import { type Setting, type SettingName, settingTable } from '../create/setting-table.ts';
@@ -28,12 +29,14 @@ function checkWish({ pools }: RunConfig, wish: AmendedSettings): void {
     throw badOption(`--bits must be 1, 2, 4 or 8, got ${wish.bits}.`);
 }
 
-function deltaOf(before: RunConfig, { delta, initial }: RunConfig): RunConfig['delta'] {
+function deltaOf(before: RunConfig, { delta, initial, probe }: RunConfig): RunConfig['delta'] {
   const { k, kMin, moments, statistics } = delta;
   return {
     ...delta,
     kMin: kMin === before.delta.k ? k : Math.min(kMin, k),
-    blobBytesMax: deltaBytesMax(initial.parameters, delta, moments?.values ?? 0, statisticsCount(statistics)),
+    blobBytesMax:
+      deltaBytesMax(initial.parameters, delta, moments?.values ?? 0, statisticsCount(statistics)) +
+      (probe ? messageBytesMax(probe) : 0),
   };
 }
 
