@@ -59,4 +59,6 @@ export interface Budget {
    * made may leave.
    */
   charge(steps: number): void;
+  /** As `charge`, but once for each name, by whichever peer. Returns false if it was charged before. */
+  chargeOnce?(name: string, steps: number): boolean;
 }

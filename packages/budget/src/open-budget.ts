@@ -143,11 +143,15 @@ class DataBudget implements Budget {
   }
 
   charge(steps: number): void {
+    this.chargeOnce(`${this.#life}-${this.#charges++}`, steps);
+  }
+
+  chargeOnce(name: string, steps: number): boolean {
     const { ledger, own, guarantee } = this.#init;
     try {
       this.#readOn();
+      if (this.#logs.values().some((log) => log.has({ name }))) return false;
       if (steps > this.#stepsLeft) throw this.#end();
-      const name = `${this.#life}-${this.#charges++}`;
       const spending = { name, unit: guarantee.unit, rate: this.rate, noise: this.noise, steps };
       const spendings = [...this.#unpaid, { ...spending, ...groupingOf(this.#init) }];
       for (const log of [this.#logs.get(this.#own.id), logOf(own, this.#own)]) log?.add(spendings);
@@ -155,6 +159,7 @@ class DataBudget implements Budget {
       this.#unpaid = [];
       this.#stepsLeft -= steps;
       if (this.#readOn() && this.spent > guarantee.epsilon) throw this.#end();
+      return true;
     } catch (error) {
       // What was read or written before the failure is counted at the next charge.
       if (!(error instanceof BudgetError)) this.#version = undefined;

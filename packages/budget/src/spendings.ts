@@ -38,7 +38,7 @@ export class Spendings {
     return this.#known.values();
   }
 
-  has({ name }: Spending): boolean {
+  has({ name }: Pick<Spending, 'name'>): boolean {
     return this.#known.has(name);
   }
 

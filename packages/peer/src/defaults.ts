@@ -158,6 +158,8 @@ export const awakeWithoutProgressMs: number = 30 * minute;
 export const patienceRounds = 8;
 /** With early stopping, a private peer validates after so many steps, for its owner's curve alone. */
 export const privateValidationSteps = 16;
+/** The same in a run with a probe, whose engine validates for the run by itself. */
+export const probeValidationSteps = 64;
 /** The training loss of an epoch is the mean of at most so many deltas, the newest. */
 export const recentLossesMax = 64;
 /** The validation loss is measured so often, but at least so many steps apart, on so much predicted text: a fifth of the time or so. */

@@ -220,7 +220,8 @@ export class RoundLoop {
       applied: checkpoint.head,
       undoable: checkpoint.undoable,
     });
-    if (trains && checkpoint.privacy?.stepsLeft === 0) this.#hooks.onBudgetSpent?.();
+    // A probe's sums cost the whole budget at once, and may have to be sent again.
+    if (trains && !run.probe && checkpoint.privacy?.stepsLeft === 0) this.#hooks.onBudgetSpent?.();
     this.#postRest();
     for (const peer of transport.connected()) this.post({ kind: 'connected', peer });
     if (this.volunteer) {

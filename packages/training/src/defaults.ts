@@ -190,3 +190,22 @@ export const scaledPeersMax = 10;
 
 /** Rows of a step for generative replay: half of the batch, or so many. */
 export const spareRowsMin = 6;
+
+/** Rows that a probe reads at once. Texts are then grouped by length. */
+export const probeBatches = { texts: 256, images: 4 } as const;
+
+/** The noise multiplier of class sums without differential privacy: `bench leaks` finds no code at it. ε = 8 needs 0.66. */
+export const plainSumsNoise = 0.2;
+
+/** Calibration curves that share one budget. A private site sends one for each head that it sees, as others join. */
+export const privateCurvesMax = 3;
+
+/** Earlier sums stay, since a roll-back may return to a model that has them. */
+export const probeDrawsMax = 4;
+
+/** How often the sites validate, by what trains, and the share of the learning rate at the end. */
+export const probeTuning = {
+  encoderChecks: { epochs: 0.5, stepsMin: 8 },
+  layerChecks: { epochs: 1, stepsMin: 24 },
+  rateFloor: 0.1,
+} as const;

@@ -1,6 +1,7 @@
 import type { Cid } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/parameters';
 import type { PooledDelta } from '@murmuration/parameters/internal';
+import type { ProbeOrder, ProbeStatus } from './probe/probe-site.ts';
 import type { Absence } from './steps/absence.ts';
 
 export interface TrainProgress {
@@ -63,15 +64,22 @@ export interface LocalTrainer {
   }): Promise<EncodedDelta>;
 }
 
-/** What pools, generative replay and offline training need beyond `LocalTrainer`. */
+/** What pools, generative replay, offline training and probes need beyond `LocalTrainer`. With `probe`, a step is whatever the site owes. */
 export interface PoolTrainer {
-  train(plan: Parameters<LocalTrainer['train']>[0] & { readonly absence?: Absence }): Promise<TrainProgress>;
+  train(
+    plan: Parameters<LocalTrainer['train']>[0] & { readonly absence?: Absence; readonly probe?: ProbeOrder },
+  ): Promise<TrainProgress>;
   /** Merges `pool` into the delta, whose tokens, steps and loss remain the host's own. */
   encode(
-    from: Parameters<LocalTrainer['encode']>[0] & { readonly pool?: readonly PooledDelta[] },
+    from: Parameters<LocalTrainer['encode']>[0] & {
+      readonly pool?: readonly PooledDelta[];
+      readonly probe?: ProbeOrder;
+    },
   ): Promise<EncodedDelta>;
   /** A sent delta leaves the local parameters, as if a block had taken it. Does nothing for an unknown one. */
   handOver(blob: Cid): Promise<void>;
   /** Drops the steps that no delta has yet, and the optimizer's memory of them. Durable when it resolves. */
   discardUnsent(): Promise<void>;
+  /** Absent without a probe or without data. */
+  probeStatus(order: ProbeOrder): Promise<ProbeStatus | undefined>;
 }

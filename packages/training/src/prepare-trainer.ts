@@ -6,17 +6,21 @@ import type { Head, ShardRunner } from '@murmuration/parameters';
 import { recipeWarnings } from '@murmuration/recipe';
 import { spareRowsMin } from './defaults.ts';
 import { rememberDevice, rememberedDevice } from './device/remembered-device.ts';
+import { firstParameters } from './graph/first-weights.ts';
 import { factsOf, recipeIn } from './graph/recipe-facts.ts';
 import type { OpenedRun } from './open-run.ts';
 import { createOptimizer, type OptimizerMemory, withoutState } from './optimizers/optimizer.ts';
 import { createLearnerByUnits, type LearnerWithLots } from './private/create-private-learner.ts';
 import { openProtection, type Protection, warnOfMiscount } from './private/protection.ts';
 import type { PrivateRandomness } from './private/secret-random.ts';
+import { createLayerProgram } from './probe/layer-program.ts';
+import { RecordReader } from './probe/records.ts';
 import { deviceFailure } from './runtime/device-error.ts';
 import type { DeviceChoice } from './runtime/devices.ts';
 import type { TrainerParts, TrainingState } from './served-trainer.ts';
 import { createCommonMoments } from './steps/common-moments.ts';
 import { createLearner, type LearnerInit } from './steps/create-learner.ts';
+import { createHostLearner } from './steps/learner.ts';
 import { createReplay } from './steps/replay.ts';
 import { partedRun, type StepParts, waysToStep } from './steps/step-parts.ts';
 import { SummedSteps } from './steps/summed-steps.ts';
@@ -29,7 +33,7 @@ import type { TrainingTrouble } from './trouble.ts';
 export interface PreparedTrainer
   extends Pick<
     TrainerParts,
-    'recipe' | 'learner' | 'summed' | 'replay' | 'trainer' | 'stepParts' | 'lots' | 'protection'
+    'recipe' | 'learner' | 'summed' | 'replay' | 'trainer' | 'stepParts' | 'lots' | 'protection' | 'records'
   > {
   readonly device: DeviceChoice;
   /** An engine that does not train gets θ_local and optimizer state only to keep those of its checkpoint. */
@@ -137,6 +141,20 @@ export async function prepareTrainer(
     throw error;
   }
   if (protection) warnOfMiscount(protection.state(), tell);
+  const { probe } = run;
+  const records =
+    probe &&
+    sampleShapes &&
+    new RecordReader({
+      runModel,
+      frozen,
+      data,
+      threads,
+      probe,
+      leftOut: protection?.budget.leftOut,
+      areReused: probe.adapters.length === 0 && !protection && !trainer,
+      initial: () => firstParameters(init, runModel),
+    });
   const stepBytesMax = stepMemoryOf(init, layout.length, frozen);
   const onDevice = init.device.name !== 'cpu';
   const isTimed = onDevice && rememberedDevice(init)?.name === init.device.name;
@@ -151,7 +169,17 @@ export async function prepareTrainer(
       threads,
       warmupSteps,
     });
-    if (!sampleShapes) return { optimizer };
+    if (!sampleShapes || (probe && protection)) return { optimizer };
+    if (probe && records?.areReused) {
+      const program = createLayerProgram({
+        probe,
+        records,
+        optimizer,
+        batch,
+        seed: peerSeedsOf(init).samples,
+      });
+      return { optimizer, learner: createHostLearner(program, optimizer), stepParts };
+    }
     const parts = {
       inner,
       runModel,
@@ -201,6 +229,7 @@ export async function prepareTrainer(
     trainer,
     device: placed.device ?? init.device,
     protection,
+    records,
     memoryFor(hasState) {
       const full =
         optimizer ??

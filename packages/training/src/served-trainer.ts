@@ -21,6 +21,9 @@ import type { OptimizerMemory } from './optimizers/optimizer.ts';
 import type { Lots } from './private/lots.ts';
 import { privateRateShare } from './private/private-plan.ts';
 import type { Protection } from './private/protection.ts';
+import type { ProbeOrder, ProbeStatus } from './probe/probe-site.ts';
+import { type ProbeTrainer, probeTrainerOf } from './probe/probe-trainer.ts';
+import type { RecordReader } from './probe/records.ts';
 import type { Schedule } from './schedule/schedule.ts';
 import { TrainingQueue } from './schedule/training-queue.ts';
 import type { CommonMoments } from './steps/common-moments.ts';
@@ -38,7 +41,7 @@ import type { TrainingInit } from './training-init.ts';
 import type { TrainingTrouble } from './trouble.ts';
 
 export interface TrainerParts {
-  readonly init: Pick<TrainingInit, 'run' | 'runId' | 'self'>;
+  readonly init: Pick<TrainingInit, 'run' | 'runId' | 'self' | 'directory'>;
   readonly recipe: Recipe;
   readonly runModel: RunModel;
   readonly data: RunData;
@@ -54,6 +57,8 @@ export interface TrainerParts {
   /** Where the samples of private steps come from, and what steps and deltas cost; absent without privacy. */
   readonly lots?: Lots | undefined;
   readonly protection?: Protection | undefined;
+  /** In a run with a probe. */
+  readonly records?: RecordReader | undefined;
   readonly reader: DeltaReader;
   readonly schedule: Schedule;
   report(progress: TrainProgress): void;
@@ -80,6 +85,7 @@ export class ServedTrainer {
   readonly #queue: TrainingQueue;
   readonly #source: SampleSource | undefined;
   #training: Training | undefined;
+  readonly #probe: ProbeTrainer | undefined;
   readonly #firstPosition: number;
   /** Of the newest block. */
   #contributors = 1;
@@ -92,9 +98,14 @@ export class ServedTrainer {
     this.#state = state;
     this.#queue = new TrainingQueue(schedule);
     this.#firstPosition = position;
-    if (!learner && !trainer) return;
+    this.#probe = probeTrainerOf(parts, state, { queue: this.#queue, reset: () => this.#reset(true) });
+    if (this.#probe && protection) this.#startUnder(protection.terms);
+    if (!learner && (!trainer || (this.#probe && protection))) return;
     assert(!init.run.sites || parts.summed, 'a site steps only by sums');
-    this.#source = lots ?? data.source({ seed: peerSeedsOf(init).samples, position });
+    // The steps of an output layer read no files.
+    this.#source = parts.records?.areReused
+      ? { position, fill: () => undefined }
+      : (lots ?? data.source({ seed: peerSeedsOf(init).samples, position }));
     this.#training = this.#source && this.#trainingOn(this.#source);
     if (this.#training) this.#startUnder(protection?.terms);
   }
@@ -105,6 +116,8 @@ export class ServedTrainer {
   }
 
   async train(plan: Parameters<PoolTrainer['train']>[0]): Promise<TrainProgress> {
+    const prepared = plan.probe && (await this.#probe?.prepare(plan.probe, plan.steps));
+    if (prepared) return prepared;
     if (!this.#training)
       throw new EngineError('Cannot train: this peer has no training data.', { code: 'no-data' });
     // The higher rate of several contributors relies on their mean.
@@ -113,6 +126,10 @@ export class ServedTrainer {
     const job = this.#training.plan({ ...plan, steps: Math.min(plan.steps, allowed) });
     await this.#queue.run(job);
     return job.result();
+  }
+
+  async probeStatus(order: ProbeOrder): Promise<ProbeStatus | undefined> {
+    return this.#probe?.site.status(order);
   }
 
   beginSummedSteps(block: Cid): Cid | undefined {
@@ -168,6 +185,8 @@ export class ServedTrainer {
       });
     const { init, reader, runModel, protection, summed } = this.#parts;
     const { run, runId, self } = init;
+    const probe = from.probe && this.#probe?.message(from.probe);
+    if (probe && probe.kind !== 'step') return (this.#probe as ProbeTrainer).encode(probe);
     const { steps } = run.round;
     const ofAll = summed && {
       ...counters,
@@ -186,6 +205,7 @@ export class ServedTrainer {
         kept: runModel.kept,
         k: from.k ?? run.delta.k,
         pool: from.pool,
+        probe,
         pay: protection && (summed ? () => protection.budget.spent : protection.pay),
       });
     } catch (error) {
@@ -264,6 +284,7 @@ export class ServedTrainer {
     const { peerScaling, rewarm, exposureMax, exposureCeiling } = recipe.schedule;
     const { run } = this.#parts.init;
     const { counters } = this.#state;
+    if (this.#probe) return this.#probe.rateShare;
     if (rateFactor) return privateRateShare(run, rateFactor);
     const text = this.#parts.data.report?.training;
     // A higher rate would amplify the noise of DP-SGD.

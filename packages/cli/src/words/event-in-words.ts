@@ -9,6 +9,7 @@ import { metricsLine } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';
 import { evictionCauses, volunteerParts } from './pool-in-words.ts';
 import { newPromiseInWords, openStepsInWords } from './privacy-in-words.ts';
+import { probeInWords } from './probe-in-words.ts';
 import { isolationInWords, rendezvousInWords } from './rendezvous-in-words.ts';
 import { runPartInWords } from './run-part-in-words.ts';
 import { samplesInWords } from './samples-in-words.ts';
@@ -252,6 +253,8 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return undefined;
     case 'offline-steps-sent':
       return `sent the ${event.steps} steps that this peer trained alone; stay online together for about two minutes`;
+    case 'probe':
+      return probeInWords(event);
     case 'checkpoints':
       return `saving a checkpoint of ${formatBytes(event.bytes)} every ${formatDuration(1_000 * event.intervalSeconds)}: a crash loses at most that much unsent training, and no certified round. --daily-writes changes this`;
     case 'entries-missing':

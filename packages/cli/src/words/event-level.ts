@@ -19,6 +19,8 @@ export function levelOf(event: PeerEvent): Level {
       return event.isFirst ? 'info' : 'warning';
     case 'samples':
       return event.warnings ? 'warning' : 'info';
+    case 'probe':
+      return event.obstacle ? 'warning' : 'info';
     case 'stopping':
       return event.vote === 'unconfirmed' ? 'warning' : 'info';
     case 'reachable':

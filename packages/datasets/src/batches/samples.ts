@@ -85,6 +85,8 @@ export interface RunData {
   units?(): UnitData;
   /** What is open for it is closed at its end. Throws `EngineError` `no-data`, or as reading does. */
   batches(request: EvaluationRequest): Promise<EvaluationBatches>;
+  /** Of rows: all of one side of the split. `groups` has the marks of privacy units, whose rows are adjacent. */
+  side?(part: 'training' | 'held-out', batch: number): AsyncIterable<EvaluationBatch>;
   /** Of text: some samples of each side. `order` is that of `source`. With the part `all`, all count as held out. */
   examples?(request: EvaluationRequest, order: Parameters<RunData['source']>[0]): Promise<TextExamples>;
   /** What rows there are; absent for text, and when there is nothing to train on. */

@@ -15,6 +15,8 @@ export interface UnitData {
   readonly marks: BigUint64Array;
   /** The same of each text or row that they have, whatever counts as a unit; `marks` where each is one. */
   readonly contents: BigUint64Array;
+  /** Of rows: the same as `marks`, with the units of the validation split. */
+  readonly allMarks?: BigUint64Array;
   /** As in `BudgetData`. */
   readonly aliases?: BigUint64Array | undefined;
   readonly largestGroup?: number | undefined;

@@ -264,6 +264,7 @@ export function serveEngine(parts: Parts): ServedEngine {
       if (saver.isAllowed) void saver.saveInBackground();
       return delta;
     },
+    probeStatus: (order) => required().trainer.probeStatus(order),
     handOver: (blob) => required().trainer.handOver(blob),
     discardUnsent() {
       required().trainer.discardUnsent();

@@ -43,6 +43,7 @@ const callNames: { readonly [Call in EngineCall]: true } = {
   encode: true,
   handOver: true,
   discardUnsent: true,
+  probeStatus: true,
   validate: true,
   scoreDeltas: true,
   execute: true,

@@ -193,6 +193,8 @@ export type PeerEvent =
     }
   /** That delta has the `steps` that this peer made without a quorum. */
   | { readonly kind: 'offline-steps-sent'; readonly steps: number }
+  /** In a run whose output layer comes from class sums: its sites or its stage have changed. */
+  | ({ readonly kind: 'probe'; readonly round: number } & NonNullable<PeerStatus['probe']>)
   /**
    * A round is final. `authors` lists the peers whose contributions it contains; `own` is true if this peer is one
    * of them. The event can repeat after a restart: count each `round` once.

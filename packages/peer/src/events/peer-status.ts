@@ -3,6 +3,7 @@ import type { Surroundings, Traffic } from '@murmuration/network';
 import type { Role } from '@murmuration/protocol';
 import type { PendingAmendment, PoolSummary, VolunteerStatus } from '@murmuration/session/internal';
 import type { DeviceChoice, StepParts, TimeUse } from '@murmuration/training';
+import type { ProbeStatus } from '@murmuration/training/internal';
 import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest, UnenforcedLimit } from '../limits/peer-limits.ts';
 import type { HeldOutStatus } from '../measured-rounds.ts';
@@ -59,6 +60,8 @@ export interface PeerStatus {
     readonly peers: readonly NamedPeer[];
     readonly needed: number;
   };
+  /** Of a site in a run whose output layer comes from class sums. */
+  readonly probe?: Omit<ProbeStatus, 'duty'>;
   /** Present while this peer has no quorum and may train alone; `steps` are those not yet shared. */
   readonly withoutQuorum?: { readonly steps: number; readonly stepsMax: number };
   /** Of a converged run: the other peers whose validation loss still improved at their last contribution; absent if none. */

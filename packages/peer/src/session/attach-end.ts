@@ -7,11 +7,13 @@ import { EndWatch } from './end-watch.ts';
 import { OfflineTraining, trainsOffline } from './offline-training.ts';
 import { watchOwnText } from './own-text-watch.ts';
 import { plannedStoppingOf } from './planned-stopping.ts';
+import { ProbeWatch } from './probe-watch.ts';
 
 /** Validation, early stopping and the run's end, which also bound training without a quorum. */
 export function attachEnd(scope: EngineScope): EngineAttachment {
   const { run, config, measures, state, store, life, view, loop } = scope;
-  const planned = plannedStoppingOf(run, state);
+  const probe = run.probe && scope.trains && scope.data ? new ProbeWatch(scope) : undefined;
+  const planned = probe ?? plannedStoppingOf(run, state);
   const stopping = planned ?? earlyStoppingOf({ ...scope, dataRevision: scope.data?.revision }, state, store);
   const onReciting = (isStopped: boolean): void => {
     if (isStopped) recordWithdrawal(store);
@@ -25,14 +27,14 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
       ...scope,
       stopping,
       ownText,
-      isBusy: () => loop().isBusy,
+      isBusy: () => loop().isBusy || probe?.isStale === true,
       post: (event) => loop().post(event),
       // A measurement may outlast the session.
       onEvent: (event) => life.signal.aborted || scope.onEvent(event),
     },
   );
   return {
-    ports: { offlineStepsMax: () => offline?.stepsMax },
+    ports: { offlineStepsMax: () => offline?.stepsMax, ...(probe && { trainer: probe.trainer }) },
     conditions: {
       idle: () => end.isIdle || end.isStopped || offline?.isChecking === true,
       offline: () => offline?.stepsMax !== undefined,
@@ -41,14 +43,18 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
       over: () => view().phase === 'ended' || (end.hasConverged && end.isIdle),
       measuringFinal: () => end.isMeasuringFinal,
     },
-    status: () => ({ ...end.status, ...offline?.status }),
+    status: () => ({ ...end.status, ...offline?.status, ...probe?.status }),
     look() {
       offline?.look();
+      void probe?.look().catch(life.fail);
       void end.look(scope.wantedEnd()).catch(life.fail);
     },
     onProgress: ({ step }) => void offline?.noteStep(step).catch(life.fail),
     onStarted: () => end.measureStart(),
-    onSettled: (block) => end.settled(block),
+    async onSettled(block) {
+      if (probe) await probe.refresh(block.id);
+      await end.settled(block);
+    },
     onBudgetSpent: () => planned?.noteSpent(),
     onReport(report) {
       const event = report.kind === 'ended' && eventOfReport(report, scope.self);

@@ -125,7 +125,7 @@ export class EndWatch {
   }
 
   /** `improving` for the contribution of this delta; `undefined` in runs without early stopping. */
-  announce(delta: Pick<EncodedDelta, 'blob' | 'steps' | 'loss'>): boolean | undefined {
+  announce(delta: Pick<EncodedDelta, 'blob' | 'steps' | 'loss' | 'probe'>): boolean | undefined {
     const { stopping, view } = this.#components;
     this.#components.ownText?.noteSteps(delta.steps);
     return stopping?.announce(

@@ -6,8 +6,9 @@ import type { Cid, RunConfig } from '@murmuration/base';
 import type { EncodedDelta, EngineState } from '@murmuration/engine';
 import { privateValidationSteps } from '../defaults.ts';
 import type { EarlyStopping } from './early-stopping.ts';
+import type { ProbeWatch } from './probe-watch.ts';
 
-export type Stopping = EarlyStopping | PlannedStopping;
+export type Stopping = EarlyStopping | PlannedStopping | ProbeWatch;
 
 export class PlannedStopping {
   readonly validationRows: undefined;

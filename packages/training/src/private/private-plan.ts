@@ -12,6 +12,9 @@ export interface PrivatePlan {
   readonly roundSteps: number;
 }
 
+/** Class sums are one step that draws every unit. */
+const probePlan: PrivatePlan = { lotSize: Number.POSITIVE_INFINITY, steps: 1, roundSteps: 1 };
+
 export const planOfRun = (run: RunConfig): PrivatePlan => ({
   lotSize: run.batch * run.inner.accumulate,
   steps: (run.rounds - skippedRoundsOf(run)) * run.round.steps,
@@ -20,6 +23,7 @@ export const planOfRun = (run: RunConfig): PrivatePlan => ({
 
 /** A step of the peer's own plan takes longer than a round of the other peers, so a round has one. */
 export function privatePlanOf(run: RunConfig, self: Owner['self'], set?: Owner['set']): PrivatePlan {
+  if (run.probe) return probePlan;
   const ofRun = planOfRun(run);
   const { lotSize, steps } = recipeOf(run, { self, set, privacy: true }).privacy;
   return {

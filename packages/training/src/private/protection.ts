@@ -50,6 +50,8 @@ export interface Protection extends Pick<PrivacyState, 'plannedUnits'> {
   stepsAfter(waiting: number): number;
   /** Durable when it returns; gives ε of all so far. Throws `EngineError` `budget-spent`, `disk`. */
   pay(steps: number): number;
+  /** The same, once for each name. Returns false if that was paid before. */
+  payOnce(name: string, steps: number): boolean;
   /**
    * Takes over weights that were trained under earlier terms, and pays for their uncharged steps. False if this budget
    * cannot account for them. Throws as `pay`.
@@ -116,7 +118,8 @@ export function openProtection(init: {
       own: join(directory, 'privacy'),
       guarantee,
       largestGroup: units.largestGroup,
-      marks: units.marks,
+      // A probe's calibration reads the validation split.
+      marks: (run.probe && units.allMarks) || units.marks,
       contents: units.contents,
       aliases: units.aliases,
       paths: init.privacy.paths,
@@ -144,6 +147,13 @@ export function openProtection(init: {
       terms: `${guaranteeInWords(guarantee)}${mechanism}${data} ${init.dataRevision ?? ''}`,
       randomness,
       pay,
+      payOnce(name, count) {
+        try {
+          return budget.chargeOnce?.(name, count) === true;
+        } catch (error) {
+          throw engineError(error);
+        }
+      },
       adopt(terms, steps) {
         // An unused budget is that of a new cohort, and covers nothing that was trained before.
         if (terms === '' || budget.spent === 0) return false;

@@ -26,6 +26,8 @@ export interface TrainingCounters extends DeltaCounters {
   isProtected?: boolean;
   /** Private steps that a crash has discarded, except from a local part, and that no delta was charged for. */
   unchargedSteps?: number;
+  /** With a probe: how often the model had returned to the frozen encoder before this engine's newest step. */
+  probeResets?: number;
   /** With the goldfish loss: the step at which this engine got data of so many tokens, and how many it had before. */
   dataSince?: { readonly step: number; readonly tokens: number; readonly earlierTokens?: number };
 }

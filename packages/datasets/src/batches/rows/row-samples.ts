@@ -22,7 +22,7 @@ import { countOf, type RowMarks } from './row-marks.ts';
 import { type RowUnits, sampleUnits, splitByUnits } from './row-units.ts';
 
 interface TrainingRows extends Rows {
-  readonly split: RowSplit;
+  readonly split: RowSplit & Partial<Pick<RowUnits, 'rowMarks'>>;
   readonly units?: UnitData;
   readonly unitCount?: UnitCount;
 }
@@ -189,7 +189,8 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
     { columns, count }: Rows,
     among: number,
     rowOf: (index: number) => number,
-    request: EvaluationRequest,
+    request: Pick<EvaluationRequest, 'batch' | 'bytesMax' | 'onSkipped'>,
+    unitMarks?: BigUint64Array,
   ): AsyncGenerator<EvaluationBatch> {
     const { batch: size, bytesMax, onSkipped: skip } = request;
     const rowBytes = rowBytesOf(columns);
@@ -209,7 +210,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
         const row = rowOf(index++);
         const problem = await readRow(columns, row, inputs, filled);
         if (problem === undefined) {
-          groups[filled++] = groupOfRow?.[row];
+          groups[filled++] = unitMarks?.[index - 1] ?? groupOfRow?.[row];
           continue;
         }
         skipped = { count: (skipped?.count ?? 0) + 1, first: skipped?.first ?? problem };
@@ -221,7 +222,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
           inputs: filled < length ? firstOf(inputs, filled) : inputs,
           weight: filled,
           bytes: filled * rowBytes,
-          ...(groupOfRow && { groups }),
+          ...((unitMarks ?? groupOfRow) && { groups }),
         };
     }
   }
@@ -314,6 +315,13 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
           for (let place = 0; place < batch; place++) await fillPlace(target, place);
         },
       };
+    },
+    side(part, size) {
+      if (!rows) throw new EngineError('Cannot train: this peer has no training data.', { code: 'no-data' });
+      const { heldOut, training, rowOf, rowMarks } = rows.split;
+      const [first, count] = part === 'training' ? [heldOut, training] : [0, heldOut];
+      const request = { batch: size, bytesMax: undefined };
+      return batchesOf(rows, count, (index) => rowOf(first + index), request, rowMarks?.().subarray(first));
     },
     async batches(request) {
       if (request.data) return batchesOnce(request.data, request);

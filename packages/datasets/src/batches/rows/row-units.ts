@@ -16,6 +16,8 @@ export interface RowUnits extends RowSplit {
   readonly contents: BigUint64Array;
   /** Where the rows of each begin among those to train on; after them their number. */
   readonly begins: Uint32Array;
+  /** The mark of each row's unit, in the order of `rowOf`. */
+  rowMarks(): BigUint64Array;
 }
 
 /** Rows whose marks rise, and where each mark begins. */
@@ -58,6 +60,9 @@ function groupRows(rows: Uint32Array, marks: BigUint64Array): Grouped {
 const marksOf = (rows: Uint32Array, marks: BigUint64Array): BigUint64Array =>
   new BigUint64Array(rows.length).map((_, index) => marks[rows[index] as number] as bigint);
 
+const marksByRow = ({ marks, begins }: Grouped): bigint[] =>
+  [...marks].flatMap((mark, at) => Array((begins[at + 1] as number) - (begins[at] as number)).fill(mark));
+
 /** Decides for each unit by its key and the seed alone whether it is held out. Rows that are `bad` are on no side. */
 export function splitByUnits(
   { marks, contents, areRows, splitKeys = marks }: RowMarks,
@@ -73,7 +78,8 @@ export function splitByUnits(
     const own = marksOf(rows, marks);
     return areRows ? groupRows(rows, own) : group(rows, own);
   };
-  const heldOut = side(isHeldOut).rows;
+  const validation = side(isHeldOut);
+  const heldOut = validation.rows;
   const training = side((row) => !isHeldOut(row));
   return {
     training: training.rows.length,
@@ -83,18 +89,20 @@ export function splitByUnits(
     marks: training.marks,
     contents: contents ? risingOnce(marksOf(training.rows, contents)) : training.marks,
     begins: training.begins,
+    rowMarks: () => BigUint64Array.from([validation, training].flatMap(marksByRow)),
   };
 }
 
 /** One random row of a unit. */
 export function sampleUnits(
   { columns, bad }: Rows,
-  { heldOut, rowOf, marks, contents, begins }: RowUnits,
+  { heldOut, rowOf, marks, contents, begins, rowMarks }: RowUnits,
 ): UnitData {
   return {
     count: marks.length,
     marks,
     contents,
+    allMarks: risingOnce(rowMarks()),
     async fill(unit, inputs, place, random) {
       const begin = begins[unit] as number;
       const count = (begins[unit + 1] as number) - begin;

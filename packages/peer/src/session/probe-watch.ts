@@ -1,0 +1,99 @@
+/** Early stopping in a run with a probe (R160): a peer is unfinished while θ shows that it owes a message. */
+import type { Cid } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/engine';
+import type { TrainerPort } from '@murmuration/session';
+import type { Store } from '@murmuration/store';
+import type { ProbeOrder, ProbeStatus } from '@murmuration/training/internal';
+import { probeValidationSteps, validationBatches } from '../defaults.ts';
+import type { PeerStatus } from '../events/peer-status.ts';
+import { getJson, putJson } from '../json-settings.ts';
+import type { EngineScope } from '../running/engine-attachment.ts';
+
+const withdrawalSetting = 'withdraws-sums';
+
+/** For good: the peer takes its sums out of the model whenever it finds them there. */
+export const recordSumsWithdrawal = (store: Pick<Store, 'putSetting'>): void =>
+  putJson(store, withdrawalSetting, true);
+
+export class ProbeWatch {
+  readonly validationRows: number;
+  readonly stepsExpected = 0;
+  readonly trainer: TrainerPort;
+  readonly #scope: EngineScope;
+  readonly #order: ProbeOrder;
+  #status: ProbeStatus | undefined;
+  /** The block that the status is of. */
+  #block: Cid | undefined;
+  #isLooking = false;
+  #unvalidatedSteps = 0;
+  isUnfinished = false;
+
+  constructor(scope: EngineScope) {
+    const { engine, store, run } = scope;
+    const probe = { withdraws: getJson<boolean>(store, withdrawalSetting) === true };
+    this.#scope = scope;
+    this.#order = probe;
+    this.validationRows = run.batch * validationBatches;
+    this.trainer = {
+      train: (plan) => engine.train({ ...plan, probe }),
+      pause: () => engine.pause(),
+      encode: (from) => engine.encode({ ...from, probe }),
+    };
+  }
+
+  get status(): Pick<PeerStatus, 'probe'> {
+    if (!this.#status) return {};
+    const { duty: _, ...probe } = this.#status;
+    return { probe };
+  }
+
+  /** Whether `isUnfinished` may be out of date. */
+  get isStale(): boolean {
+    return this.#block !== this.#scope.view().head.block;
+  }
+
+  get isValidationDue(): boolean {
+    return this.#unvalidatedSteps >= probeValidationSteps;
+  }
+
+  /** A snapshot, a restart or a rewind settles no block. */
+  async look(): Promise<void> {
+    const { view, loop } = this.#scope;
+    if (!this.isStale || this.#isLooking || view().phase !== 'running' || loop().isBusy) return;
+    this.#isLooking = true;
+    await this.refresh(view().head.block).finally(() => {
+      this.#isLooking = false;
+    });
+  }
+
+  /** The engine must stand at the block. */
+  async refresh(block: Cid): Promise<void> {
+    const { engine, wake, onEvent, view } = this.#scope;
+    const status = await engine.probeStatus(this.#order);
+    const [before, wasUnfinished] = [JSON.stringify(this.status), this.isUnfinished];
+    [this.#status, this.#block, this.isUnfinished] = [status, block, status?.duty !== undefined];
+    const { probe } = this.status;
+    if (probe && JSON.stringify(this.status) !== before)
+      onEvent({ kind: 'probe', round: view().head.height, ...probe });
+    if (this.isUnfinished && !wasUnfinished) wake();
+  }
+
+  noteLoss(): void {
+    this.#unvalidatedSteps = 0;
+  }
+
+  noteFinalRecall(): boolean {
+    return false;
+  }
+
+  noteSpent(): void {
+    this.isUnfinished = false;
+  }
+
+  /** Returns `improving` for a delta's contribution: sums need a report, and a step needs the others' steps. */
+  announce({ probe, steps }: Pick<EncodedDelta, 'probe' | 'steps'>): boolean {
+    if (probe === 'step') this.#unvalidatedSteps += steps;
+    this.isUnfinished = false;
+    return probe !== 'report';
+  }
+}
