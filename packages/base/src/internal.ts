@@ -39,6 +39,7 @@ export { problemOfOrder, problemOfPlan } from './plan-checks.ts';
 export { type ProbeSettings, probeLimits } from './probe-settings.ts';
 export { genesisHeightOf, originOf, skippedRoundsOf } from './run-lineage.ts';
 export { peerSeedsOf, splitSeedOf, weightsSeedOf } from './run-seeds.ts';
+export { isMultiLabel } from './sample-kinds.ts';
 export { cid as cidSchema, peerId as peerIdSchema } from './schemas.ts';
 export {
   type AnalysisPlan,

@@ -3,7 +3,7 @@ import { maskedParametersMax } from './masked-size.ts';
 import { problemOfOrder, problemOfPlan } from './plan-checks.ts';
 import { earlierKMax, formatFor } from './run-format.ts';
 import { type RunConfig, signersMax } from './run-schema.ts';
-import { classNamesOf } from './sample-kinds.ts';
+import { classNamesOf, isMultiLabel, textColumnOf } from './sample-kinds.ts';
 
 /** What is wrong with settings that are each right by itself. */
 export function problemBetween(run: RunConfig): string | undefined {
@@ -33,6 +33,7 @@ export function problemBetween(run: RunConfig): string | undefined {
     problemOfEvaluation(run) ??
     problemOfSites(run) ??
     problemOfCombination(run) ??
+    problemOfLabels(run) ??
     problemOfStudy(run) ??
     problemOfPart(run)
   );
@@ -129,6 +130,12 @@ function problemOfSites({ sites, delta, initial }: RunConfig): string | undefine
     return 'sites: expected no shift and no shared moments, since all sites have one optimizer';
   return initial.parameters > maskedParametersMax
     ? `sites: expected at most ${maskedParametersMax} trainable parameters, got ${initial.parameters}`
+    : undefined;
+}
+
+function problemOfLabels({ data, study }: RunConfig): string | undefined {
+  return data.kind === 'table' && isMultiLabel(data) && (!textColumnOf(data) || data.survival || study)
+    ? 'data.label.multiLabel: expected a column of text, and neither survival nor a study'
     : undefined;
 }
 

@@ -61,6 +61,7 @@ const isLaterTable = (data: FormatSettings['data']): boolean =>
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
   if ('pixelRange' in Object(settings.data) || 'ordered' in Object(settings.study)) return scalesVersion;
   if ('resize' in Object(settings.data)) return scalesVersion;
+  if (settings.data?.kind === 'table' && 'multiLabel' in settings.data.label) return scalesVersion;
   if (settings.recipe || settings.probe || settings.seed !== undefined) return scalesVersion;
   if ((settings.delta?.k ?? 0) > earlierKMax) return scalesVersion;
   if (settings.study) return studyVersion;

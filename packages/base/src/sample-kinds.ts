@@ -83,7 +83,12 @@ const kindSchemas = [
     patient: nameSchema.exactOptional(),
     columns: z.array(tableColumnSchema).min(1).max(4_096),
     label: z.union([
-      z.strictObject({ name: nameSchema, classes: classesSchema }),
+      z.strictObject({
+        name: nameSchema,
+        classes: classesSchema,
+        /** A row has any number of the classes: its cell lists them, or each has a column of yes and no. */
+        multiLabel: z.enum(['list', 'columns']).exactOptional(),
+      }),
       z.strictObject({ name: nameSchema, ...scaling, nonnegative: z.literal(true).exactOptional() }),
     ]),
     /**
@@ -157,6 +162,10 @@ export function classNamesOf(data: SampleSettings): readonly string[] | undefine
   if (data.kind === 'table') return 'classes' in data.label ? data.label.classes : undefined;
   return data.kind === 'arrays' ? data.classes : undefined;
 }
+
+/** Whether a sample has any number of the classes. The input `targets` is then float32 [batch, classes], of 0 and 1. */
+export const isMultiLabel = (data: SampleSettings): boolean =>
+  data.kind === 'table' && 'multiLabel' in data.label;
 
 /** The column that an encoder reads; absent in other runs. */
 export const textColumnOf = (data: SampleSettings): Extract<TableColumn, { type: 'text' }> | undefined =>

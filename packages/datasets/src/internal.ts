@@ -20,6 +20,8 @@ export { readItems } from './study/read-items.ts';
 export { readStudy } from './study/read-study.ts';
 export { isNamedAs } from './tables/column-names.ts';
 export { type ColumnReport, ColumnSummary } from './tables/column-summary.ts';
+export { classRenamer } from './tables/label-encoding.ts';
+export { areFlagColumns, combinationsInWords } from './tables/label-lists.ts';
 export { schemaWarnings } from './tables/outcome-warnings.ts';
 export { columnKeyOf } from './tables/sheet.ts';
 export type { UnlabeledBatch } from './unlabeled/batch.ts';

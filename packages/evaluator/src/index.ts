@@ -20,7 +20,7 @@ export { generateFromFile } from './generate-from-file.ts';
 export type { GenerationOptions } from './generation.ts';
 export { type FileInspection, type InspectionLimits, inspectFile } from './inspect-file.ts';
 export type { InspectionOptions, InspectionProgress, ModelInspection, SampleSizes } from './inspect-model.ts';
-export type { Classification, Regression } from './metrics/metrics.ts';
+export type { Classification, MultiLabel, Regression } from './metrics/metrics.ts';
 export type { Metrics } from './metrics/metrics-tally.ts';
 export { type EvaluatorParts, serveEvaluator } from './served-evaluator.ts';
 export {

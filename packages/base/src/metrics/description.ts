@@ -10,6 +10,7 @@ export const metricNames = ['accuracy', 'balancedAccuracy', 'f1', 'auc', 'rmse',
 /** Every metric that is a single number. */
 export const allMetricNames = [
   ...metricNames,
+  'microF1',
   'concordance',
   'brier',
   'calibrationSlope',
@@ -37,6 +38,7 @@ const traits: Readonly<Record<MetricName, MetricTraits>> = {
   accuracy: { label: 'accuracy', format: 'share', line: 'status' },
   balancedAccuracy: { label: 'balanced accuracy', format: 'share', line: 'log' },
   f1: { label: 'F1', format: 'decimal', line: 'log' },
+  microF1: { label: 'micro F1', format: 'decimal', line: 'status' },
   auc: { label: 'AUC', format: 'decimal', line: 'status' },
   rmse: { label: 'RMSE', format: 'quantity', line: 'status' },
   mae: { label: 'MAE', format: 'quantity', line: 'log' },
@@ -118,6 +120,15 @@ function classification({ classes = [], support = [], aucOmitted }: Result): Kin
   };
 }
 
+const multiLabel = (): KindDescription => ({
+  traits: { accuracy: { label: 'exact match', line: 'log' }, f1: { label: 'macro F1', line: 'status' } },
+  methods: [
+    'A label is predicted if its probability exceeds 0.5. Exact match is the share of samples whose labels are all right. ' +
+      'Macro F1 is the mean over all labels, where one that neither occurs nor is predicted counts as 0.',
+    "Intervals are Wilson's for exact match, and otherwise Wald intervals by the delta method, on the logit scale.",
+  ],
+});
+
 const regression = (): KindDescription => ({
   traits: {
     calibrationSlope: { omission: 'undefined: constant predictions' },
@@ -168,7 +179,7 @@ function survival({
   };
 }
 
-const kinds = { classification, regression, survival } satisfies Record<
+const kinds = { classification, multiLabel, regression, survival } satisfies Record<
   string,
   (result: Result) => KindDescription
 >;

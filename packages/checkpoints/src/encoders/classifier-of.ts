@@ -9,8 +9,10 @@ import type { EncoderFamily } from './families.ts';
 export interface Classifier extends Checkpoint {
   /** Names of the head's weights. */
   readonly head: readonly string[];
-  /** Whether the checkpoint classified into the same classes already, so that its output layer is kept. */
+  /** Whether the checkpoint classified into some of the classes already, so that their rows of its output layer are kept. */
   readonly keepsOutput: boolean;
+  /** Present if the output layer is kept, and the checkpoint's classes differ. */
+  readonly changedClasses?: Readonly<Record<'added' | 'dropped', readonly string[]>>;
   /** The most tokens of one text, special tokens included. */
   readonly contextMax: number;
 }
@@ -24,7 +26,7 @@ function currentName(name: string, { root }: EncoderFamily): string {
   return prefixed.replace(/\.gamma$/, '.weight').replace(/\.beta$/, '.bias');
 }
 
-export function newLayer(
+function newLayer(
   name: string,
   [to, from]: readonly [number, number],
   seed: string,
@@ -40,47 +42,87 @@ export function newLayer(
   ];
 }
 
-/** For each class, its row in the checkpoint's output layer; absent unless the checkpoint has exactly these classes. */
-export function rowsOfClasses(
+/** The checkpoint's classes, and for each of `classes` its row in the checkpoint's output layer, or −1. */
+function rowsOfClasses(
   { id2label }: Checkpoint['config'],
   classes: readonly string[],
-): readonly number[] | undefined {
+): { readonly earlier: readonly string[]; readonly rows: readonly number[] } {
   // `transformers` omits the default of two unnamed labels.
-  const labels = isConfig(id2label) ? id2label : { 0: 'LABEL_0', 1: 'LABEL_1' };
+  const earlier = Object.values(isConfig(id2label) ? id2label : { 0: 'LABEL_0', 1: 'LABEL_1' }).map(String);
   const indexOf = classIndexer(classes);
-  const indices = Object.values(labels)
-    .map(String)
-    .map((label) => indexOf(label) ?? indexOf(label.replace(/^LABEL_/, '')));
-  const rows = classes.map((_, index) => indices.indexOf(index));
-  return indices.length === classes.length && !rows.includes(-1) ? rows : undefined;
+  const rowsBy = (nameOf: (label: string) => string): readonly number[] => {
+    const indices = earlier.map((label) => indexOf(label) ?? indexOf(nameOf(label)));
+    return classes.map((_, index) => indices.indexOf(index));
+  };
+  // Unnamed labels stand for numbered classes only if all of them match.
+  const numbered = rowsBy((label) => label.replace(/^LABEL_/, ''));
+  const areAll = earlier.length === classes.length && !numbered.includes(-1);
+  return { earlier, rows: areAll ? numbered : rowsBy(String) };
 }
 
-export const withRows = (tensor: CheckpointTensor, rows: readonly number[]): CheckpointTensor => ({
-  ...tensor,
+/** `fresh`, with `rows` of `earlier` in place of its own. */
+const withRows = (
+  fresh: CheckpointTensor,
+  earlier: CheckpointTensor,
+  rows: readonly number[],
+): CheckpointTensor => ({
+  ...fresh,
   read() {
-    const values = tensor.read();
+    const [values, kept] = [fresh.read(), earlier.read()];
     const size = values.length / rows.length;
-    return Float32Array.from(rows.flatMap((row) => [...values.subarray(row * size, (row + 1) * size)]));
+    for (const [index, row] of rows.entries())
+      if (row >= 0) values.set(kept.subarray(row * size, (row + 1) * size), index * size);
+    return values;
   },
 });
+
+/** The output layer `name` for these classes. It keeps the checkpoint's rows of the classes that it shares by name. */
+export function outputLayerOf(
+  { config, tensors }: Pick<Checkpoint, 'config' | 'tensors'>,
+  name: string,
+  classes: readonly string[],
+  width: number,
+  seed: string,
+): Pick<Classifier, 'keepsOutput' | 'changedClasses'> & { readonly output: [string, CheckpointTensor][] } {
+  const { earlier, rows } = rowsOfClasses(config, classes);
+  const fresh = newLayer(name, [classes.length, width], seed);
+  const fits = `${tensors.get(`${name}.weight`)?.shape}` === `${[earlier.length, width]}`;
+  if (!fits || rows.every((row) => row < 0)) return { output: fresh, keepsOutput: false };
+  const added = classes.filter((_, index) => rows[index] === -1);
+  const dropped = earlier.filter((_, row) => !rows.includes(row));
+  return {
+    output: fresh.map(([name, tensor]) => {
+      const kept = tensors.get(name);
+      return [name, kept ? withRows(tensor, kept, rows) : tensor];
+    }),
+    keepsOutput: true,
+    ...(added.length + dropped.length > 0 && { changedClasses: { added, dropped } }),
+  };
+}
 
 export const configFor = (
   config: Checkpoint['config'],
   classifierClass: string,
   classes: readonly string[],
+  multiLabel: boolean,
 ): Checkpoint['config'] => ({
   ...Object.fromEntries(Object.entries(config).filter(([name]) => !staleSettings.includes(name))),
   architectures: [classifierClass],
-  problem_type: 'single_label_classification',
+  problem_type: multiLabel ? 'multi_label_classification' : 'single_label_classification',
   id2label: Object.fromEntries(classes.entries()),
   label2id: Object.fromEntries(classes.map((name, index) => [name, index])),
 });
 
 /**
  * The encoder with a head for these classes. Pretraining heads are dropped. Layers of the head that the checkpoint
- * lacks, or has for other classes, are drawn from `seed`. Reads no weights. Throws as `encoderOf`.
+ * lacks, and the rows of classes that it lacks, are drawn from `seed`. Reads no weights. Throws as `encoderOf`.
  */
-export function classifierOf(checkpoint: Checkpoint, classes: readonly string[], seed: string): Classifier {
+export function classifierOf(
+  checkpoint: Checkpoint,
+  classes: readonly string[],
+  seed: string,
+  { multiLabel = false }: { readonly multiLabel?: boolean } = {},
+): Classifier {
   const { config, tokenizer } = checkpoint;
   const { family, width, contextMax } = encoderOf(config);
   const { root, head } = family;
@@ -92,25 +134,24 @@ export function classifierOf(checkpoint: Checkpoint, classes: readonly string[],
   const body = [...within(`${root}embeddings`), ...within(`${root}${family.layers}`)].filter(
     ([name]) => !name.endsWith('_ids'),
   );
-  const [hidden, output] = [within(head.hidden), within(head.output)];
-  const rows = rowsOfClasses(config, classes);
-  const keepsOutput = rows !== undefined && hidden.length > 0 && output[0]?.[1].shape[0] === classes.length;
+  const hidden = within(head.hidden);
+  // The output layer is of no use without the layer that it reads.
+  const earlier = new Map(hidden.length > 0 ? all : []);
+  const { output, ...kept } = outputLayerOf({ config, tensors: earlier }, head.output, classes, width, seed);
   const layers = new Map([
     ...(hidden.length > 0 ? hidden : newLayer(head.hidden, [width, width], seed)),
-    ...(keepsOutput
-      ? output.map(([name, tensor]) => [name, withRows(tensor, rows)] as const)
-      : newLayer(head.output, [classes.length, width], seed)),
+    ...output,
   ]);
   return {
     ...checkpoint,
-    config: configFor(config, family.classifierClass, classes),
+    config: configFor(config, family.classifierClass, classes, multiLabel),
     tensors: new Map([...body, ...layers]),
     tokenizer: tokenizer && {
       ...tokenizer,
       specialTokens: { ...family.specialTokens, ...tokenizer.specialTokens },
     },
     head: [...layers.keys()],
-    keepsOutput,
+    ...kept,
     contextMax,
   };
 }

@@ -2,7 +2,7 @@
 import { createGraphBuilder, float32Tensor, int, type Model, tensorAttribute } from '@murmuration/onnx';
 import type { Checkpoint, CheckpointTensor } from '../checkpoint.ts';
 import { finishedModel } from '../encoders/build-classifier.ts';
-import { type Classifier, configFor, newLayer, rowsOfClasses, withRows } from '../encoders/classifier-of.ts';
+import { type Classifier, configFor, outputLayerOf } from '../encoders/classifier-of.ts';
 import { createSettings } from '../graphs/settings.ts';
 import { createWeights } from '../graphs/weights.ts';
 import { imageFamilyOf } from './families.ts';
@@ -16,13 +16,14 @@ export interface ImageClassifier extends Omit<Classifier, 'contextMax'> {
 const [weight, bias] = ['classifier.weight', 'classifier.bias'];
 
 /**
- * The backbone with an output layer `classifier` for these classes, which is drawn from `seed` unless the checkpoint has
- * one for them. Reads no weights. Throws `CheckpointError`.
+ * The backbone with an output layer `classifier` for these classes, whose rows are drawn from `seed` unless the checkpoint
+ * has them. Reads no weights. Throws `CheckpointError`.
  */
 export function imageClassifierOf(
   checkpoint: Checkpoint,
   classes: readonly string[],
   seed: string,
+  { multiLabel = false }: { readonly multiLabel?: boolean } = {},
 ): ImageClassifier {
   const { config, tensors } = checkpoint;
   const family = imageFamilyOf(config);
@@ -33,23 +34,22 @@ export function imageClassifierOf(
       /^(embeddings|embedder|encoder|layernorm)\./.test(own) && !/mask_token|_tracked$/.test(own);
     return isUsed ? [[family.root + own, tensor]] : [];
   });
-  const [matrix, offsets] = ['weight', 'bias'].map((each) => tensors.get(`${family.output}.${each}`));
-  const rows = rowsOfClasses(config, classes);
-  const kept =
-    rows &&
-    offsets &&
-    matrix?.shape[0] === classes.length &&
-    ([
-      [weight, withRows(matrix, rows)],
-      [bias, withRows(offsets, rows)],
-    ] as const);
-  const output = kept || newLayer('classifier', [classes.length, family.featureCount(settings)], seed);
+  const earlier = new Map(
+    [...tensors].map(([name, tensor]) => [name.replace(family.output, 'classifier'), tensor]),
+  );
+  const { output, ...kept } = outputLayerOf(
+    { config, tensors: earlier },
+    'classifier',
+    classes,
+    family.featureCount(settings),
+    seed,
+  );
   return {
     ...checkpoint,
-    config: { ...configFor(config, family.classifierClass, classes), ...family.overrides },
+    config: { ...configFor(config, family.classifierClass, classes, multiLabel), ...family.overrides },
     tensors: new Map([...body, ...output]),
     head: [weight, bias],
-    keepsOutput: Boolean(kept),
+    ...kept,
     lastStage: family.lastStage?.(settings),
   };
 }

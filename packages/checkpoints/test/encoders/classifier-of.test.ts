@@ -37,11 +37,25 @@ test("classifierOf keeps a classifier's output layer by class name, in the run's
 
 test('classifierOf draws a new output layer for other classes, also of the same number', (t) => {
   const checkpoint = openCheckpoint(encoderFolder(t, bert));
-  const { tensors, keepsOutput, config } = classifierOf(checkpoint, ['good', 'bad', 'other'], 'seed');
+  const { tensors, keepsOutput, config } = classifierOf(checkpoint, ['x', 'y', 'other'], 'seed');
   assert.equal(keepsOutput, false);
-  assert.deepEqual(config.id2label, { 0: 'good', 1: 'bad', 2: 'other' });
+  assert.deepEqual(config.id2label, { 0: 'x', 1: 'y', 2: 'other' });
   assert.deepEqual(tensors.get('classifier.bias')?.read(), new Float32Array(3));
   assert.equal(tensors.get('bert.pooler.dense.weight'), checkpoint.tensors.get('bert.pooler.dense.weight'));
+});
+
+test('classifierOf keeps the rows of shared classes when others are added or dropped', async (t) => {
+  const checkpoint = openCheckpoint(encoderFolder(t, bert));
+  const classifier = classifierOf(checkpoint, ['new', 'bad', 'other', 'good'], 'seed');
+  assert.equal(classifier.keepsOutput, true);
+  assert.deepEqual(classifier.changedClasses, { added: ['new', 'other'], dropped: ['risk_factor'] });
+  const logits = [...(await logitsOf(classifierGraphOf(classifier), bert.ids))];
+  const kept = bert.ids.flatMap((_, row) => [logits[4 * row + 3], logits[4 * row + 1]]);
+  const earlier = bert.logits.filter((_, at) => at % 3 < 2);
+  assert.ok(furthest(kept, earlier) < 1e-5);
+  const unnamed = { ...checkpoint.config, id2label: { 0: 'LABEL_0', 1: 'LABEL_1', 2: 'LABEL_2' } };
+  const keeps = (classes) => classifierOf({ ...checkpoint, config: unnamed }, classes, 'seed').keepsOutput;
+  assert.deepEqual([keeps(['0', '1', '2']), keeps(['0', '1'])], [true, false]);
 });
 
 test('classifierOf reads gamma and beta, names without a prefix, and drops pretraining heads', async (t) => {

@@ -48,7 +48,12 @@ function importanceTable({ columns, samples, repeats }: NonNullable<EvaluatedDat
   ].join('\n');
 }
 
-function classTable({ classes, precision, recall, support }: Classification): string {
+function classTable({
+  classes,
+  precision,
+  recall,
+  support,
+}: Pick<Classification, 'classes' | 'precision' | 'recall' | 'support'>): string {
   const all = [...classes.keys()];
   const isWhole = all.length <= listedClassesMax;
   const listed = isWhole
@@ -98,12 +103,13 @@ function confusionsTable({ topConfusions }: Classification): string | undefined 
 export function metricsParagraphs(
   report: MetricsReport & Pick<EvaluatedData, 'importance'>,
 ): readonly string[] {
-  const { classification, importance } = report;
+  const { classification, multiLabel, importance } = report;
   return [
     summaryLines(report).join('\n'),
     ...(classification
       ? [classTable(classification), matrixTable(classification) ?? confusionsTable(classification)]
       : []),
+    multiLabel && classTable(multiLabel),
     importance && importanceTable(importance),
   ].filter((paragraph): paragraph is string => Boolean(paragraph));
 }

@@ -1,13 +1,15 @@
 import type { Command } from 'commander';
 import { savedOptionsNote, withAdvancedPeerOptions, withCommonPeerOptions } from '../commands/options.ts';
 import { settingOption } from '../commands/setting-options.ts';
+import { classNames } from '../commands/setting-parsers.ts';
 import { withPatience } from '../commands/start.ts';
 import { addRunOptions, runGroup } from './run-options.ts';
 
 /** Options of `init` that `train` lists, with what it does without them. */
 const listed: Readonly<Record<string, string>> = {
   name: "name of the run (default: the model's name)",
-  classes: 'class names of a classifier, such as benign,malignant',
+  classes:
+    "class names of a classifier, such as benign,malignant, or 'fever|cough' if a record can have several",
   pixelRange: "window for 16-bit and float images, such as -160,240 (default: each image's range)",
   classWeights: 'loss weights for rare classes: by name, such as sick=9, or balanced',
   train: 'parameters to train: lora, lora:r=16,targets=PATTERN,…, names:PATTERN,… or all',
@@ -29,6 +31,21 @@ const listed: Readonly<Record<string, string>> = {
 
 /** The model is an argument, and decides the others. */
 const ofOtherModels = 'model samples tokens targets mode'.split(' ');
+
+/** `--classes 'A|B'` and a repeated `--label` are the request's `multiLabel` and `labels`. */
+function addSeveralLabels(command: Command): void {
+  const columns = new Set<string>();
+  command.on('option:label', (column: string) => {
+    if (columns.add(column).size > 1) command.setOptionValueWithSource('labels', [...columns], 'cli');
+  });
+  command.options
+    .find(({ long }) => long === '--classes')
+    ?.argParser((text) => {
+      const isList = text.includes('|') && !text.includes(',');
+      if (isList) command.setOptionValueWithSource('multiLabel', true, 'cli');
+      return classNames(isList ? text.replaceAll('|', ',') : text);
+    });
+}
 
 export function addTrain(program: Command): void {
   const command = withCommonPeerOptions(program.command('train'))
@@ -82,6 +99,7 @@ ${savedOptionsNote}`,
   for (const name of ['label', 'schema', 'duration', 'horizon'] as const)
     command.addOption(settingOption(name).helpGroup(runGroup));
   addRunOptions(command, { listed, without: ofOtherModels });
+  addSeveralLabels(command);
   command.options.find(({ long }) => long === '--weights')?.choices(['samples', 'equal', 'text']);
   withPatience(withAdvancedPeerOptions(command)).action(async (model: string | undefined) => {
     const { runTraining } = await import('./train.ts');

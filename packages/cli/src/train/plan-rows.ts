@@ -27,7 +27,16 @@ import { printable } from '../words/text-width.ts';
 type Absent = undefined | false | 0;
 type Rows = Readonly<Record<string, readonly (string | Absent)[] | Absent>>;
 
-function modelRows({ task, model, train, head, frozenBits, thinking, run }: TrainingPlan): Rows {
+function modelRows({
+  task,
+  model,
+  train,
+  head,
+  changedClasses,
+  frozenBits,
+  thinking,
+  run,
+}: TrainingPlan): Rows {
   const { parameters } = run.initial;
   const { localFrom } = run.delta;
   const tuning = train?.kind === 'lora' ? `LoRA of rank ${train.rank}` : 'fine-tuning without LoRA';
@@ -45,6 +54,9 @@ function modelRows({ task, model, train, head, frozenBits, thinking, run }: Trai
     method: train && [
       run.partOf ? `the part ${run.name} on the frozen trunk` : tuning,
       head && (head === 'new' ? 'a new head' : 'its own head'),
+      ...Object.entries(changedClasses ?? {}).map(
+        ([change, names]) => names.length > 0 && `${change} classes: ${namesInWords(names)}`,
+      ),
       `${formatCount(parameters)} trainable parameters`,
       frozenBits && `frozen weights at ${frozenBits} bits, to fit in memory`,
       thinking && `thinking ${thinking}`,
@@ -78,8 +90,9 @@ function schemaRows({ data }: RunConfig): Rows {
       ],
     };
   const { survival } = data;
+  const noun = 'multiLabel' in data.label ? 'labels, any number per row' : 'classes';
   return {
-    label: [data.label.name, classes ? `${classes.length} classes: ${namesInWords(classes)}` : 'regression'],
+    label: [data.label.name, classes ? `${classes.length} ${noun}: ${namesInWords(classes)}` : 'regression'],
     survival: survival && [
       `time to ${JSON.stringify(classes?.[1])}`,
       `risk by ${survival.duration.name} = ${survival.horizon}`,

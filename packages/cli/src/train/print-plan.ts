@@ -1,4 +1,5 @@
 import { classNamesOf, second } from '@murmuration/base';
+import { isMultiLabel } from '@murmuration/base/internal';
 import type { TrainingPlan } from '@murmuration/run';
 import type { PeerOptions } from '../commands/options.ts';
 import { layRows } from '../terminal/lay-rows.ts';
@@ -28,7 +29,8 @@ function printPlanEvent(plan: TrainingPlan): void {
   const { name, data, batch, inner, round, delta } = plan.run;
   const classes = classNamesOf(data);
   /**
-   * Only from `murmur train`: the settings chosen for a new run. A classifier has `classes`. A language model has
+   * Only from `murmur train`: the settings chosen for a new run. A classifier has `classes`, and `multiLabel` if a
+   * record can have several. A language model has
    * `context`; a pretrained one also has `train`, and its estimated duration and memory use. A dry run adds the `findings`
    * of `murmur data show`. `recipe` has each `value` of the training recipe, and its `origin`.
    */
@@ -38,6 +40,7 @@ function printPlanEvent(plan: TrainingPlan): void {
       task: plan.task,
       name,
       ...(classes && { classes }),
+      ...(isMultiLabel(data) && { multiLabel: true }),
       ...('context' in data && { context: data.context }),
       batch,
       accumulate: inner.accumulate,

@@ -164,7 +164,18 @@ export function labelOf(
   }
   if (length > inferredCategoriesMax || (count > 20 && length > count / 2))
     return 'has too many different values for classes, and they are not numbers';
-  const named = rare.filter((each) => !isNeutralClass(each));
+  return classesOf(name, values, onRareClass);
+}
+
+/** The label with these values as its classes, or why they cannot be published. */
+export function classesOf(
+  name: string,
+  values: readonly ProfiledValue[],
+  onRareClass: LabelOptions['onRareClass'],
+): Extract<TableLabel, { classes: unknown }> | string {
+  const named = values
+    .filter((value) => value.isRare && !isNeutralClass(value.name))
+    .map((value) => value.name);
   if (named.length > 0) {
     const problem = `has ${fewPatients} with ${namesInWords(named)}`;
     if (!onRareClass)

@@ -1,5 +1,11 @@
 /** A table's rows as model inputs: its columns are found by name, encoded by the run's schema, and kept in memory. */
-import { classNamesOf, type DataSettings, EngineError, type SettingsOf } from '@murmuration/base';
+import {
+  classNamesOf,
+  type DataSettings,
+  EngineError,
+  namesInWords,
+  type SettingsOf,
+} from '@murmuration/base';
 import type { Column } from '../batches/rows/column.ts';
 import { countOf, type RowMarks } from '../batches/rows/row-marks.ts';
 import type { RunData, SkippedSamples } from '../batches/samples.ts';
@@ -13,8 +19,9 @@ import { type EncodingContext, type InputPart, numberReader, type RowValues } fr
 import { exactColumnsOf } from './exact-columns.ts';
 import { featuresOf } from './features.ts';
 import { dateWarnings, MissingDurations, repeatedPatientsInWords } from './follow-up.ts';
-import { durationEncodingOf, labelEncodingOf } from './label-encoding.ts';
+import { durationEncodingOf, labelEncodingOf, listReader } from './label-encoding.ts';
 import { leakWarnings } from './label-leaks.ts';
+import { flagColumnsOf, listOfFlags } from './label-lists.ts';
 import { oneClassWarnings } from './outcome-warnings.ts';
 import { PatientFinder, type Patients } from './patients.ts';
 import { type Notation, type RowTaker, readRows, type TableHeader } from './read-rows.ts';
@@ -98,10 +105,12 @@ export function columnsOf(parts: readonly InputPart[], rows: number): readonly C
 
 function withCounts(targets: Column, names: readonly string[]): Column {
   const classes = names.map((name, number) => ({ name, number, count: 0 }));
-  const target = new BigInt64Array(1);
+  const target = targets.type === 'int64' ? new BigInt64Array(1) : new Float32Array(names.length);
   for (let row = 0; row < targets.rows; row++) {
     void targets.read(row, target, 0);
-    (classes[Number(target[0])] as { count: number }).count++;
+    if (target instanceof Float32Array)
+      for (const each of classes) each.count += target[each.number] as number;
+    else (classes[Number(target[0])] as { count: number }).count++;
   }
   return { ...targets, classes };
 }
@@ -109,6 +118,13 @@ function withCounts(targets: Column, names: readonly string[]): Column {
 /** As `yes/no` or `0 = alive, 1 = dead`. With a privacy unit, only a row's own cells may show that it is one of units. */
 const listsClasses = (cell: Cell, classes: readonly string[]): boolean =>
   countNames(String(cell).split(/[/|,;=()[\]]/), classes) === classes.length;
+
+const severalLabelsIn = (source: string, row: number, cell: Cell): EngineError =>
+  new EngineError(
+    `Cannot use ${source}, row ${row}: ${namesInWords([String(cell)])} lists several labels, but the run predicts one class for each row. ` +
+      "Keep one label in each cell, or create a run of a pretrained text encoder with --classes 'A|B|C'.",
+    { code: 'bad-data-path' },
+  );
 
 /** Reads all rows. Throws `EngineError` `bad-data-path`, `bad-samples`, `bad-privacy`. */
 export async function encodeTable(
@@ -120,9 +136,12 @@ export async function encodeTable(
   const { label, reading } = schema;
   const field = unit === undefined ? undefined : unitFieldOf(unit);
   const features = featuresOf(schema, options);
-  const names = [schema.label.name, ...features.names];
-  const encodings = [labelEncodingOf(label, options.classMap, reading), ...features.encodings];
   const classes = classNamesOf(schema);
+  const multiLabel = 'multiLabel' in label ? label.multiLabel : undefined;
+  const flagColumns = multiLabel === 'columns' ? flagColumnsOf(classes ?? [], options.classMap) : [];
+  const readList = listReader(classes ?? [], options.classMap, reading);
+  const names = [flagColumns[0] ?? label.name, ...features.names];
+  const encodings = [labelEncodingOf(label, options.classMap, reading), ...features.encodings];
   const summaries = ['scale' in label ? new ColumnSummary(label, reading) : undefined, ...features.summaries];
   const durationAt = names.length;
   if (schema.survival) {
@@ -139,7 +158,7 @@ export async function encodeTable(
   const durations = new MissingDurations();
   const hashes = new RowHashes();
   const owners: Cell[] = [];
-  let [rows, hasOwners] = [0, false];
+  let [rows, emptyLabels, hasOwners] = [0, 0, false];
 
   function takerOf(header: TableHeader): RowTaker {
     const { source, notations } = header;
@@ -147,6 +166,8 @@ export async function encodeTable(
     const positions = names.map(header.indexOf);
     const ownerAt = unit === undefined ? -1 : header.indexOf(unit);
     const isIndex = header.names.map(isIndexName);
+    const flagsAt = flagColumns.map(header.indexOf);
+    let unitRows = 0;
     hasOwners ||= ownerAt >= 0;
     return {
       malformed: (problem, row) => problems.malformed({ source, row }, problem),
@@ -154,17 +175,35 @@ export async function encodeTable(
         // In a regression, the sum of the labels would pass as a label.
         if (!classes && !positions.includes(0) && namesTotals(cells[0]))
           return problems.malformed({ source, row }, 'it is a row of totals');
+        const labelCell =
+          flagsAt.length > 0
+            ? listOfFlags(
+                flagColumns,
+                flagsAt.map((at) => cells[at] ?? ''),
+              )
+            : (cells[positions[0] as number] ?? '');
+        if (typeof labelCell === 'object')
+          return isMissing(labelCell.cell)
+            ? problems.unlabeled({ source, row }, labelCell.column)
+            : problems.invalid({ source, row }, [{ ...labelCell, expected: '1 or 0, or yes or no' }]);
         const invalid = [];
         for (const [index, encoding] of encodings.entries()) {
           const at = positions[index] as number;
-          const cell = cells[at] ?? '';
+          const cell = index === 0 ? labelCell : (cells[at] ?? '');
           if (index === durationAt) durations.add(encodings[0]?.values?.get(rows) === 1, isMissing(cell));
           if (encoding.set(rows, cell, notations[at] as Notation)) continue;
           if (index === 0 && (isMissing(cell) || Number.isNaN(readLabel?.(cell, notations[at] as Notation))))
             return problems.unlabeled({ source, row }, schema.label.name);
-          if (index === 0 && classes && reading && field && listsClasses(cell, classes))
-            return problems.malformed({ source, row }, 'it is a row of units or descriptions');
-          if (index === 0 && classes) return problems.unknownClass({ source, row }, cell);
+          if (index === 0 && classes) {
+            const { indices, unknown } = readList(cell);
+            const isList = !multiLabel && indices.length > 1 && unknown.length === 0;
+            // A sheet has one row of units, so a second list is none.
+            if (reading && field && listsClasses(cell, classes) && !(isList && unitRows++ > 0))
+              return problems.malformed({ source, row }, 'it is a row of units or descriptions');
+            if (isList) throw severalLabelsIn(source, row, cell);
+            for (const name of multiLabel ? unknown : [cell]) problems.unknownClass({ source, row }, name);
+            return;
+          }
           if (index === durationAt && isMissing(cell))
             return problems.unlabeled({ source, row }, names[index] as string, 'duration');
           // The cell counts as missing: skipping its row would select patients.
@@ -184,6 +223,7 @@ export async function encodeTable(
           );
         }
         notePatient?.(cells);
+        if (labelCell === '') emptyLabels++;
         for (const { index, set } of exact) {
           const at = positions[index] as number;
           set?.(rows, cells[at] ?? '', notations[at] as Notation);
@@ -199,7 +239,7 @@ export async function encodeTable(
     };
   }
 
-  const required = field?.isOptional === false ? [...names, field.field] : names;
+  const required = [...names, ...flagColumns.slice(1), ...(field?.isOptional === false ? [field.field] : [])];
   const needsAll = unit !== undefined || reading !== undefined;
   await readRows(
     paths,
@@ -227,7 +267,13 @@ export async function encodeTable(
   const found = finder.find();
   const patients = reading && !field && !isTestSet && found && found.count < rows ? found : undefined;
   if (schema.survival && found && found.count < rows) warnings.push(repeatedPatientsInWords(found, rows));
-  if (classes) warnings.push(...oneClassWarnings(schema, encodings[0]?.values, rows, options.classMap));
+  if (emptyLabels > 0)
+    warnings.push(
+      `${emptyLabels} of ${rows} rows are empty in ${JSON.stringify(label.name)}, and count as having none of the labels. ` +
+        `Write ${flagColumns.length > 0 ? '0' : 'none'} to confirm that, or NA to skip a row that is not labeled yet.`,
+    );
+  if (classes && !multiLabel)
+    warnings.push(...oneClassWarnings(schema, encodings[0]?.values, rows, options.classMap));
   const followUp = summaries[durationAt]?.report();
   if (followUp?.numbers) warnings.push(...dateWarnings(followUp.name, followUp.numbers));
   warnings.push(...ColumnSummary.warningsOf(summaries.filter((summary) => summary !== undefined)));

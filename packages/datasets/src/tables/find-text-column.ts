@@ -7,6 +7,8 @@ import { columnKeyOf } from './sheet.ts';
 
 export interface TextColumnOptions {
   readonly label: string;
+  /** Further columns of labels. */
+  readonly otherLabels?: readonly string[] | undefined;
   /** The column that the user named: it is only checked. */
   readonly field?: string | null | undefined;
   /** The privacy unit. With it, only the header decides, since all peers see the result. */
@@ -19,9 +21,9 @@ export interface TextColumnOptions {
  */
 export async function findTextColumn(
   paths: readonly string[],
-  { label, field, unit }: TextColumnOptions,
+  { label, otherLabels = [], field, unit }: TextColumnOptions,
 ): Promise<string> {
-  const taken = [label, unit ?? label].map(columnKeyOf);
+  const taken = [label, ...otherLabels, unit ?? label].map(columnKeyOf);
   const records: FileRecord[] = [];
   let candidates: readonly string[] | undefined;
   await readRows(

@@ -1,10 +1,12 @@
 /** The schema that a table's own rows suggest. */
 import { type ClassMap, EngineError, type TableColumn, type TableLabel } from '@murmuration/base';
-import { madeUpRowsMax } from '../defaults.ts';
+import { inferredCategoriesMax, madeUpRowsMax } from '../defaults.ts';
+import { isMissing } from './cells.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
 import { ColumnProfile } from './column-profile.ts';
-import { columnOf, type LabelOptions, labelOf } from './column-types.ts';
+import { classesOf, columnOf, type LabelOptions, labelOf } from './column-types.ts';
 import { classRenamer } from './label-encoding.ts';
+import { combinationsInWords, labelSplitterOf } from './label-lists.ts';
 import { PatientFinder } from './patients.ts';
 import { type Notation, readRows } from './read-rows.ts';
 import { type Cells, columnKeyOf } from './sheet.ts';
@@ -17,6 +19,8 @@ export interface SchemaOptions extends LabelOptions {
   readonly classMap?: ClassMap | undefined;
   /** The privacy unit, whose column is left out. */
   readonly unit?: string | undefined;
+  /** Whether the label may have several classes for a row, if its cells list them. */
+  readonly readsLists?: boolean;
   /** Whether all peers may know the table. */
   readonly isExample?: boolean;
 }
@@ -40,6 +44,36 @@ export interface TableSchema {
   readonly leftOut: readonly LeftColumn[];
   /** The example is too short for a cohort, so its rare values are kept. */
   readonly isMadeUp?: true;
+}
+
+/** The label of a column whose cells list several, why it cannot be one, or `undefined` for any other column. */
+async function listedLabelOf(
+  paths: readonly string[],
+  { name, profile }: { readonly name: string; readonly profile: ColumnProfile },
+  { classMap, onRareClass }: SchemaOptions,
+  patients: BigUint64Array | undefined,
+): Promise<TableLabel | string | undefined> {
+  const split = labelSplitterOf(profile.values(true).map((value) => value.name));
+  if (!split) return undefined;
+  const [labels, renamed] = [new ColumnProfile(profile.patientsMin), classRenamer(classMap)];
+  let row = 0;
+  await readRows(paths, { names: [name], needsAll: true, reading: 2 }, ({ indexOf }) => {
+    const at = indexOf(name);
+    return {
+      malformed: () => undefined,
+      row(cells) {
+        const [cell, patient] = [renamed(cells[at] ?? ''), patients?.[row] ?? row];
+        for (const each of isMissing(cell) ? [] : split(cell)) labels.add(renamed(each), '.', patient);
+        row++;
+      },
+    };
+  });
+  const values = labels.values(true);
+  if (values.length < 2) return 'lists only one label';
+  if (values.length > inferredCategoriesMax)
+    return `lists more than ${inferredCategoriesMax} different labels`;
+  const label = classesOf(name, values, onRareClass);
+  return typeof label === 'string' ? label : { ...label, multiLabel: 'list' };
 }
 
 /** Throws `EngineError` `bad-data-path`. Columns that some file lacks are left out. */
@@ -110,14 +144,22 @@ export async function inferSchema(paths: readonly string[], options: SchemaOptio
     else columns.push(column);
   }
   const own = labelKey === undefined ? undefined : found.get(labelKey);
+  const listed =
+    own && !classes && options.readsLists
+      ? await listedLabelOf(paths, own, options, patients?.marks)
+      : undefined;
   const inferred =
-    own && (classes ? { name: own.name, classes: [...classes] } : labelOf(own.name, own.profile, options));
+    listed ??
+    (own && (classes ? { name: own.name, classes: [...classes] } : labelOf(own.name, own.profile, options)));
   const patient = patients && patients.count < rows && { patient: patients.column };
   if (typeof inferred !== 'string')
     return { columns, label: inferred, ...patient, leftOut, ...(isMadeUp && { isMadeUp }) };
+  const values = own?.profile.values(true).map(({ name }) => name) ?? [];
   throw new EngineError(
     `Cannot predict ${JSON.stringify(label)}: in ${paths.join(', ')} that column ${inferred}. ` +
-      'Choose another --label, or declare the classes with --classes.',
+      (listed
+        ? "Declare the labels with --classes 'A|B|C'."
+        : (combinationsInWords(values) ?? 'Choose another --label, or declare the classes with --classes.')),
     { code: 'bad-data-path' },
   );
 }

@@ -2,6 +2,7 @@ import { type ClassMap, namesInWords, type TableLabel } from '@murmuration/base'
 import { applicableMap, isNeutralClass, type Scaling, type TableReading } from '@murmuration/base/internal';
 import { type Cell, categoryIndexer } from './cells.ts';
 import { type Encoding, type InputPart, numberReader, RowValues } from './encodings.ts';
+import { labelsIn } from './label-lists.ts';
 
 /** Returns a function from a local label to the name that `--map-class` gives it, or to itself. */
 export function classRenamer(map: ClassMap = {}): (cell: Cell) => Cell {
@@ -20,8 +21,62 @@ const numberPart = (input: string, values: RowValues): InputPart => ({
   },
 });
 
-/** The input `targets`: the index of a class as int64 [batch], or a scaled number as float32 [batch, 1]. */
+/** Returns a function from a cell to the indices of the classes that it lists, and to its other labels. */
+export function listReader(
+  classes: readonly string[],
+  classMap: ClassMap | undefined,
+  reading: TableReading,
+): (cell: Cell) => { readonly indices: readonly number[]; readonly unknown: readonly string[] } {
+  const [indexer, renamed] = [
+    categoryIndexer(classes, reading),
+    classRenamer(applicableMap(classes, classMap)),
+  ];
+  const indexOf = (name: string): number | undefined => indexer(renamed(name));
+  return (cell) => {
+    const names = labelsIn(cell, (name) => indexOf(name) !== undefined);
+    return {
+      indices: [...new Set(names.flatMap((name) => indexOf(name) ?? []))].sort((one, other) => one - other),
+      unknown: names.filter((name) => indexOf(name) === undefined),
+    };
+  };
+}
+
+/** A row's value numbers its combination of labels, so that the split is stratified by it. An empty cell has no label. */
+function listEncodingOf(classes: readonly string[], classMap?: ClassMap, reading?: TableReading): Encoding {
+  const read = listReader(classes, classMap, reading);
+  const values = new RowValues();
+  const numbers = new Map<string, number>();
+  const combinations: (readonly number[])[] = [];
+  return {
+    values,
+    expected: `some of the run's labels (${namesInWords(classes)})`,
+    set(row, cell) {
+      const { indices, unknown } = read(cell);
+      if (unknown.length > 0) return false;
+      if (!numbers.has(`${indices}`)) numbers.set(`${indices}`, combinations.push(indices) - 1);
+      values.set(row, numbers.get(`${indices}`) as number);
+      return true;
+    },
+    parts: [
+      {
+        input: 'targets',
+        type: 'float32',
+        width: classes.length,
+        write(row, target, at) {
+          (target as Float32Array).fill(0, at, at + classes.length);
+          for (const index of combinations[values.get(row)] ?? []) target[at + index] = 1;
+        },
+      },
+    ],
+  };
+}
+
+/**
+ * The input `targets`: the index of a class as int64 [batch], a scaled number as float32 [batch, 1], or 0 and 1 for several
+ * labels as float32 [batch, classes].
+ */
 export function labelEncodingOf(label: TableLabel, classMap?: ClassMap, reading?: TableReading): Encoding {
+  if ('multiLabel' in label) return listEncodingOf(label.classes, classMap, reading);
   const values = new RowValues();
   if ('classes' in label) {
     const [indexOf, renamed] = [

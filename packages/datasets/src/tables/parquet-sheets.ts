@@ -5,18 +5,24 @@ import { columnKeyOf, type SheetFormat } from './sheet.ts';
 function cellOf(value: unknown): Cell {
   if (typeof value === 'number') return value;
   if (value === null || value === undefined) return '';
+  if (Array.isArray(value)) return JSON.stringify(value.map(cellOf));
   if (value instanceof Date) return value.toJSON() ?? '';
   return (value instanceof Uint8Array ? Buffer.from(value).toString() : String(value)).trim();
 }
 
-/** Lists and structs are no cells, so such columns are absent. */
+/** Structs are no cells, so such columns are absent. So are lists, unless they are asked for by name, as labels are. */
 export const parquetSheets: SheetFormat = async (source, { names, needsAll, unit }) => {
   if (!isParquet(source)) return undefined;
   const { recordsOf } = await import('../documents/formats/parquet-rows.ts');
   const file = await openParquet(source);
-  const flat = file.schema.children.filter(({ children }) => children.length === 0);
-  const header = flat.map(({ element }) => element.name);
   const keys = new Set(names.map(columnKeyOf));
+  const flat = file.schema.children.filter(
+    ({ element, children }) =>
+      children.length === 0 ||
+      ((element.converted_type ?? element.logical_type?.type) === 'LIST' &&
+        keys.has(columnKeyOf(element.name))),
+  );
+  const header = flat.map(({ element }) => element.name);
   const columns = flat.filter(({ element }) => needsAll || keys.has(columnKeyOf(element.name)));
   const floatUnit = flat.find(
     ({ element }) => element.type === 'FLOAT' && columnKeyOf(element.name) === columnKeyOf(unit ?? ''),

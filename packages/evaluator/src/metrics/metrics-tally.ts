@@ -1,9 +1,10 @@
 import { classNamesOf, type SampleSettings } from '@murmuration/base';
-import { type TaskTraits, taskTraitsOf } from '@murmuration/base/internal';
+import { isMultiLabel, type TaskTraits, taskTraitsOf } from '@murmuration/base/internal';
 import type { EvaluationBatch, Inputs, InputValues } from '@murmuration/datasets';
 import type { RunModel } from '@murmuration/training';
 import { ClassificationTally } from './classification-tally.ts';
-import type { Classification, Regression } from './metrics.ts';
+import type { Classification, MultiLabel, Regression } from './metrics.ts';
+import { MultiLabelTally } from './multi-label-tally.ts';
 import { type PredictionHead, predictionHeadOf } from './prediction-head.ts';
 import { RegressionTally } from './regression-tally.ts';
 import { type Survival, SurvivalTally } from './survival-tally.ts';
@@ -11,6 +12,7 @@ import { type Survival, SurvivalTally } from './survival-tally.ts';
 /** What is measured beside the loss. All are absent for other models, and if a prediction is not finite. */
 export interface Metrics {
   readonly classification?: Classification;
+  readonly multiLabel?: MultiLabel;
   readonly regression?: Regression;
   readonly survival?: Survival;
 }
@@ -57,6 +59,24 @@ function tallyClasses(head: PredictionHead, data: SampleSettings): MetricsTally 
   };
 }
 
+function tallyLabels(head: PredictionHead, data: SampleSettings): MetricsTally {
+  const names = classNamesOf(data) ?? [];
+  const tally = new MultiLabelTally(names);
+  return {
+    add(predictions, inputs, groups) {
+      const targets = inputs[head.targets]?.data as Float32Array;
+      for (let row = 0; row * names.length < targets.length; row++) {
+        const range = [row * names.length, (row + 1) * names.length] as const;
+        tally.add(predictions.subarray(...range), targets.subarray(...range), groups?.[row]);
+      }
+    },
+    metrics() {
+      const multiLabel = tally.result();
+      return multiLabel ? { multiLabel } : {};
+    },
+  };
+}
+
 function tallyNumbers(head: PredictionHead, data: SampleSettings): MetricsTally {
   const tally = new RegressionTally();
   const { center, scale } =
@@ -96,8 +116,8 @@ const measures: Readonly<
 > = {
   none: () => undefined,
   predictions({ model, inputs }, data) {
-    const head = predictionHeadOf(model, inputs);
-    const tally = head?.loss === 'mse' ? tallyNumbers : tallyClasses;
+    const head = predictionHeadOf(model, inputs, isMultiLabel(data));
+    const tally = head?.loss === 'mse' ? tallyNumbers : isMultiLabel(data) ? tallyLabels : tallyClasses;
     return head && { predictions: head.predictions, createTally: () => tally(head, data) };
   },
   survival(_, data) {

@@ -42,6 +42,17 @@ export interface Classification extends Calibration, Uncertainty {
   }[];
 }
 
+/** Metrics of a classifier with several labels for a sample, as scikit-learn defines them, at the threshold 0.5. */
+export interface MultiLabel
+  extends Pick<Classification, 'classes' | 'precision' | 'recall' | 'support'>,
+    Uncertainty {
+  /** Exact match: the share of samples whose labels are all right. */
+  readonly accuracy: number;
+  /** The macro average over all labels. One that neither occurs nor is predicted counts as 0. */
+  readonly f1: number;
+  readonly microF1: number;
+}
+
 /** Metrics of a regression, as scikit-learn defines them: averages over the outputs, in the label's unit. */
 export interface Regression extends Calibration, Uncertainty {
   readonly rmse: number;

@@ -30,7 +30,11 @@ function hasSampleTargets({ loss }: PredictionHead, { shape }: ValueInfo): boole
 }
 
 /** The head of a classifier or a regression; `undefined` for any other loss, and for a sum of several. */
-export function predictionHeadOf(model: Model, inputs: readonly ValueInfo[]): PredictionHead | undefined {
+export function predictionHeadOf(
+  model: Model,
+  inputs: readonly ValueInfo[],
+  isMultiLabel = false,
+): PredictionHead | undefined {
   const { nodes } = neededFor(model.graph.nodes, ['loss']);
   const producers = new Map(nodes.flatMap((node) => node.outputs.map((name) => [name, node] as const)));
 
@@ -80,5 +84,7 @@ export function predictionHeadOf(model: Model, inputs: readonly ValueInfo[]): Pr
 
   const [head, ...others] = nodes.flatMap(headAt);
   const targets = inputBehind(head?.targets);
-  return head && targets && others.length === 0 && hasSampleTargets(head, targets) ? head : undefined;
+  return head && targets && others.length === 0 && (isMultiLabel || hasSampleTargets(head, targets))
+    ? head
+    : undefined;
 }

@@ -193,7 +193,7 @@ export const leavingKinds = {
         within('data.tokenizer', 'file bytes vocabulary begin end chat'),
         within('data.columns', 'name type center scale missing categories context'),
         within('data.columns.tokenizer', 'file bytes vocabulary begin end chat'),
-        within('data.label', 'name classes center scale missing nonnegative'),
+        within('data.label', 'name classes multiLabel center scale missing nonnegative'),
         within(
           'data.survival',
           'times horizon duration.name duration.center duration.scale duration.missing',
@@ -240,6 +240,7 @@ export const leavingKinds = {
         'label.missing',
         'label.nonnegative',
         'label.classes',
+        'label.multiLabel',
         'label.center',
         'label.scale',
         'survival.times',

@@ -15,14 +15,16 @@ export interface MetricsReport extends Pick<Evaluation, MetricKind | 'recall'> {
 
 /** Extracts an evaluation's task metrics, compact enough for every status; `undefined` if it has none. */
 export function reportOf(evaluation: Evaluation): MetricsReport | undefined {
-  const { classification, recall, measured } = evaluation;
+  const { classification, multiLabel, recall, measured } = evaluation;
   const kind = metricKindOf(evaluation);
   if (recall !== undefined) return { recall };
+  const empty = { classes: [], precision: [], recall: [], support: [] };
+  if (multiLabel && multiLabel.classes.length > keptClassesMax)
+    return { samples: measured, multiLabel: { ...multiLabel, ...empty } };
   if (!classification) return kind && { samples: measured, [kind]: evaluation[kind] };
   const samples = classification.support.reduce((sum, count) => sum + count, 0);
   if (classification.classes.length <= keptClassesMax) return { samples, classification };
-  const empty = { classes: [], precision: [], recall: [], support: [], confusion: null };
-  return { samples, classification: { ...classification, ...empty } };
+  return { samples, classification: { ...classification, ...empty, confusion: null } };
 }
 
 /** The evaluation metrics of one round. */

@@ -1,6 +1,6 @@
 /** From class weights by name to a weighted loss, for every kind of classifier. */
 import { classIndexer, classNamesOf, namesInWords, samplesSchema } from '@murmuration/base';
-import { taskTraitsOf } from '@murmuration/base/internal';
+import { isMultiLabel, taskTraitsOf } from '@murmuration/base/internal';
 import type { RunModel } from '@murmuration/peer';
 import { badOption, type RunError } from '../errors.ts';
 import type { NamedWeights } from './settings.ts';
@@ -12,6 +12,7 @@ export const weightsRefusal = (problem: string): RunError =>
 export async function weightedClassesOf({ graph, data }: RunModel): Promise<readonly string[]> {
   const { classesOf } = await import('@murmuration/autodiff');
   const samples = samplesSchema.parse(data);
+  if (isMultiLabel(samples)) throw weightsRefusal('the run predicts several labels. Remove the option.');
   const count = taskTraitsOf(samples).generates ? undefined : classesOf(graph)?.count;
   if (count === undefined)
     throw weightsRefusal(

@@ -493,7 +493,7 @@ const taskSettings = {
   label: {
     schema: z.string().optional(),
     argument: ['<column>'],
-    help: 'column to predict: trains a classifier or a regression on a table',
+    help: 'column to predict: trains a classifier or a regression on a table; repeat it for several labels of a text',
   },
   schema: {
     schema: z.string().optional(),

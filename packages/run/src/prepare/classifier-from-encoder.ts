@@ -2,7 +2,7 @@
 import type { FrozenBits, Trainable } from '@murmuration/autodiff';
 import { createLayout, type SettingsOf } from '@murmuration/base';
 import { weightsSeedOf } from '@murmuration/base/internal';
-import { classifierGraphOf, classifierOf, openCheckpoint } from '@murmuration/checkpoints';
+import { type Classifier, classifierGraphOf, classifierOf, openCheckpoint } from '@murmuration/checkpoints';
 import { initializeParameters, type Model, parametersOf } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
@@ -15,6 +15,8 @@ export interface EncoderOptions {
   readonly text: string;
   readonly label: string;
   readonly classes: readonly string[];
+  /** Present if a row has any number of the classes: how the table gives them. */
+  readonly multiLabel?: 'list' | 'columns' | undefined;
   readonly rules?: Pick<SettingsOf<'table'>, 'reading' | 'patient'>;
   /** The encoder's trainable parameters; the classification head is always fully trained. */
   readonly trains: Trainable;
@@ -29,8 +31,9 @@ export interface EncoderOptions {
 export interface EncoderModel {
   readonly model: RunModel;
   readonly context: number;
-  /** Whether the checkpoint was a classifier for these classes already. */
+  /** Whether the checkpoint was a classifier for some of these classes already. */
   readonly keepsOutput: boolean;
+  readonly changedClasses?: Classifier['changedClasses'];
 }
 
 /** Two special tokens, and one of the text. */
@@ -50,14 +53,15 @@ export async function trainableClassifier(
     trains,
     frozenBits,
     seed,
-  }: Pick<EncoderOptions, 'trains' | 'frozenBits'> & {
+    multiLabel,
+  }: Pick<EncoderOptions, 'trains' | 'frozenBits' | 'multiLabel'> & {
     readonly head: readonly string[];
     readonly seed: string;
   },
 ): Promise<Omit<RunModel, 'data'>> {
   const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
   const prepared = prepareTraining(forward, {
-    loss: { kind: 'cross-entropy' },
+    loss: { kind: multiLabel ? 'bce' : 'cross-entropy' },
     trains: withHead(trains, head),
     tying: false,
     frozenBits,
@@ -84,9 +88,11 @@ export async function trainableClassifier(
 export async function classifierFromEncoder(options: EncoderOptions): Promise<EncoderModel> {
   const { freshNonce, nameTokenizer } = await import('@murmuration/peer');
   const { specialTokensMetadata } = await import('@murmuration/tokenizer');
-  const { path, classes } = options;
+  const { path, classes, multiLabel } = options;
   const seed = weightsSeedOf(options, freshNonce());
-  const classifier = classifierOf(openCheckpoint(path), classes, seed);
+  const classifier = classifierOf(openCheckpoint(path), classes, seed, {
+    multiLabel: multiLabel !== undefined,
+  });
   const { tokenizer, head, keepsOutput, config } = classifier;
   if (!tokenizer || tokenizer.vocabulary > Number(config.vocab_size))
     throw new RunError(
@@ -107,9 +113,9 @@ export async function classifierFromEncoder(options: EncoderOptions): Promise<En
       kind: 'table',
       ...options.rules,
       columns: [{ name: options.text, type: 'text', tokenizer: nameTokenizer(tokenizer), context }],
-      label: { name: options.label, classes: [...classes] },
+      label: { name: options.label, classes: [...classes], ...(multiLabel && { multiLabel }) },
     },
     tokenizer: tokenizer.file,
   };
-  return { model, context, keepsOutput };
+  return { model, context, keepsOutput, changedClasses: classifier.changedClasses };
 }

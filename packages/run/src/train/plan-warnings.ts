@@ -3,6 +3,7 @@ import { runDefaults } from '@murmuration/base';
 import type { Request } from '../create/request.ts';
 import { needsLastRound } from '../create/schedule.ts';
 import { flagOf, type TaskSettings } from '../create/settings.ts';
+import { lastLabelInWords } from './recipes/encoder-label.ts';
 import type { TaskName } from './tasks/tasks.ts';
 
 const ofGraphs = ['samples', 'loss', 'mode', 'tokens', 'targets', 'tying'] as const;
@@ -30,6 +31,7 @@ export function* planWarnings(
     .filter((name) => (request[name] ?? true) !== true)
     .map((name) => flagOf(request[name] === false ? `no-${name}` : name));
   if (ignored.length > 0) yield `ignoring ${ignored.join(', ')}, which the task "${task}" does not use.`;
+  if (request.labels && task !== 'encoder') yield lastLabelInWords(request);
   if (request.schedule === 'wsd' && trusted?.earlyStopping) yield needsLastRound('wsd', 'cosine');
   const { 'schedule.kind': kind, 'stopping.early': early, 'stopping.rounds': last } = request.set ?? {};
   if (trusted?.earlyStopping && (kind === 'wsd' || early === false) && last === undefined)

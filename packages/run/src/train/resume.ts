@@ -3,12 +3,13 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { foldName, type RunConfig, type SettingsOf } from '@murmuration/base';
+import { isMultiLabel } from '@murmuration/base/internal';
 import { declaresSchema, readSchema, type TableSchema } from '@murmuration/datasets';
 import { columnKeyOf } from '@murmuration/datasets/internal';
 import { checkRunPlan } from '@murmuration/peer/internal';
 import { overridesIn } from '@murmuration/recipe';
 import { notify } from '../create/progress.ts';
-import { isSetting, type Request } from '../create/request.ts';
+import { isSetting, nameOfLabels, type Request } from '../create/request.ts';
 import { flagOf } from '../create/settings.ts';
 import { badOption } from '../errors.ts';
 import { settingsOf } from '../run-of.ts';
@@ -43,6 +44,7 @@ async function hasSchema(run: RunConfig, request: Request): Promise<boolean> {
   const { schema: file } = request;
   if (file === undefined || !existsSync(file)) return true;
   if (run.data.kind !== 'table') return false;
+  if (isMultiLabel(run.data)) return true;
   const { label, patient, reading, survival } = run.data;
   const columns = run.data.columns.concat(survival ? { type: 'number', ...survival.duration } : []);
   const isDeclared = await declaresSchema(file);
@@ -65,11 +67,13 @@ async function hasSchema(run: RunConfig, request: Request): Promise<boolean> {
 
 /** What the request asks for that this run is not. */
 async function otherJob(run: RunConfig, request: Request): Promise<string | undefined> {
-  const { part, name = run.name, label } = request;
+  const { part, name = run.name, label, labels } = request;
+  const columns = labels && nameOfLabels(labels);
   if (part && name !== run.name) return `found ${name}`;
   if (part && !run.partOf) return 'found a part';
   if (!hasModel(run, request)) return `train another model, ${request.model},`;
-  if (!hasLabel(run, label)) return `predict ${JSON.stringify(label)}`;
+  if (!hasLabel(run, label) && !hasLabel(run, columns ?? label))
+    return `predict ${JSON.stringify(columns ?? label)}`;
   return (await hasSchema(run, request)) ? undefined : `use another schema, ${request.schema},`;
 }
 
@@ -90,7 +94,14 @@ export async function planResumedRun(request: Request): Promise<TrainingPlan | u
     );
   }
   if (request.plan) checkRunPlan(run, { plan: request.plan, data: [], role: 'observer' });
-  const compared = ['model', 'label', 'part', ...(request.name === run.name ? ['name'] : [])];
+  const compared = [
+    'model',
+    'label',
+    'labels',
+    'multiLabel',
+    'part',
+    ...(request.name === run.name ? ['name'] : []),
+  ];
   const ignored = [
     ...Object.keys(part ?? {}),
     ...Object.keys(request).filter((key) => isSetting(key) && !compared.includes(key)),

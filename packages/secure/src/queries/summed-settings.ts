@@ -1,18 +1,19 @@
 import { classNamesOf, type RunConfig, type SettingsOf } from '@murmuration/base';
+import { isMultiLabel } from '@murmuration/base/internal';
 import { classesMax } from './defaults.ts';
 import type { Table } from './variables.ts';
 
 /** A table, or the images or arrays of a classifier. */
 export type SummedSettings = Table | SettingsOf<'arrays'>;
 
-/** What a run's exact sums are about. `undefined` if it has none, as with differential privacy or a language model. */
+/** What a run's exact sums are about. `undefined` if it has none, as with differential privacy, a language model or several labels. */
 export function summedDataOf({
   sites,
   privacy,
   data,
   study,
 }: Pick<RunConfig, 'study' | 'sites' | 'privacy' | 'data'>): SummedSettings | undefined {
-  if (!sites || privacy || data.kind === 'text') return undefined;
+  if (!sites || privacy || data.kind === 'text' || isMultiLabel(data)) return undefined;
   if (data.kind === 'table') return { ...data, study };
   return data.classes && data.classes.length <= classesMax ? data : undefined;
 }

@@ -34,9 +34,9 @@ export function groupByLength(inputs: Inputs, tokensMax: number): readonly RowGr
 export const inputsOfGroup = (inputs: Inputs, { rows, tokens }: RowGroup): Inputs =>
   Object.fromEntries(
     Object.entries(inputs).map(([name, { type, shape, data }]) => {
-      const [, context] = shape;
-      const [stride, kept] = context === undefined ? [1, 1] : [context, tokens];
-      const part = createInput(type, context === undefined ? [rows.length] : [rows.length, tokens]);
+      const [, stride = 1] = shape;
+      const kept = name === 'targets' ? stride : Math.min(stride, tokens);
+      const part = createInput(type, shape.length === 1 ? [rows.length] : [rows.length, kept]);
       for (const [at, row] of rows.entries())
         part.data.set(data.subarray(row * stride, row * stride + kept) as never, at * kept);
       return [name, part];

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { classesOf } from '@murmuration/autodiff';
 import { labelSmoothingOf } from '@murmuration/autodiff/internal';
 import { computeDefaults, EngineError } from '@murmuration/base';
-import { peerSeedsOf, taskTraitsOf } from '@murmuration/base/internal';
+import { isMultiLabel, peerSeedsOf, taskTraitsOf } from '@murmuration/base/internal';
 import { configIn, isEncoderGraph } from '@murmuration/checkpoints';
 import { createInputs, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
 import { diskError, removeTree, writeShares } from '@murmuration/files';
@@ -93,7 +93,8 @@ function dataOf({ init, data, runModel }: OpenTrainerInit): Pick<RunMessage, 'te
 
 /** With differential privacy all padding is computed: a step's time must not depend on the data. */
 function paddingOf({ init, runModel, packed }: OpenTrainerInit): Pick<RunMessage, 'padding'> {
-  if (init.privacy) return {};
+  // A trainer would also cut the columns of several labels.
+  if (init.privacy || isMultiLabel(init.run.data)) return {};
   if (packed) return { padding: { input: 'targets', value: packed.ignored } };
   return isEncoderGraph(runModel.model) ? { padding: { input: 'attention_mask', value: 0 } } : {};
 }

@@ -2,6 +2,7 @@
 
 import { classesSchema, dataSettingsOf, namesInWords, problemOfClassMap } from '@murmuration/base';
 import { type ImageClasses, listImageClasses } from '@murmuration/datasets';
+import { combinationsInWords } from '@murmuration/datasets/internal';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';
@@ -50,6 +51,8 @@ export async function settleClasses(
   images?.check(names);
   if (!declared)
     notify(request, `Classes from --data: ${namesInWords(names)}; all peers will see these names.`);
+  const combinations = !declared && combinationsInWords(names);
+  if (combinations) notify(request, `Warning: ${combinations}`);
   return names;
 }
 

@@ -9,6 +9,8 @@ export interface PlanFacts {
   readonly train?: Trainable;
   /** Whether a pretrained classifier keeps its output layer. */
   readonly head?: 'kept' | 'new';
+  /** Present if that layer is kept for only some of the classes. */
+  readonly changedClasses?: Readonly<Record<'added' | 'dropped', readonly string[]>>;
   /** Present if the frozen weights have fewer bits than usual, to fit in memory. */
   readonly frozenBits?: FrozenBits;
   readonly thinking?: 'on' | 'off';

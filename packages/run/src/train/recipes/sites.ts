@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SettingsOf } from '@murmuration/base';
 import {
+  isMultiLabel,
   maskedParametersMax,
   maskedTraffic,
   type StudySettings,
@@ -40,6 +41,7 @@ export function studyOf(
 ): StudySettings | undefined {
   if (!sites || askPrivacy || data.kind !== 'table') return undefined;
   const table = data as SettingsOf<'table'>;
+  if (isMultiLabel(table)) return undefined;
   const study = plan ? studyOfPlan(plan, table) : usualStudyOf(table);
   return { ...study, cellMin: Math.max(study.cellMin, readPolicy(directory)?.values.min_cell_count ?? 0) };
 }

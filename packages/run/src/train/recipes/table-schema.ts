@@ -8,7 +8,7 @@ import {
   readSchema,
   type TableSchema,
 } from '@murmuration/datasets';
-import { isNamedAs, schemaWarnings } from '@murmuration/datasets/internal';
+import { combinationsInWords, isNamedAs, schemaWarnings } from '@murmuration/datasets/internal';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, privacyUnitOf, whyExampleIsPrivate, whyPrivate } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';
@@ -60,10 +60,17 @@ export async function checkTable(
 }
 
 /** From `--schema`, or else from `--data`. Throws `RunError` `bad-option` if that would disclose private data. */
-export async function schemaOf(request: Request): Promise<TableSchema & { readonly label: TableLabel }> {
+export async function schemaOf(
+  request: Request,
+  { readsLists = false } = {},
+): Promise<TableSchema & { readonly label: TableLabel }> {
   const onRareClass = (warning: string): void => notify(request, `Warning: ${warning}`);
   // A survival model finds its event by name, so it cannot withhold that.
-  const wanted = { ...schemaWishOf(request), ...(request.duration === undefined && { onRareClass }) };
+  const wanted = {
+    ...schemaWishOf(request),
+    readsLists,
+    ...(request.duration === undefined && { onRareClass }),
+  };
   const [file] = request.schema === undefined ? [] : settledDataPaths([request.schema], '--schema');
   if (file === undefined && !request.data)
     throw badOption(`The run needs a schema, and there is no --data to infer it from. ${remedy}`);
@@ -80,6 +87,9 @@ export async function schemaOf(request: Request): Promise<TableSchema & { readon
     ? inferSchema(settledDataPaths(request.data ?? []), wanted)
     : readSchema(file, wanted));
   if (!schema.label) throw badOption('There is no label. Name the column to predict with --label COLUMN.');
+  const combinations =
+    !request.classes && 'classes' in schema.label && combinationsInWords(schema.label.classes);
+  if (combinations) notify(request, `Warning: ${combinations}`);
   if (schema.isMadeUp)
     notify(
       request,

@@ -67,7 +67,12 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
       train,
     },
     fixed: { model: path },
-    facts: { model: name, train, head: classifier.keepsOutput ? 'kept' : 'new' },
+    facts: {
+      model: name,
+      train,
+      head: classifier.keepsOutput ? 'kept' : 'new',
+      ...(classifier.changedClasses && { changedClasses: classifier.changedClasses }),
+    },
   };
 }
 

@@ -28,7 +28,7 @@ function whyNoSums({ sites, privacy }: RunConfig): string {
     return "this run has no secure aggregation. Evaluate this site's rows with --data, or start a new run with `murmur train --sites`.";
   const cause = privacy
     ? 'exact statistics would void its privacy guarantee'
-    : 'metrics are summed only for tables, and for classifiers of up to 100 classes';
+    : 'metrics are summed only for tables, and for classifiers with one label for each sample and up to 100 classes';
   return `this run sums only gradients, because ${cause}. Evaluate on a test set with --data.`;
 }
 

@@ -34,8 +34,14 @@ function errorsText({ classes, confusion, precision, recall, topConfusions }: Cl
     : `Most frequent errors:\n\n${markdownTable(['actual', 'predicted', 'samples'], rows)}`;
 }
 
+const labelsText = ({ classes, precision, recall }: NonNullable<MetricsReport['multiLabel']>): string =>
+  markdownTable(
+    ['label', 'precision', 'recall'],
+    classes.map((name, index) => [inMarkdown(name), decimal(precision[index]), decimal(recall[index])]),
+  );
+
 function paragraphsOf(report: MeasuredMetrics): readonly string[] {
-  const { set, round, samples = 0, classification } = report;
+  const { set, round, samples = 0, classification, multiLabel } = report;
   const { outcomes, clusters, methods } = describeMetrics(report);
   // The observed mean of one patient is that patient's value.
   const rows = metricRows(report).filter(({ line }) => line || (clusters ?? samples) >= shownPatientsMin);
@@ -51,6 +57,7 @@ function paragraphsOf(report: MeasuredMetrics): readonly string[] {
     ...(clusters === undefined ? [] : [`The samples form ${whole(clusters)} clusters.`]),
     ...(methods.length > 0 ? [inMarkdown(methods.join(' '))] : []),
     ...(classification ? [errorsText(classification)] : []),
+    ...(multiLabel?.classes.length ? [labelsText(multiLabel)] : []),
   ];
 }
 

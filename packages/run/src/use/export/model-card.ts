@@ -73,13 +73,13 @@ function headOf({ kind, origin = {}, classifies }: CardInit): readonly string[] 
 }
 
 /** How a program opens the folder. */
-function usageOf({ kind, origin, classifies }: CardInit): string {
+function usageOf({ kind, origin, classifies, facts }: CardInit): string {
   if (classifies)
     return `\`\`\`python
 from transformers import pipeline
 
 classify = pipeline('${classifies}-classification', 'this folder')
-print(classify(${classifies === 'text' ? "'A text', truncation=True" : "'image.png'"}))
+print(classify(${classifies === 'text' ? "'A text', truncation=True" : "'image.png'"}${facts.multiLabel ? ', top_k=None' : ''}))
 \`\`\``;
   const base = isRepository(origin?.repository) ? origin.repository : 'the model that the run began with';
   if (kind === 'ollama') return '```sh\nollama create our-model  # in this folder\nollama run our-model\n```';
@@ -156,6 +156,7 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
     ['columns', facts.columns?.map(({ name, type }) => `${inMarkdown(name)} (${type})`).join(', ')],
     ['label', facts.label && inMarkdown(facts.label)],
     ['classes', facts.classes?.map((name, index) => `${index}: ${inMarkdown(name)}`).join(', ')],
+    ['labels per sample', facts.multiLabel && 'any number: each class whose probability exceeds 0.5'],
     ['preprocessing', facts.pixelRange && pixelRangeInWords(facts.pixelRange)],
     [
       'resizing',

@@ -1,6 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Cid, classNamesOf, type RunConfig, unitOf } from '@murmuration/base';
-import { type ImageResize, imageResizeOf, type PixelRange, pixelRangeOf } from '@murmuration/base/internal';
+import {
+  type ImageResize,
+  imageResizeOf,
+  isMultiLabel,
+  type PixelRange,
+  pixelRangeOf,
+} from '@murmuration/base/internal';
 import type { MeasuredRound } from '@murmuration/peer';
 import type { Outcome, PastChoices } from '@murmuration/peer/internal';
 import {
@@ -47,6 +53,8 @@ export interface RunFacts {
   /** The columns that a model of a table reads, and the one that it predicts. */
   readonly columns?: readonly { readonly name: string; readonly type: string }[];
   readonly label?: string;
+  /** Present if a sample has any number of the classes. */
+  readonly multiLabel?: true;
   /** The last round's mean training loss, over the peers that report one; in nats per byte for text. */
   readonly loss: number | undefined;
   /** The differential privacy guarantee that the run requires of all contributions, if any. */
@@ -233,6 +241,7 @@ export async function runFactsOf(
     ...totals,
     unit: unitOf(run satisfies RunConfig),
     classes: classNamesOf(run.data),
+    ...(isMultiLabel(run.data) && { multiLabel: true as const }),
     pixelRange: pixelRangeOf(run.data),
     resize: imageResizeOf(run.data),
     ...(run.data.kind === 'table' && {

@@ -1,6 +1,6 @@
 /** This process reads the samples, and the engine that `evaluate` uses computes each batch. */
 import { dataSettingsOf, textColumnOf } from '@murmuration/base';
-import { imageResizeOf, pixelRangeOf } from '@murmuration/base/internal';
+import { imageResizeOf, isMultiLabel, pixelRangeOf } from '@murmuration/base/internal';
 import { openRunTokenizer, valueRulesOf } from '@murmuration/datasets';
 import { streamArrays, streamTable, type UnlabeledBatch } from '@murmuration/datasets/internal';
 import { predictionHeadOf } from '@murmuration/evaluator/internal';
@@ -101,7 +101,7 @@ export async function predictRows(options: PredictOptions, onRows: RowsListener)
     async (offline) => {
       const { run, store, engine, round } = offline;
       const runModel = readRunModel((await store.getBlob(run.model.graph)) as Uint8Array, run);
-      const head = predictionHeadOf(runModel.model, runModel.inputs);
+      const head = predictionHeadOf(runModel.model, runModel.inputs, isMultiLabel(run.data));
       if (!head)
         throw badOption(
           "Cannot predict: the model's loss is not that of a classifier or a regression with one label for each " +

@@ -1,6 +1,6 @@
 /** From a model's outputs to named columns, for each kind of task. */
 import { classNamesOf, type SampleSettings } from '@murmuration/base';
-import { type TaskKind, taskKindOf } from '@murmuration/base/internal';
+import { isMultiLabel, type TaskKind, taskKindOf } from '@murmuration/base/internal';
 import { type PredictionHead, risksOf } from '@murmuration/evaluator/internal';
 
 export interface PredictionColumns {
@@ -28,6 +28,17 @@ const classes: ColumnsOf = (data, { loss, width }) => {
       const sum = odds.reduce((all, one) => all + one);
       return [names[logits.indexOf(max)] as string, ...odds.map((one) => one / sum)];
     },
+  };
+};
+
+const labels: ColumnsOf = (data) => {
+  const names = classNamesOf(data) ?? [];
+  return {
+    names: ['prediction', ...names.map((name) => `probability_${name}`)],
+    cellsOf: (logits) => [
+      names.filter((_, index) => (logits[index] as number) > 0).join('|'),
+      ...logits.map((logit) => 1 / (1 + Math.exp(-logit))),
+    ],
   };
 };
 
@@ -63,4 +74,5 @@ const byTask: Readonly<Record<TaskKind, ColumnsOf | undefined>> = {
 };
 
 /** Absent for a task without predictions. */
-export const predictionColumnsFor = (data: SampleSettings): ColumnsOf | undefined => byTask[taskKindOf(data)];
+export const predictionColumnsFor = (data: SampleSettings): ColumnsOf | undefined =>
+  isMultiLabel(data) ? labels : byTask[taskKindOf(data)];
