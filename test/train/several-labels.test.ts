@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { evaluate, planTraining, predict, saveModel, train } from '@murmuration/run';
+import { evaluate, join, peerOf, planTraining, predict, saveModel, train } from '@murmuration/run';
 import { runMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { encoderFolder, tinyEncoders } from '../tiny-encoders.ts';
+import { until } from '../until.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 const bounded = { timeout: 240_000 };
@@ -31,14 +32,15 @@ test(
   'an encoder learns several labels, and is evaluated, applied and exported with them',
   bounded,
   async (t) => {
-    await trainToEnd({ ...requestIn(t), label: 'signs', rounds: 10, steps: 30, learningRate: 0.01 });
+    await trainToEnd({ ...requestIn(t), label: 'signs', rounds: 10, steps: 30, seed: 1, learningRate: 0.01 });
     const options = { directory: 'peer', data: ['a.csv'], threads: 1 };
-    const [{ multiLabel, classification }] = await evaluate(options);
+    const [{ multiLabel, classification, bagOfWords }] = await evaluate(options);
     assert.deepEqual(
       [multiLabel.classes, multiLabel.support, classification],
       [['bad', 'good'], [18, 18], undefined],
     );
     assert.ok(multiLabel.microF1 > 0.95, `${multiLabel.microF1}`);
+    assert.deepEqual([bagOfWords.accuracy, bagOfWords.modelAccuracy], [1, multiLabel.accuracy]);
     const rows = [];
     await predict(options, (some) => rows.push(...some));
     assert.deepEqual(
@@ -63,6 +65,19 @@ test('several label columns train with differential privacy, and resume', bounde
   const { task, run } = await planTraining(request);
   const label = { name: 'good, bad', classes: ['good', 'bad'], multiLabel: 'columns' };
   assert.deepEqual([task, run.protocol, run.data.label], ['resume', 9, label]);
+});
+
+test('sites train several labels with secure aggregation, and sum no metrics', bounded, async (t) => {
+  const { model, ...options } = requestIn(t);
+  const site = { ...options, directory: 'a', sites: ['a', 'b', 'c'].map(peerOf) };
+  const { link, peer, plan } = await train({ ...site, model, label: 'signs', rounds: 1, steps: 1 });
+  const others = await Promise.all(['b', 'c'].map((directory) => join(link, { ...site, directory })));
+  const peers = [peer, ...others.map((other) => other.peer)];
+  await Promise.race([
+    until('all sites are done', () => peers.every((each) => each.status().phase === 'ended')),
+    ...peers.map(({ finished }) => finished),
+  ]).finally(() => Promise.all(peers.map((each) => each.stop())));
+  assert.deepEqual([plan.run.data.label.multiLabel, plan.run.study], ['list', undefined]);
 });
 
 test('the command line declares several labels, and is never silent about them', bounded, async (t) => {

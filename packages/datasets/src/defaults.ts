@@ -400,3 +400,6 @@ export const patientCandidatesMax = 8;
 /** Samples and tokens that generated answers and recitation are measured on at most. Reading them takes milliseconds. */
 export const examplesMax = 1_024;
 export const exampleTokensMax: number = 2 ** 17;
+
+/** What counts as a column of class labels. The rows suffice for a table that is sorted by class; Banking77's longest label has 48 characters. */
+export const labelColumn = { rowsMax: 5_000, repeatsMin: 5, lengthMax: 64, wordsMax: 4 } as const;

@@ -20,6 +20,7 @@ export { readItems } from './study/read-items.ts';
 export { readStudy } from './study/read-study.ts';
 export { isNamedAs } from './tables/column-names.ts';
 export { type ColumnReport, ColumnSummary } from './tables/column-summary.ts';
+export { findLabelColumn } from './tables/find-label-column.ts';
 export { classRenamer } from './tables/label-encoding.ts';
 export { areFlagColumns, combinationsInWords } from './tables/label-lists.ts';
 export { schemaWarnings } from './tables/outcome-warnings.ts';

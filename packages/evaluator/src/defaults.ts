@@ -128,3 +128,15 @@ export const reciting = {
 
 /** A generated answer is cut at this multiple of the reference's tokens, and some more: base models ramble. */
 export const answerLength = { factor: 1.5, spare: 4 } as const;
+
+/** The baseline of a text classifier. The maxima keep it to a few seconds and about 100 MB. */
+export const bagOfWords = {
+  epochs: 10,
+  learningRate: 2,
+  /** The constant feature. Rows have length 1, so a value of 1 would make the steps noisy. */
+  intercept: 0.2,
+  /** Different words of each row, summed over the training rows; and those × classes. */
+  wordsMax: 500_000,
+  productsMax: 40_000_000,
+  weightsMax: 2 ** 23,
+} as const;

@@ -2,6 +2,7 @@ import type { Cid, TextSettings } from '@murmuration/base';
 import type { Inputs, MeasuredPart } from '@murmuration/datasets';
 import type { EvaluationSet, SetResult } from '@murmuration/evaluations';
 import type { ScoredDelta } from '@murmuration/parameters';
+import type { BagOfWords } from './bag-of-words/bag-of-words.ts';
 import type { Importance } from './metrics/metrics.ts';
 import type { Metrics } from './metrics/metrics-tally.ts';
 
@@ -22,6 +23,8 @@ export interface Evaluation extends Metrics {
   readonly kept?: number;
   /** Feature importance, if requested, for a table with 2 to 500 columns. */
   readonly importance?: Importance;
+  /** If requested, for a text classifier whose peer has its training rows at hand. */
+  readonly bagOfWords?: BagOfWords;
   /** Present if a trainer evaluates: the time until it was free. */
   readonly waitedMs?: number;
   /** A hash of the model's inputs, equal for equal samples. Absent for a model file. */
@@ -52,6 +55,8 @@ export interface Evaluator {
       readonly withKept?: boolean;
       /** Also measures `importance`. */
       readonly withImportance?: boolean;
+      /** Also measures `bagOfWords`. */
+      readonly withBagOfWords?: boolean;
     },
   ): Promise<Evaluation>;
   /** `Evaluation.kept` of the certified parameters. It needs no data. */

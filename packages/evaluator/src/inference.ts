@@ -36,6 +36,8 @@ export interface Inference {
     parameters: HeldParameters,
     request: Omit<EvaluationRequest, 'batch' | 'isPadded' | 'onSkipped' | 'onRemarks'> & {
       readonly withImportance?: boolean | undefined;
+      /** Receives a classifier's logits, batch by batch. */
+      readonly onLogits?: ((logits: Float32Array) => void) | undefined;
       /** Evaluates the samples one by one. */
       readonly onLoss?: (loss: SampleLoss) => void;
     },
@@ -128,7 +130,7 @@ export function createInference(
   }
 
   return {
-    async evaluate(parameters, { withImportance, onLoss, ...request }) {
+    async evaluate(parameters, { withImportance, onLoss, onLogits, ...request }) {
       const batch = fixedBatch(runModel) ?? (onLoss ? 1 : Math.min(run.batch, evaluationBatchMax));
       let skipped: SkippedSamples | undefined;
       const onSkipped = (all: SkippedSamples): void => {
@@ -139,9 +141,11 @@ export function createInference(
         remarks = all;
       };
       const passes = passesOfJob();
-      const measurement = createMeasuringPass(init, (inputs, outputs) =>
-        passes.values(parameters, inputs, outputs),
-      );
+      const measurement = createMeasuringPass(init, async (inputs, outputs) => {
+        const values = await passes.values(parameters, inputs, outputs);
+        if (values[1]) onLogits?.(values[1]);
+        return values;
+      });
       const isPadded = runModel.inputs.some(({ shape }) => shape?.some((size) => typeof size === 'number'));
       const batches = fitting(
         await data.batches({ ...request, batch, isPadded, onSkipped, onRemarks }),

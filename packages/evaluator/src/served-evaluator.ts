@@ -1,4 +1,4 @@
-import { textSettingsOf } from '@murmuration/base';
+import { EngineError, textSettingsOf } from '@murmuration/base';
 import { peerSeedsOf, replacingFields } from '@murmuration/base/internal';
 import { type EvaluationRequest, shareFiles } from '@murmuration/datasets';
 import { nameVector } from '@murmuration/files';
@@ -11,6 +11,7 @@ import {
   type OpenedRun,
   type TrainingInit,
 } from '@murmuration/training';
+import { compareWithWords } from './bag-of-words/bag-of-words.ts';
 import { DeltaScores } from './delta-scores.ts';
 import type { Evaluator } from './evaluator.ts';
 import type { GenerationOptions } from './generation.ts';
@@ -142,14 +143,25 @@ export function serveEvaluator(
     }),
     async evaluate(options = {}) {
       const { parameters = 'common', bytesMax, withImportance } = options;
+      const request = { ...requestOf(options), bytesMax };
+      const isOnTrainingRows =
+        request.part === 'all' && shareFiles(request.data ?? init.data, init.trainedOn ?? init.data);
+      const words =
+        options.withBagOfWords && !isOnTrainingRows
+          ? await compareWithWords(parts, request).catch((error: unknown) => {
+              // The training files may be gone.
+              if (!(error instanceof EngineError)) throw error;
+            })
+          : undefined;
       return using(parameters, async (held) => {
         const evaluation = await inference.evaluate(held, {
-          ...requestOf(options),
-          bytesMax,
+          ...request,
           withImportance,
+          onLogits: words?.add,
         });
+        const bagOfWords = words?.result();
         const kept = options.withKept ? await keptBy(held) : undefined;
-        return { ...evaluation, ...(kept !== undefined && { kept }) };
+        return { ...evaluation, ...(kept !== undefined && { kept }), ...(bagOfWords && { bagOfWords }) };
       });
     },
     async evaluateSamples(parameters, { bytesMax, ...text }) {

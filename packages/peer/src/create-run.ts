@@ -259,7 +259,7 @@ function runAround(
     }),
     ...options.pools,
   };
-  const isStudy = options.sites && data.kind === 'table' && !options.privacy;
+  const isStudy = options.sites && data.kind === 'table' && !('multiLabel' in data.label) && !options.privacy;
   const study = options.study ?? (isStudy && usualStudyOf(data as SettingsOf<'table'>));
   const planned = {
     nonce,

@@ -370,3 +370,6 @@ export const finalAnswers = { examples: 32, tokensMax: 1_200, weightBytesMax: 40
 
 /** A peer that has missed so many rounds measures what the model has retained. */
 export const absentRoundsMin = 5;
+
+/** How much of the validation split a text classifier's final model is compared on: 256 rows at the usual context. */
+export const comparedBytesMax = 2 ** 20;

@@ -1,4 +1,5 @@
 /** What fine-tuning has taught the shared model and what it has cost, as the data directory stores it. */
+import type { Evaluation } from '@murmuration/engine';
 import type { GeneratedAnswers, Recitation } from '@murmuration/engine/internal';
 import type { Store } from '@murmuration/store';
 import { getJson } from './json-settings.ts';
@@ -21,6 +22,8 @@ export interface Outcome {
   readonly retained?: { readonly round: number; readonly share: number };
   /** For held-out conversations. */
   readonly answers?: GeneratedAnswers & { readonly round: number };
+  /** Of a text classifier's final model, on the validation split. */
+  readonly bagOfWords?: NonNullable<Evaluation['bagOfWords']> & { readonly round: number };
   /** `hasStopped`: this peer contributes no more because of it. */
   readonly recitation?: Recitation & { readonly round: number; readonly hasStopped?: boolean };
 }

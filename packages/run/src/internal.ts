@@ -27,7 +27,7 @@ export {
 export { flagOf, type NamedWeights, type RunSettings } from './create/settings.ts';
 export { knownOf, type TrainingOptions, trainingRequest } from './create/training-request.ts';
 export { baseModelIn } from './monitor/open-watch.ts';
-export { outcomeWarnings } from './monitor/outcome-warnings.ts';
+export { bagOfWordsWarnings, outcomeWarnings } from './monitor/outcome-warnings.ts';
 export { stopHolder } from './operate/stop-peer.ts';
 export { replayOf } from './operate/withdraw.ts';
 export { notableRise } from './personal/defaults.ts';

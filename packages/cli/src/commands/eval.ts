@@ -12,7 +12,7 @@ import {
   type SetProgress,
   valueInWords,
 } from '@murmuration/run';
-import { outcomeWarnings } from '@murmuration/run/internal';
+import { bagOfWordsWarnings, outcomeWarnings } from '@murmuration/run/internal';
 import { type Command, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { allSitesView } from '../terminal/all-sites-view.ts';
@@ -84,18 +84,20 @@ function outcomeParagraphs(result: EvaluatedData): readonly string[] {
     bytes,
     answers,
     recitation,
+    bagOfWords,
   } = result;
   const outcome: Figures = {
     ...(before !== undefined && { gain: { bitsPerByte, before, bytes } }),
     ...(answers && { answers }),
     ...(recitation && { recitation }),
+    ...(bagOfWords && { bagOfWords }),
     ...(recall !== undefined && { recall: { share: recall, before: recallBefore ?? 0 } }),
     ...(kept !== undefined && { kept: { share: kept } }),
   };
   return [
     ...(recitation && result.part === 'all' ? [trainedOn] : []),
     ...ownOutcomeRows(outcome, result.part === 'held-out').map((row) => row.join(': ')),
-    ...warningsInWords(outcomeWarnings(outcome, false), unit),
+    ...warningsInWords([...outcomeWarnings(outcome, false), ...bagOfWordsWarnings(bagOfWords)], unit),
   ];
 }
 

@@ -4,7 +4,7 @@ import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import { isStatisticsOnly, taskTraitsOf } from '@murmuration/base/internal';
 import type { Peer, PeerStatus } from '@murmuration/peer';
 import { settingsOf } from '@murmuration/run';
-import { notableRise, outcomeWarnings } from '@murmuration/run/internal';
+import { bagOfWordsWarnings, notableRise, outcomeWarnings } from '@murmuration/run/internal';
 import { defaultStore } from '../default-store.ts';
 import { absenceParts } from '../words/absence-in-words.ts';
 import { commandLine } from '../words/command-line.ts';
@@ -124,7 +124,10 @@ export function tellNextSteps(
       view.tell('this peer stops soon; pass --no-until-end to keep it running for peers that join late');
     const [absence] = peer.status().unfinished ? absenceParts(peer.status()) : [];
     if (absence) view.tell(`${absence}: training resumes when they return`);
-    const warnings = warningsInWords(outcomeWarnings(outcome, true), unit);
+    const warnings = warningsInWords(
+      [...outcomeWarnings(outcome, true), ...bagOfWordsWarnings(outcome?.bagOfWords)],
+      unit,
+    );
     for (const row of ownOutcomeRows(outcome)) view.tell(row.join(': '));
     if (outcome && privacy)
       view.tell('with --privacy, only `murmur eval --data PATH` measures answers and recitation');

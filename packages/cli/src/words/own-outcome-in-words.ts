@@ -34,7 +34,7 @@ function recitationInWords({
 
 /** A name and a text for each that was measured. `isHeldOut`: on the validation split. */
 export function ownOutcomeRows(figures: Figures = {}, isHeldOut = true): [string, string][] {
-  const { gain, retained, answers, recitation } = figures;
+  const { gain, retained, answers, recitation, bagOfWords: words } = figures;
   const side = isHeldOut ? 'held-out ' : '';
   const texts = {
     gain:
@@ -48,10 +48,14 @@ export function ownOutcomeRows(figures: Figures = {}, isHeldOut = true): [string
       `exact match ${change(answers.before?.exactMatch, answers.exactMatch, formatShare)}, ` +
         `chrF ${change(answers.before?.chrF, answers.chrF, (score) => score.toFixed(1))} on ${counted(answers.examples, `${side}conversation`)}`,
     recitation: recitation && recitationInWords(recitation),
+    baseline:
+      words &&
+      `a bag of words from this peer's training rows gets ${formatShare(words.accuracy)} right, and the model ${formatShare(words.modelAccuracy)}, ` +
+        `on ${counted(words.samples, `${side}row`)} within this peer's ${words.classes} classes`,
   };
-  const rows = (['gain', 'retained', 'answers', 'recitation'] as const).flatMap(
+  const rows = (['gain', 'retained', 'answers', 'recitation', 'baseline'] as const).flatMap(
     (name): [string, string][] => {
-      const round = figures[name]?.round;
+      const round = (name === 'baseline' ? words : figures[name])?.round;
       return texts[name] ? [[name, `${texts[name]}${round ? ` (round ${round})` : ''}`]] : [];
     },
   );

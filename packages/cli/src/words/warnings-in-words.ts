@@ -40,6 +40,12 @@ function warningInWords(warning: Warning, unit: string): string {
         `The model has learned little of this peer's data: its recall is only ${formatShare(warning.share)}. Check the ` +
         'study material with `murmur data show`. Create a new run with more --rounds, a lower --replay or a larger model.'
       );
+    case 'below-baseline':
+      return (
+        `The model is worse than a bag of words on this peer's data: ${formatShare(warning.share)} against ${formatShare(warning.baseline)}. ` +
+        "It may be undertrained, or its encoder may not know the data's language. Create a new run with more --rounds, or with " +
+        'an encoder for that language, such as sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2.'
+      );
     case 'long-conversations':
       return (
         `${warning.count} of ${warning.of} conversations ${warning.count === 1 ? 'is' : 'are'} truncated or skipped: the ` +

@@ -154,6 +154,8 @@ function warningInWords(warning: Warning, { heard: { picture }, words }: ViewPro
     case 'damaged':
     case 'low-recall':
       return say(warnings[warning.kind], { share: share(warning.share) });
+    case 'below-baseline':
+      return say(warnings[warning.kind], { share: share(warning.share), baseline: share(warning.baseline) });
     case 'long-conversations': {
       const { count, of, context } = warning;
       return say(warnings[warning.kind], { count: number(count), of: number(of), context: number(context) });

@@ -13,7 +13,7 @@ export function OutcomeCard({ heard, words }: ViewProps): preact.JSX.Element | n
     decimal,
   } = words;
   const { outcome } = heard.picture.status ?? {};
-  if (!outcome) return null;
+  if (!outcome || outcome.bagOfWords) return null;
   const { gain, retained, answers, recitation, recall, kept } = outcome;
   const stat = (
     name: string,

@@ -261,6 +261,8 @@ export const en = {
       "The model is damaged: it kept only {share} of the base model's confident predictions. Create a new run with a higher `--replay`, or a lower `--learning-rate`.",
     'large-peer-absent':
       'The model hardly changes: {peer} has far more data than the active peers, and is not training. Start that peer.',
+    'below-baseline':
+      'The model is worse than a bag of words on your data: {share} against {baseline}. Create a new run with an encoder for their language, such as sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2.',
     'low-recall':
       'The model has learned little of your data: its recall is only {share}. Check the study material with `murmur data show`. Create a new run with more `--rounds`, a lower `--replay` or a larger model.',
     'loss-rising':

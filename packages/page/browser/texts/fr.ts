@@ -264,6 +264,8 @@ export const fr: Texts = {
       'Le modèle est dégradé : il ne conserve que {share} des prédictions sûres du modèle de base. Créez un entraînement avec un `--replay` plus élevé ou un `--learning-rate` plus bas.',
     'large-peer-absent':
       "Le modèle ne change presque plus. {peer} a bien plus de données que les pairs actifs, et ne participe pas à l'entraînement. Démarrez ce pair.",
+    'below-baseline':
+      'Sur vos données, le modèle fait moins bien qu’un sac de mots : {share} contre {baseline}. Créez un entraînement avec un encodeur adapté à leur langue, comme sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2.',
     'low-recall':
       "Le modèle a peu appris de vos données : son rappel n'est que de {share}. Vérifiez les exemples avec `murmur data show`. Créez un entraînement avec plus de `--rounds`, un `--replay` plus bas ou un modèle plus grand.",
     'loss-rising':

@@ -242,6 +242,8 @@ export const hi: Texts = {
       'मॉडल बिगड़ गया है: बेस मॉडल के केवल {share} पक्के अनुमान बचे हैं। अधिक `--replay` या कम `--learning-rate` के साथ नया रन बनाएँ।',
     'large-peer-absent':
       'मॉडल लगभग नहीं बदल रहा: {peer} के पास सक्रिय पीयरों से कहीं अधिक डेटा है, और वह प्रशिक्षण नहीं कर रहा। उस पीयर को चालू करें।',
+    'below-baseline':
+      'आपके डेटा पर मॉडल बैग ऑफ़ वर्ड्स से कमज़ोर है: {baseline} के मुकाबले {share}। डेटा की भाषा के एनकोडर के साथ नया रन बनाएँ, जैसे sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2।',
     'low-recall':
       'मॉडल ने आपके डेटा से कम सीखा: रिकॉल केवल {share} है। `murmur data show` से नमूने जाँचें। अधिक `--rounds`, कम `--replay` या बड़े मॉडल के साथ नया रन बनाएँ।',
     'loss-rising':

@@ -3,7 +3,14 @@
  * wants the end, and lets the engine rest once the run is over or has converged.
  */
 
-import type { ComputeSettings, PeerId, RunConfig, SampleSettings, TextSettings } from '@murmuration/base';
+import {
+  type ComputeSettings,
+  type PeerId,
+  type RunConfig,
+  type SampleSettings,
+  type TextSettings,
+  textColumnOf,
+} from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/engine';
 import {
   type Block,
@@ -27,7 +34,10 @@ import { ReturnWatch } from './return-watch.ts';
 import { endWithoutProgress, saveEnd, type WantedEnd } from './run-end.ts';
 
 interface EndWatchInit {
-  readonly config: Pick<PeerConfig, 'data' | keyof TextSettings | 'evaluate' | 'role' | 'patience'> &
+  readonly config: Pick<
+    PeerConfig,
+    'privacy' | 'data' | keyof TextSettings | 'evaluate' | 'role' | 'patience'
+  > &
     Pick<ComputeSettings, 'dailyWrites'>;
   /** Whether the common model is measured now and then. */
   readonly measures: boolean;
@@ -80,8 +90,19 @@ export class EndWatch {
     if ((init.samples?.kind ?? 'text') === 'text')
       this.#return = new ReturnWatch({ config: init.config, engine: resting.engine, store });
     const replays = init.run.fineTuning !== undefined;
-    if (ownText || (replays && trainsWith(init.config)))
-      this.#outcome = new OutcomeWatch({ engine: resting.engine, store, clock, ownText, replays, onEvent });
+    // With privacy, the time that the baseline takes would depend on the data.
+    const comparesWords =
+      !!init.samples && !!textColumnOf(init.samples) && trainsWith(init.config) && !init.config.privacy;
+    if (ownText || comparesWords || (replays && trainsWith(init.config)))
+      this.#outcome = new OutcomeWatch({
+        engine: resting.engine,
+        store,
+        clock,
+        ownText,
+        replays,
+        comparesWords,
+        onEvent,
+      });
   }
 
   /** What was measured last, on held-out data and on evaluation sets. */

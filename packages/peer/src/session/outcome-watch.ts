@@ -3,7 +3,7 @@
 import type { Engine } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import type { Clock } from '../clock.ts';
-import { keptEveryMs } from '../defaults.ts';
+import { comparedBytesMax, keptEveryMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { gainOf, type Outcome, outcomeOf, putOutcome } from '../outcome.ts';
 import type { OwnTextWatch } from './own-text-watch.ts';
@@ -15,12 +15,15 @@ interface OutcomeWatchComponents {
   readonly ownText?: OwnTextWatch | undefined;
   /** Only a run with replay measures `kept`. */
   readonly replays: boolean;
+  /** Of a text classifier, whose only outcome is the comparison with a bag of words. */
+  readonly comparesWords?: boolean;
   onEvent?(event: PeerEvent): void;
 }
 
 export class OutcomeWatch {
   readonly #components: OutcomeWatchComponents;
   #status: Outcome | undefined;
+  #bagOfWords: Pick<Outcome, 'bagOfWords'> = {};
   #keptMs: number;
   #finalRound = 0;
 
@@ -31,12 +34,13 @@ export class OutcomeWatch {
   }
 
   get status(): Outcome | undefined {
-    const status = { ...this.#status, ...this.#components.ownText?.figures };
+    const status = { ...this.#status, ...this.#bagOfWords, ...this.#components.ownText?.figures };
     return Object.keys(status).length > 0 ? status : undefined;
   }
 
   #read(): void {
-    const { store } = this.#components;
+    const { store, comparesWords } = this.#components;
+    if (comparesWords) return;
     const outcome = outcomeOf(store);
     // Study material has no held-out text.
     const gain = !outcome?.recall && gainOf(store);
@@ -60,7 +64,13 @@ export class OutcomeWatch {
 
   async #complete(round: number, isCurrent: () => boolean): Promise<void> {
     this.#finalRound = round;
-    const { engine, store } = this.#components;
+    const { engine, store, comparesWords } = this.#components;
+    if (comparesWords) {
+      const asked = { part: 'held-out', bytesMax: comparedBytesMax, withBagOfWords: true } as const;
+      const { bagOfWords } = (await engine.evaluate(asked).catch(() => undefined)) ?? {};
+      this.#bagOfWords = bagOfWords ? { bagOfWords: { ...bagOfWords, round } } : {};
+      return;
+    }
     if (this.#status?.kept?.round !== round) {
       this.#components.onEvent?.({ kind: 'measuring', round });
       await this.#measureKept(round);

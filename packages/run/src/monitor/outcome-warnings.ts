@@ -1,3 +1,4 @@
+import type { Evaluation } from '@murmuration/evaluator';
 import type { Warning } from './warnings.ts';
 
 /** A model that has kept less is damaged. SmolLM2-135M kept 0.97 to 0.99 with replay, and 0.84 after 11 rounds without. */
@@ -20,3 +21,7 @@ export function outcomeWarnings(
       : []),
   ];
 }
+
+/** Apart from the others, because a model card must not have it. */
+export const bagOfWordsWarnings = (words: Evaluation['bagOfWords']): readonly Warning[] =>
+  words?.isBetter ? [{ kind: 'below-baseline', share: words.modelAccuracy, baseline: words.accuracy }] : [];

@@ -12,6 +12,8 @@ type LowWeightCause = 'guest' | 'slow' | 'late' | 'distrusted';
 export type Warning =
   /** Of a fine-tuned model: `share` is what it has kept, or its recall. */
   | { readonly kind: 'damaged' | 'low-recall'; readonly share: number }
+  /** A text classifier's accuracy on this peer's rows is `share`, and that of a bag of words is `baseline`. */
+  | { readonly kind: 'below-baseline'; readonly share: number; readonly baseline: number }
   /** A peer that trains has less than half of an even share. */
   | {
       readonly kind: 'low-weight';

@@ -23,7 +23,7 @@ import type { EditionReport } from '../parts/edition-report.ts';
 import { runOf } from '../run-of.ts';
 import { heldPointsMax, type SetCurves, SetCurvesReader } from './baseline/set-curves.ts';
 import type { Finding } from './findings.ts';
-import { outcomeWarnings } from './outcome-warnings.ts';
+import { bagOfWordsWarnings, outcomeWarnings } from './outcome-warnings.ts';
 import { longConversations, type OwnData, ownDataOf } from './own-data.ts';
 import { latelyRounds, type Participant, Participants, roundsPerDelta } from './participants.ts';
 import { otherState, ownState, type PeerState } from './peer-states.ts';
@@ -256,6 +256,7 @@ class FolderWatch implements RunWatch {
       ...(estimate && { estimate }),
       warnings: [
         ...outcomeWarnings(saved?.status.outcome, isOver),
+        ...(isOver ? bagOfWordsWarnings(saved?.status.outcome?.bagOfWords) : []),
         ...(isFollowed ? lowWeights(peers, (peer) => this.#participants.deltasOf(peer)) : []),
         ...(isFollowed ? absentLargePeer(this.#participants.newestDeltas) : []),
         ...(read ? longConversations(this.run, read) : []),

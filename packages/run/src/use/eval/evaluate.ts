@@ -96,7 +96,7 @@ export async function evaluate(
         const text = await withSavedPair(settings, offline.store, path);
         const samples = { ...text, data: [path], ...(part && { part }) };
         const withKept = run.fineTuning !== undefined && path === options.data.at(-1);
-        const asked = { ...samples, withKept, withImportance: true };
+        const asked = { ...samples, withKept, withImportance: true, withBagOfWords: true };
         const result = await engine.evaluate(asked).catch(async (error: EngineError) => {
           // Recitation needs no validation split.
           if (part || error.code !== 'too-little-text' || !(await showsBothSides(offline))) throw error;
