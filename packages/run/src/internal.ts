@@ -1,4 +1,6 @@
 /** For our other packages only: any release may change these. */
+
+export { sumsLength } from '@murmuration/delta/internal';
 export { generationThreads, openChosenModel } from './chat/chosen-model.ts';
 export { temperatureDefault } from './use/use-model.ts';
 

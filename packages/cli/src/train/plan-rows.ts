@@ -16,7 +16,7 @@ import {
   maskedTraffic,
 } from '@murmuration/base/internal';
 import type { TrainingPlan } from '@murmuration/run';
-import { roundsMax, summedDataOf } from '@murmuration/run/internal';
+import { roundsMax, summedDataOf, sumsLength } from '@murmuration/run/internal';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
 import { anonymousInWords } from '../words/pool-in-words.ts';
 import { classesInWords, splitInWords } from '../words/samples-in-words.ts';
@@ -182,6 +182,36 @@ function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
   };
 }
 
+/** They replace rows about training, which is the smaller part of such a run. */
+function probeRows(
+  { run: { probe, privacy }, train, probeEstimate: estimate }: TrainingPlan,
+  isPrivate: boolean,
+): Rows {
+  if (!probe) return {};
+  const tunes = !isPrivate && !privacy?.asked;
+  const lasting = (seconds: number): string => formatDuration(Math.ceil(seconds) * second);
+  const tuning =
+    train?.kind === 'lora' ? `LoRA of rank ${train.rank}` : probe.adapters.length > 0 ? 'LoRA' : 'the head';
+  return {
+    method: [
+      "a head from the sites' noisy class sums",
+      tunes ? `then fine-tuning of ${tuning}` : 'on the frozen encoder',
+      tunes && 'kept if it validates better',
+    ],
+    ...(!tunes && { steps: false, average: false }),
+    rounds: [
+      `each site sends ${formatBytes(Float32Array.BYTES_PER_ELEMENT * sumsLength(probe))} of sums once`,
+    ],
+    length: [
+      tunes ? "until all sites' validation score stops improving" : 'until every site has sent its sums',
+    ],
+    estimate: estimate && [
+      `${lasting(estimate.sumsSeconds)} for the sums of ${counted(estimate.records, 'record')} on one core`,
+      estimate.tuningSecondsMax && `at most ${lasting(estimate.tuningSecondsMax)} of fine-tuning`,
+    ],
+  };
+}
+
 function siteRows({ task, run, data, classWeights }: TrainingPlan): Rows {
   if (!run.sites) return {};
   const summed = summedDataOf(run);
@@ -251,6 +281,7 @@ export const planRows = (plan: TrainingPlan, isPrivate: boolean): readonly Statu
     ...dataRows(plan),
     ...fineTuningRows(plan, isPrivate),
     ...trainingRows(plan),
+    ...probeRows(plan, isPrivate),
     ...analysisRows(plan.run),
     ...siteRows(plan),
     ...(isStatisticsOnly(plan.run) && untrainedRows),

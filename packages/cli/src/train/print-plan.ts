@@ -60,7 +60,9 @@ export function printPlan(
   plan: TrainingPlan,
   { json, privacy, set }: Pick<PeerOptions, 'json' | 'privacy' | 'set'>,
 ): void {
-  const own = privacy ? [{ name: 'DP-SGD', parts: [printable(guaranteeInBrief(privacy))] }] : [];
+  const own = privacy
+    ? [{ name: plan.run.probe ? 'privacy' : 'DP-SGD', parts: [printable(guaranteeInBrief(privacy))] }]
+    : [];
   const changed = Object.entries(set ?? {}).map(([key, value]) => printable(`${key}=${value}`));
   if (changed.length > 0) own.push({ name: 'set', parts: changed });
   if (json) printPlanEvent(plan);

@@ -33,7 +33,8 @@ function tellPrivacy(init: EntryInit, onEvent: PeerListener): void {
 }
 
 /** In fine-tuning, a private peer stops by its plan instead. */
-const stopsByLoss = (run: RunConfig): boolean => run.trusted?.earlyStopping === true && !fineTunesText(run);
+const stopsByLoss = (run: RunConfig): boolean =>
+  run.trusted?.earlyStopping === true && !fineTunesText(run) && !run.probe;
 
 /** Throws `PeerError` `bad-settings`. Before the run exists, it checks the peer's own options. */
 export function checkCombination(config: PeerConfig, run?: RunConfig): void {

@@ -62,6 +62,24 @@ export const imageEncoderPresets = {
   weights: { usual: { ...onnxPresets.usual, batch: 8, accumulate: 4 }, private: encoderPresets.private },
 } as const;
 
+/** A site lowers the learning rate by itself, since fine-tuning begins anew with each new site. */
+const fromProbe = {
+  k: 1_024,
+  bits: 4,
+  warmupRounds: 0,
+  openEnded: { kind: 'constant' },
+  rules: { 'schedule.warmupSteps': 8 },
+} as const;
+
+/** Fine-tuning from a head of class sums: of texts with LoRA, and of images the output layer alone. */
+export const probePresets = {
+  texts: { ...fromProbe, batch: 32, learningRate: 2e-3 },
+  images: { ...fromProbe, batch: 16, learningRate: 1e-3 },
+} as const;
+
+/** Features of images have no bound. Their norm is taken to be at most so many times the root of their width. */
+export const imageFeatureScaleMax = 4;
+
 export const tablePresets = {
   usual: { batch: 128, learningRate: 1e-2, weightDecay: 0.3, k: 1_024, bits: 4 },
   // The intercept must arrive within 100 steps.

@@ -3,9 +3,11 @@ import type { FrozenBits, Trainable } from '@murmuration/autodiff';
 import { createLayout, type SettingsOf } from '@murmuration/base';
 import { weightsSeedOf } from '@murmuration/base/internal';
 import { type Classifier, classifierGraphOf, classifierOf, openCheckpoint } from '@murmuration/checkpoints';
+import { withMeanPooling } from '@murmuration/checkpoints/internal';
 import { initializeParameters, type Model, parametersOf } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
+import { fitsProbe, withProbe } from './with-probe.ts';
 
 /** The options of `classifierFromEncoder`. */
 export interface EncoderOptions {
@@ -25,6 +27,8 @@ export interface EncoderOptions {
   readonly context: number;
   /** Of the new head and the adapters; random by default. */
   readonly seed?: number | undefined;
+  /** Computes a new output layer from class sums, on mean-pooled features. `trains` must be LoRA. */
+  readonly fromClassSums?: boolean;
 }
 
 /** A trainable text classifier built from a pretrained encoder. */
@@ -81,6 +85,17 @@ export async function trainableClassifier(
   };
 }
 
+async function pooledClassifier(
+  classifier: Classifier,
+  options: Omit<EncoderOptions, 'seed'> & { readonly seed: string },
+): Promise<Omit<RunModel, 'data'>> {
+  const pooled = withMeanPooling(classifier);
+  const { head, layers: targets, features } = pooled;
+  const trains = { targets, ...options.trains };
+  const weights = await trainableClassifier(classifierGraphOf(pooled), { ...options, trains, head });
+  return withProbe(weights, head, { ...features, ...(options.multiLabel && { multiple: true }) });
+}
+
 /**
  * Builds a trainable text classifier from a pretrained encoder, such as BERT. Throws `RunError` `bad-tokenizer`,
  * `bad-option`, and the errors of reading and preparing the checkpoint.
@@ -105,7 +120,9 @@ export async function classifierFromEncoder(options: EncoderOptions): Promise<En
     throw new RunError(`The context of an encoder must be at least ${contextMin} tokens, got ${context}.`, {
       code: 'bad-option',
     });
-  const weights = await trainableClassifier(classifierGraphOf(classifier), { ...options, head, seed });
+  const weights = await (options.fromClassSums && !keepsOutput && fitsProbe(classifier)
+    ? pooledClassifier(classifier, { ...options, seed })
+    : trainableClassifier(classifierGraphOf(classifier), { ...options, head, seed }));
   const model: RunModel = {
     ...weights,
     graph: { ...weights.graph, metadata: { ...weights.graph.metadata, ...specialTokensMetadata(tokenizer) } },

@@ -1,5 +1,6 @@
 import type { FrozenBits, Trainable } from '@murmuration/autodiff';
 import type { ClassMap } from '@murmuration/base';
+import type { ProbeEstimate } from '../../prepare/probe-seconds.ts';
 
 /** What a task has found and chosen, beyond the settings that its run stores. */
 export interface PlanFacts {
@@ -30,6 +31,8 @@ export interface PlanFacts {
   readonly patients?: { readonly column: string; readonly count: number };
   /** Present if rare classes have neutral names in a resumed run. It replaces the request's map, and stays with this peer. */
   readonly classMap?: ClassMap;
+  /** Of a run whose head comes from class sums, if this peer has data. */
+  readonly probeEstimate?: ProbeEstimate;
   /** For this machine. */
   readonly estimate?: { readonly seconds: number; readonly memoryBytes: number };
 }

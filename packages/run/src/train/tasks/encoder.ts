@@ -9,6 +9,7 @@ import { withAdapterOverrides } from '../../create/training-request.ts';
 import { badOption } from '../../errors.ts';
 import { classifierFromEncoder } from '../../prepare/classifier-from-encoder.ts';
 import { encoderLabelOf } from '../recipes/encoder-label.ts';
+import { estimateForTexts, probeRecipe, wantsProbe } from '../recipes/probe.ts';
 import { supervisedRecipe } from '../recipes/supervised.ts';
 import { checkTable } from '../recipes/table-schema.ts';
 import type { PreparedTask, Task } from './task.ts';
@@ -39,7 +40,9 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
   const split = await checkTable(request, { kind: 'table', ...rules, columns: [], label });
   const use = { ...trainingUse({ ...request, train }), isEncoder: true };
   const { path, name: modelName } = await resolveModel(model, use, request);
-  const usual = isPrivateRun(request) ? encoderDefaults.privateContext : encoderDefaults.context;
+  const fromClassSums = wantsProbe(request);
+  const usual =
+    isPrivateRun(request) && !fromClassSums ? encoderDefaults.privateContext : encoderDefaults.context;
   const made = await classifierFromEncoder({
     path,
     text,
@@ -51,15 +54,22 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
     frozenBits,
     context: request.context ?? usual,
     seed: request.seed,
+    fromClassSums,
   });
   if (made.context < (request.context ?? 0))
     throw badOption(
       `Cannot use --context ${request.context}: ${modelName} reads at most ${made.context} tokens. Pass that or less.`,
     );
+  const { probe } = made.model;
+  const estimate = probe && (await estimateForTexts(made.model, request));
   const rate = train.kind !== 'lora' && { learningRate: encoderDefaults.fullLearningRate };
   return {
     model: made.model,
-    recipe: { ...supervisedRecipe(encoderPresets, request), ...rate, train },
+    recipe: {
+      ...(probe ? probeRecipe('texts', request) : supervisedRecipe(encoderPresets, request)),
+      ...rate,
+      train,
+    },
     fixed: { model: path, samples: 'text' },
     facts: {
       model: modelName,
@@ -67,6 +77,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
       head: made.keepsOutput ? 'kept' : 'new',
       ...(made.changedClasses && { changedClasses: made.changedClasses }),
       ...split,
+      ...(estimate && { probeEstimate: estimate }),
     },
   };
 }

@@ -10,15 +10,17 @@ import {
   preprocessingOf,
 } from '@murmuration/checkpoints/internal';
 import { mayHoldImages } from '@murmuration/datasets/internal';
-import { freshNonce } from '@murmuration/peer';
-import { encoderDefaults, imageEncoderPresets } from '@murmuration/recipe/presets';
+import { freshNonce, type RunModel } from '@murmuration/peer';
+import { encoderDefaults, imageEncoderPresets, imageFeatureScaleMax } from '@murmuration/recipe/presets';
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import { resolveModel, trainingUse } from '../../create/resolve-model.ts';
 import { withAdapterOverrides } from '../../create/training-request.ts';
 import { badOption } from '../../errors.ts';
 import { trainableClassifier } from '../../prepare/classifier-from-encoder.ts';
+import { fitsProbe, outputShapeOf, withProbe } from '../../prepare/with-probe.ts';
 import { classesOfImages } from '../recipes/image-classes.ts';
+import { estimateForImages, probeRecipe, wantsProbe } from '../recipes/probe.ts';
 import { supervisedRecipe } from '../recipes/supervised.ts';
 import type { PreparedTask, Task } from './task.ts';
 
@@ -52,6 +54,28 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
   const seed = weightsSeedOf(request, freshNonce());
   const classifier = imageClassifierOf(openCheckpoint(path), classes, seed);
   const { resize } = preprocessingOf(classifier);
+  if (wantsProbe(request) && !classifier.keepsOutput && fitsProbe(classifier)) {
+    const { head } = classifier;
+    const train = { kind: 'pattern', patterns: head } as const;
+    const layer = await trainableClassifier(classifierGraphOf(classifier), {
+      head,
+      trains: train,
+      frozenBits,
+      seed,
+    });
+    const radius = imageFeatureScaleMax * Math.sqrt(outputShapeOf(classifier)[1] ?? 1);
+    const probed: RunModel = {
+      ...withProbe(layer, head, { radius, offset: 0 }),
+      data: { kind: 'arrays', classes, resize },
+    };
+    const estimate = estimateForImages(probed, request);
+    return {
+      model: probed,
+      recipe: { ...probeRecipe('images', request), train },
+      fixed: { model: path },
+      facts: { model: name, train, head: 'new', ...(estimate && { probeEstimate: estimate }) },
+    };
+  }
   const train = request.train ?? usualTraining(classifier, request);
   const trains = withAdapterOverrides(train, request.set);
   if (trains.kind === 'lora' && classifier.lastStage !== undefined)

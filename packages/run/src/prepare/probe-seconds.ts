@@ -1,0 +1,48 @@
+/** How long a site computes in a run with a probe, on one AVX2 core, from the sizes of model and data alone. */
+import { fixDimensions } from '@murmuration/autodiff';
+import { tuningRules } from '@murmuration/delta/internal';
+import { countOf, inferShapes, type Model } from '@murmuration/onnx';
+
+/** Of a forward pass, and of starting a peer. A step of LoRA costs `stepFactor` forward passes. */
+const cost = { multiplyAddSeconds: 3e-11, startSeconds: 8, stepFactor: 2.6, layerSeconds: 30 } as const;
+
+export interface ProbeEstimate {
+  /** This site's records. */
+  readonly records: number;
+  /** Until its class sums are sent. */
+  readonly sumsSeconds: number;
+  /** The longest fine-tuning after them; absent with differential privacy. */
+  readonly tuningSecondsMax?: number;
+}
+
+function multiplyAddsOf(model: Model): number {
+  const values = inferShapes(model);
+  const shapeOf = (name = ''): number[] => (values.get(name)?.shape ?? []).map(Number);
+  return model.graph.nodes.reduce((sum, { operator, inputs: [x, weight], outputs: [y] }) => {
+    if (!['Conv', 'Gemm', 'MatMul'].includes(operator)) return sum;
+    const inner = operator === 'Conv' ? countOf(shapeOf(weight).slice(1)) : (shapeOf(x).at(-1) ?? 0);
+    return sum + (inner * countOf(shapeOf(y)) || 0);
+  }, 0);
+}
+
+/** `tokens`: the mean length of a text. */
+export function estimateProbe(
+  graph: Model,
+  {
+    records,
+    tokens = 1,
+    tunes,
+  }: { readonly records: number; readonly tokens?: number; readonly tunes: 'encoder' | 'layer' | undefined },
+): ProbeEstimate {
+  const one = fixDimensions(graph, { batch: 1, tokens: Math.ceil(tokens) });
+  const passSeconds = records * multiplyAddsOf(one) * cost.multiplyAddSeconds;
+  const tuning = {
+    encoder: (tuningRules.checksMax / 2) * cost.stepFactor * passSeconds,
+    layer: cost.layerSeconds,
+  };
+  return {
+    records,
+    sumsSeconds: cost.startSeconds + passSeconds,
+    ...(tunes && { tuningSecondsMax: tuning[tunes] }),
+  };
+}
