@@ -350,9 +350,11 @@ function folderOf({ isReader = false, ...init }: EngineInit): ProcessInit & { le
 
 /** Where the engine makes inner steps; where it makes none nothing is tried. */
 async function deviceOf(init: EngineInit): Promise<DeviceChoice> {
-  const { device: wish = 'cpu', data, trainer, privacy } = init;
+  const { device: wish = 'cpu', data, trainer, privacy, run } = init;
   if (data.length === 0) return { wish, name: 'cpu', reason: 'not training' };
   if (trainer) return { wish, name: 'cpu', reason: 'an external trainer is in use' };
+  if (run.probe && (privacy || run.probe.adapters.length === 0))
+    return { wish, name: 'cpu', reason: 'the frozen encoder runs on the CPU' };
   if (privacy && wish !== 'cpu') return { wish, name: 'cpu', reason: 'DP-SGD steps run on the CPU' };
   return (wish === 'auto' && rememberedDevice(init)) || resolveDevice(wish);
 }

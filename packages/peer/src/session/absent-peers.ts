@@ -72,7 +72,8 @@ export function attachAbsence({
   view,
   loop,
   is,
-}: EngineScope): EngineAttachment {
+}: EngineScope): EngineAttachment | undefined {
+  if (run.probe) return undefined;
   const absence = (): Absence =>
     absenceOf(run, view(), {
       connected: network.connected(),
