@@ -9,6 +9,7 @@ import {
   type RunConfig,
 } from '@murmuration/base';
 import { readerOf } from '@murmuration/datasets';
+import { stateLength } from '@murmuration/delta/internal';
 import {
   type Model,
   type ParameterDeclaration,
@@ -81,7 +82,26 @@ function readParts(graph: Uint8Array, run: RunConfig, bad: Bad): RunModel {
     throw bad(`expected ${said} second-moment factors, got ${factorCount(moments)}`);
   if (run.delta.statistics && !isDeepStrictEqual(run.delta.statistics, statisticsLayersOf(model)))
     throw bad('its running statistics are not those of the setting delta.statistics');
-  return { model, declarations, layout, averages, kept, moments, frozen, inputs };
+  const { probe } = run;
+  if (
+    probe &&
+    !isDeepStrictEqual(
+      averages.map(({ start, end }) => [start, end]),
+      [[probe.state, probe.state + stateLength(probe)]],
+    )
+  )
+    throw bad("its only running statistic must be the probe's state");
+  return {
+    model,
+    declarations,
+    layout,
+    averages,
+    kept,
+    moments,
+    frozen,
+    inputs,
+    ...(probe && { hasFrozenStatistics: true }),
+  };
 }
 
 /**

@@ -22,5 +22,9 @@ export function statisticsLayersOf(model: Model): StatisticsLayer[] | undefined 
 }
 
 /** Whether θ has the run's running statistics, if its model has any: shared, or frozen because the run requires privacy. */
-export const certifiesStatistics = ({ delta, privacy }: Pick<RunConfig, 'delta' | 'privacy'>): boolean =>
-  Boolean(delta.statistics || privacy?.asked);
+export const certifiesStatistics = ({
+  delta,
+  privacy,
+  probe,
+}: Pick<RunConfig, 'delta' | 'privacy' | 'probe'>): boolean =>
+  Boolean(delta.statistics || privacy?.asked || probe);
