@@ -16,6 +16,8 @@ export const probeSchema = z.strictObject({
   /** Features are clipped to this distance from the vector that has `offset` everywhere. */
   radius: z.number().min(1e-3).max(1e6),
   offset: z.number().min(-1e6).max(1e6),
+  /** All features have about the same length, so the classes' means get one length, too. */
+  normalized: z.literal(true).exactOptional(),
   /** Where the output layer's [classes, width] weights and its biases start in θ. */
   weight: start,
   bias: start,

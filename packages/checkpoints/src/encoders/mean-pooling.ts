@@ -16,7 +16,7 @@ export interface PooledClassifier extends Classifier {
   /** The prefixes of the pretrained layers. */
   readonly layers: readonly string[];
   /** The output layer's input is at most `radius` away from the vector that has `offset` everywhere. */
-  readonly features: { readonly radius: number; readonly offset: number };
+  readonly features: { readonly radius: number; readonly offset: number; readonly normalized: true };
 }
 
 type Weights = readonly (readonly [string, CheckpointTensor])[];
@@ -69,6 +69,6 @@ export function withMeanPooling(classifier: Classifier): PooledClassifier {
     tensors: new Map([...classifier.tensors, ...added]),
     head: [`${head.output}.weight`, `${head.output}.bias`],
     layers: Array.from({ length: layers }, (_, index) => prefixOf(index)),
-    features: { radius: hiddenScale * Math.sqrt(width), offset },
+    features: { radius: hiddenScale * Math.sqrt(width), offset, normalized: true },
   };
 }

@@ -2,7 +2,7 @@
 import { sha256 } from '@murmuration/base';
 import { dot, type ProbeSettings, triangleSize } from '@murmuration/base/internal';
 
-export type ProbeShape = Pick<ProbeSettings, 'classes' | 'width' | 'multiple' | 'radius'>;
+export type ProbeShape = Pick<ProbeSettings, 'classes' | 'width' | 'multiple' | 'radius' | 'normalized'>;
 
 /** Views of the vector. A group is a class; with several labels for a record, a last one has all records. */
 export interface ClassSums {
@@ -51,7 +51,7 @@ function limit(values: Float32Array, variance: number, size: number, deviationMa
   return kept;
 }
 
-/** R161: A copy in which sums and noise are no larger than their counts allow. Those of an honest site stay as they are. */
+/** R161: A copy in which sums and noise are no larger than their counts allow. */
 export function boundedSums(given: Float32Array, shape: ProbeShape): Float32Array {
   const vector = given.slice();
   const parts = classSumsIn(vector, shape);
@@ -59,9 +59,9 @@ export function boundedSums(given: Float32Array, shape: ProbeShape): Float32Arra
   for (const [group, sum] of sums.entries()) {
     counts[group] = Math.max(0, counts[group] as number);
     const size = counts[group] * shape.radius;
-    variances[group] = limit(sum, variances[group] as number, size, size / 8);
+    variances[group] = limit(sum, variances[group] as number, size, size / 4);
   }
   const size = recordCount(parts, shape) * shape.radius * shape.radius;
-  variances[sums.length] = limit(moments, variances[sums.length] as number, size, size / 8);
+  variances[sums.length] = limit(moments, variances[sums.length] as number, size, size / 4);
   return vector;
 }

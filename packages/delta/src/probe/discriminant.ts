@@ -38,12 +38,17 @@ const meanOf = (count: number, sum: ArrayLike<number>, variance: number): Mean |
       }
     : undefined;
 
-/** Returns the discriminant of a mean against a center: the log of their density ratio, without the prior. */
+/** The direction from a center to a mean, and their squared Mahalanobis distance. */
+interface Contrast {
+  readonly weights: Float64Array;
+  readonly distance: number;
+}
+
 function discriminator(
   totals: ClassSums,
   shape: ProbeShape,
   present: readonly Mean[],
-): (mean: Mean, center: Mean) => Omit<Discriminant, 'prior'> {
+): (mean: Mean, center: Mean) => Contrast {
   const { width, radius } = shape;
   const records = Math.max(1, recordCount(totals, shape));
   const scatter = triangleIn(Float64Array.from(totals.moments), width);
@@ -61,13 +66,19 @@ function discriminator(
     const weights = solver.solve(difference).map((value) => records * value);
     // Noise lengthens a mean.
     const noise = ((mean.variance - center.variance) * width * records) / (added + eigenvalue);
-    return { weights, bias: (noise - dot(weights, difference)) / 2 - dot(weights, center.values) };
+    return { weights, distance: dot(weights, difference) - noise };
   };
+}
+
+/** A mean that is mostly noise is at most doubled. */
+function stretched({ weights, distance }: Contrast, wanted: number): Contrast {
+  const factor = Math.sqrt(wanted / Math.max(distance, wanted / 4));
+  return { weights: weights.map((value) => factor * value), distance: wanted };
 }
 
 /** R162: One discriminant for each class: for a softmax, or with `multiple` for a sigmoid each. */
 export function discriminantsOf(totals: ClassSums, shape: ProbeShape): readonly Discriminant[] {
-  const { classes, width, multiple } = shape;
+  const { classes, width, multiple, normalized } = shape;
   const { counts, variances, sums } = totals;
   const means = sums.map((sum, group) => meanOf(counts[group] as number, sum, variances[group] as number));
   const present = means.filter((mean) => mean !== undefined);
@@ -85,12 +96,17 @@ export function discriminantsOf(totals: ClassSums, shape: ProbeShape): readonly 
     const variance = (variances[classes] as number) + (variances[group] as number);
     return meanOf(records - (counts[group] as number), rest, variance);
   }
-  return means.slice(0, classes).map((mean, group) => {
+  const pairs = means.slice(0, classes).map((mean, group) => {
     const center = multiple ? othersOf(group) : { count: records, values: middle, variance: 0 };
+    return { mean, center, contrast: mean && center && against(mean, center) };
+  });
+  const distances = pairs.flatMap(({ contrast }) => contrast?.distance ?? []);
+  const usual = distances.reduce((sum, distance) => sum + distance, 0) / distances.length;
+  return pairs.map(({ mean, center, contrast }) => {
     const prior = logOf((mean?.count ?? absentCount) / (center?.count ?? absentCount));
-    return {
-      ...(mean && center ? against(mean, center) : { weights: new Float64Array(width), bias: 0 }),
-      prior,
-    };
+    if (!contrast || !center) return { weights: new Float64Array(width), bias: 0, prior };
+    const { weights, distance } =
+      normalized && !multiple && usual > 0 ? stretched(contrast, usual) : contrast;
+    return { weights, bias: -distance / 2 - dot(weights, center.values), prior };
   });
 }

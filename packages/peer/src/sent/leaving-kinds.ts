@@ -207,7 +207,7 @@ export const leavingKinds = {
         within('pools', 'roundMs anonymousShare'),
         within(
           'probe',
-          'classes width multiple radius offset weight bias adapters.start adapters.length state',
+          'classes width multiple radius offset normalized weight bias adapters.start adapters.length state',
         ),
         within('follows', 'run origin height block tensors state back skipped excluded secret'),
         within('initial', 'tensors parameters seed random'),

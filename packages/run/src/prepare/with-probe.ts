@@ -28,7 +28,7 @@ export function fitsProbe(classifier: Head): boolean {
 export function withProbe(
   weights: Weights,
   head: readonly string[],
-  given: Pick<ProbeSettings, 'radius' | 'offset' | 'multiple'>,
+  given: Pick<ProbeSettings, 'radius' | 'offset' | 'multiple' | 'normalized'>,
 ): Weights {
   const { graph: model, parameters: trained = [] } = weights;
   const declarations = parametersOf(model);

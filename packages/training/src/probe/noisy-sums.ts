@@ -1,7 +1,7 @@
 /**
  * A site's class sums, with Gaussian noise. Seven statistics are released one after the other, each clipped by what the earlier
  * ones show. One with the share s of the budget gets noise of `noise` ÷ √s times its sensitivity. So together they cost as much as
- * one Gaussian mechanism with the multiplier `noise` (Dong, Roth and Su 2022), for adding or removing a unit.
+ * one Gaussian mechanism with the multiplier `noise` (Dong, Roth and Su 2022; with adaptive shares, Smith and Thakurta 2022), for adding or removing a unit.
  */
 import {
   addOuter,
@@ -15,18 +15,17 @@ import { classSumsIn, groupCount, recordCount, sumsLength } from '@murmuration/d
 import type { PrivateRandomness } from '../private/secret-random.ts';
 import type { ProbeRecord, Work } from './records.ts';
 
-const shares = {
-  norm: 0.02,
-  center: 0.06,
-  radius: 0.01,
-  counts: 0.04,
-  sums: 0.56,
-  spread: 0.01,
-  moments: 0.3,
-} as const;
+/** Of the budget. The counts and the second moments get theirs by the noise, and the class sums get the rest. */
+const shares = { norm: 0.02, center: 0.06, radius: 0.01, spread: 0.01 } as const;
+/** Where the noise would hide a class of a few dozen records, the counts get more. */
+const countShares = { usual: 0.04, noisy: 0.12, multiplierMax: 1.5 } as const;
+/** Second moments help only while the noise in a class's mean is at most `meanNoiseMax` of the features' radius. */
+const momentShares = { usual: 0.3, noisy: 0.02, meanNoiseMax: 0.25 } as const;
+
+type Statistic = keyof typeof shares | 'counts' | 'sums' | 'moments';
 
 /** A class whose noisy count is below so many deviations is left out: the site probably lacks it. */
-const countDeviationsMin = 2.5;
+const countDeviationsMin = 2.3;
 /** Lengths are counted in bins of a quarter octave. A peak below so many deviations may be noise. */
 const histogram = { bins: 24, ratio: 2 ** 0.25, deviationsMin: 3.5 } as const;
 /** With several labels a record enters several sums. Beyond three labels and the total it is scaled down. */
@@ -63,20 +62,23 @@ class Release {
   readonly #records: readonly ProbeRecord[];
   readonly #probe: ProbeSettings;
   readonly #noise: Noise;
+  readonly #shares: Record<Statistic, number>;
 
   constructor(records: readonly ProbeRecord[], probe: ProbeSettings, noise: Noise) {
     this.#records = records;
     this.#probe = probe;
     this.#noise = noise;
+    const counts = noise.multiplier > countShares.multiplierMax ? countShares.noisy : countShares.usual;
+    this.#shares = { ...shares, counts, sums: 0, moments: 0 };
   }
 
-  #deviation(statistic: keyof typeof shares, sensitivity: number): number {
-    return (sensitivity * this.#noise.multiplier) / Math.sqrt(shares[statistic]);
+  #deviation(statistic: Statistic, sensitivity: number): number {
+    return (sensitivity * this.#noise.multiplier) / Math.sqrt(this.#shares[statistic]);
   }
 
   /** The most frequent distance from the records' centers, times `ratio` to the power of `above`; `most` if none stands out. */
   #usualLength(
-    statistic: keyof typeof shares,
+    statistic: Statistic,
     centerOf: (record: ProbeRecord) => Float64Array,
     { most, above }: { readonly most: number; readonly above: number },
   ): number {
@@ -119,9 +121,18 @@ class Release {
       for (const group of groups) (exact[group] as number) += weight;
     }
     const deviation = this.#deviation('counts', this.#groupsNorm);
-    return noised(exact, deviation, this.#noise).map((count) =>
+    const counts = noised(exact, deviation, this.#noise).map((count) =>
       count > countDeviationsMin * deviation ? count : 0,
     );
+    this.#shareRest(counts.filter((count) => count > 0));
+    return counts;
+  }
+
+  #shareRest(counts: Float32Array): void {
+    const mean = counts.reduce((sum, count) => sum + count, 0) / counts.length;
+    const meanNoise = (this.#noise.multiplier * Math.sqrt(this.#probe.width)) / mean;
+    this.#shares.moments = meanNoise <= momentShares.meanNoiseMax ? momentShares.usual : momentShares.noisy;
+    this.#shares.sums = 1 - Object.values(this.#shares).reduce((sum, share) => sum + share);
   }
 
   /** Pretrained features lie far from the origin, so they are clipped around their mean, relative to `origin`. */
