@@ -3,7 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { evaluate, join, peerOf, planTraining, predict, saveModel, train } from '@murmuration/run';
 import { runMurmur } from '../../packages/cli/test/murmur-process.ts';
+import { writeFiles } from '../image-files.ts';
 import { encoderFolder, tinyEncoders } from '../tiny-encoders.ts';
+import { tinyImages, writeImageModel } from '../tiny-image-models.ts';
 import { until } from '../until.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -78,6 +80,45 @@ test('sites train several labels with secure aggregation, and sum no metrics', b
     ...peers.map(({ finished }) => finished),
   ]).finally(() => Promise.all(peers.map((each) => each.stop())));
   assert.deepEqual([plan.run.data.label.multiLabel, plan.run.study], ['list', undefined]);
+});
+
+test('a pretrained image model learns several labels from a table of files', bounded, async (t) => {
+  enterFolder(t);
+  const labels = ['', 'dim', 'lit|dim', 'lit'];
+  const files = Array.from({ length: 120 }, (_, at) => [`${at}.png`, 70 * (at % 4) + (at >> 2)] as const);
+  const rows = files.map(([name], at) => `${name},${at === 0 ? 'NA' : labels[at % 4]}`);
+  await writeFiles('scans', {
+    ...Object.fromEntries(files),
+    'labels.csv': ['file,label', ...rows].join('\n'),
+  });
+  await writeImageModel('model', tinyImages.models.vit);
+  const request = { ...peerOptions, model: 'model', data: ['scans'] };
+  await assert.rejects(
+    planTraining({ ...request, classes: ['dim', 'lit'] }),
+    /"lit\|dim" lists several labels/,
+  );
+  await assert.rejects(
+    planTraining({ ...request, classes: ['dim', 'x'], multiLabel: true }),
+    /no class "lit"/,
+  );
+  await trainToEnd({
+    ...request,
+    train: { kind: 'all' },
+    rounds: 10,
+    steps: 20,
+    seed: 1,
+    learningRate: 0.003,
+  });
+  const options = { directory: 'peer', data: ['scans'], threads: 1 };
+  const [{ multiLabel, measured, warnings }] = await evaluate({ ...options, part: 'all' });
+  assert.deepEqual([multiLabel.classes, multiLabel.support, measured], [['dim', 'lit'], [60, 60], 119]);
+  assert.ok(multiLabel.microF1 > 0.9, `${multiLabel.microF1}`);
+  assert.match(warnings.join(), /29 of 120 rows are empty/);
+  const predicted = [];
+  await predict({ ...options, data: ['scans/62.png'] }, (some) => predicted.push(...some));
+  assert.equal(predicted[0].prediction, 'dim|lit');
+  await saveModel({ directory: 'peer', path: 'out', kind: 'transformers' });
+  assert.match(readFileSync('out/config.json', 'utf8'), /multi_label_classification/);
 });
 
 test('the command line declares several labels, and is never silent about them', bounded, async (t) => {

@@ -134,6 +134,7 @@ function problemOfSites({ sites, delta, initial }: RunConfig): string | undefine
 }
 
 function problemOfLabels({ data, study }: RunConfig): string | undefined {
+  if (isMultiLabel(data) && !classNamesOf(data)) return 'data.multiLabel: expected classes';
   return data.kind === 'table' && isMultiLabel(data) && (!textColumnOf(data) || data.survival || study)
     ? 'data.label.multiLabel: expected a column of text, and neither survival nor a study'
     : undefined;

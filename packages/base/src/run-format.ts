@@ -60,7 +60,7 @@ const isLaterTable = (data: FormatSettings['data']): boolean =>
 /** The format that a run is founded with: that of the newest thing in its settings. */
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
   if ('pixelRange' in Object(settings.data) || 'ordered' in Object(settings.study)) return scalesVersion;
-  if ('resize' in Object(settings.data)) return scalesVersion;
+  if ('resize' in Object(settings.data) || 'multiLabel' in Object(settings.data)) return scalesVersion;
   if (settings.data?.kind === 'table' && 'multiLabel' in settings.data.label) return scalesVersion;
   if (settings.recipe || settings.probe || settings.seed !== undefined) return scalesVersion;
   if ((settings.delta?.k ?? 0) > earlierKMax) return scalesVersion;

@@ -70,6 +70,8 @@ const kindSchemas = [
   z.strictObject({
     kind: z.literal('arrays'),
     classes: classesSchema.exactOptional(),
+    /** An image has any number of the classes. */
+    multiLabel: z.literal('list').exactOptional(),
     pixelRange: pixelRangeSchema.exactOptional(),
     /** Of a pretrained image model. Without it, an image is scaled until it covers the input. */
     resize: imageResizeSchema.exactOptional(),
@@ -165,7 +167,7 @@ export function classNamesOf(data: SampleSettings): readonly string[] | undefine
 
 /** Whether a sample has any number of the classes. The input `targets` is then float32 [batch, classes], of 0 and 1. */
 export const isMultiLabel = (data: SampleSettings): boolean =>
-  data.kind === 'table' && 'multiLabel' in data.label;
+  'multiLabel' in (data.kind === 'table' ? data.label : data);
 
 /** The column that an encoder reads; absent in other runs. */
 export const textColumnOf = (data: SampleSettings): Extract<TableColumn, { type: 'text' }> | undefined =>

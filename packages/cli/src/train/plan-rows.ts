@@ -83,7 +83,7 @@ function schemaRows({ data }: RunConfig): Rows {
     typeof range === 'object' ? `from ${range.min} to ${range.max}` : 'by their own range (--pixel-range)';
   if (data.kind !== 'table')
     return {
-      classes: classes && [classesInWords(classes)],
+      classes: classes && [classesInWords(classes), 'multiLabel' in data && 'any number per image'],
       pixels: range && [
         resize && `resized to ${imageResizeInWords(resize)}`,
         `16-bit and float images are scaled ${scaling}`,

@@ -1,6 +1,8 @@
 /** The classes of a founder's images, read without a model. */
 import { statSync } from 'node:fs';
 import { type ClassMap, foldName } from '@murmuration/base';
+import { labelSplitterOf } from '../documents/formats/label-lists.ts';
+import { isMissing } from '../documents/formats/table-cell.ts';
 import { readClassNames, wholeNumber } from './class-numbers.ts';
 import { classifyByName, collectionAt, foldersOf, hasMostlyPictures, tableName } from './open-pictures.ts';
 import { idxPictures } from './read-idx.ts';
@@ -11,14 +13,18 @@ export interface ImageClassesInit {
   readonly unitField?: string | undefined;
   /** Whether a folder counts in which most files are not images. */
   readonly isSure: boolean;
+  /** Whether an image may have several classes, if the labels list them. */
+  readonly readsLists?: boolean;
 }
 
 export interface ImageClasses {
   readonly images: number;
   /** The lines of `classes.txt`, or else the sorted labels; mapped, and each once. */
   readonly names: readonly string[];
+  /** Present with `readsLists`, if the labels list several classes. */
+  readonly isMultiLabel?: true;
   /** Throws `ImagesError` `unknown-classes` where a peer of a run with these classes would. */
-  check(classes: readonly string[]): void;
+  check(classes: readonly string[], isMultiLabel?: boolean): void;
 }
 
 function sorted(labels: readonly string[]): readonly string[] {
@@ -36,7 +42,7 @@ export function mayHoldImages(path: string, isSure: boolean): boolean {
 /** Returns `undefined` for a path without images. Throws as `openPictures`. */
 export function listImageClasses(
   path: string,
-  { map = {}, unitField, isSure }: ImageClassesInit,
+  { map = {}, unitField, isSure, readsLists }: ImageClassesInit,
 ): ImageClasses | undefined {
   const collection = mayHoldImages(path, isSure) ? collectionAt(path, unitField) : undefined;
   if (!collection) return undefined;
@@ -44,10 +50,15 @@ export function listImageClasses(
   const mapped = (labels: readonly string[]): readonly string[] =>
     [...new Set(labels)].map((label) => (renamed.get(foldName(label)) ?? label).trim());
   const listed = readClassNames(foldersOf(path));
-  const names = listed ? mapped(listed) : sorted(mapped(collection.labels));
+  const cells = mapped(collection.labels);
+  const known = cells.filter((cell) => !isMissing(cell));
+  const split = readsLists ? labelSplitterOf(known) : undefined;
+  const names = listed ? mapped(listed) : sorted(split ? mapped(known.flatMap(split)) : cells);
   return {
     images: collection.labels.length,
     names: [...Map.groupBy(names, foldName).values()].map(([first]) => first as string),
-    check: (classes) => void classifyByName(collection, path, { names: classes, map }),
+    ...(split && { isMultiLabel: true }),
+    check: (classes, isMultiLabel = false) =>
+      void classifyByName(collection, path, { names: classes, map, isMultiLabel }),
   };
 }

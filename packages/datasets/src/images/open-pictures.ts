@@ -10,6 +10,7 @@ import {
   inspectedPixels,
   keptBytesMax,
 } from '../defaults.ts';
+import { labelsIn, listInWords } from '../documents/formats/label-lists.ts';
 import { ImagesError } from '../errors.ts';
 import {
   type ClassNumber,
@@ -21,6 +22,7 @@ import {
 import type { Collection } from './collection.ts';
 import { checkPicture, decodeInRange, type Frame } from './decode.ts';
 import { findPictures, isFolder } from './find-pictures.ts';
+import { type LabelSets, labelSetsOf } from './label-sets.ts';
 import { createLabelMatcher } from './named-classes.ts';
 import { flawWarnings, type Inspection, isConstant } from './picture-flaws.ts';
 import type {
@@ -218,28 +220,31 @@ export const foldersOf = (path: string): readonly string[] =>
   isFolder(path) ? [path, trainingPartOf(path)] : [dirname(path)];
 
 /** Each image's class index or why it has none, and the images counted by label. */
-interface Classified {
+interface Classified extends Partial<LabelSets> {
   readonly classes: readonly ClassNumber[];
   readonly counted: readonly PictureClass[];
   readonly classOrder?: ClassOrder | undefined;
 }
 
 /** Throws `ImagesError` `unknown-classes` for labels that the run lacks. */
-export function classifyByName(
-  { labels, withoutLabel, isNumeric = false }: Collection,
-  path: string,
-  named: NamedClasses,
-): Classified {
+export function classifyByName(collection: Collection, path: string, named: NamedClasses): Classified {
+  const { labels, withoutLabel, isNumeric = false } = collection;
   const match = createLabelMatcher(named, { listed: readClassNames(foldersOf(path)), isNumeric });
+  if (named.isMultiLabel) return labelSetsOf(collection, path, named.names, match);
   const matches = new Map([...new Set(labels)].filter(Boolean).map((label) => [label, match(label)]));
   const unknown = [...matches.values()].filter(({ index }) => index === undefined).map(({ name }) => name);
+  const isLabel = (name: string): boolean => match(name).index !== undefined;
+  const list = unknown.find((name) => labelsIn(name, isLabel).filter(isLabel).length > 1);
   if (unknown.length > 0)
-    throw new ImagesError(unknownClassesInWords(path, unknown, named.names), {
-      code: 'unknown-classes',
-      folder: path,
-      classes: matches.size,
-      count: named.names.length,
-    });
+    throw new ImagesError(
+      list ? listInWords(path, list) : unknownClassesInWords(path, unknown, named.names),
+      {
+        code: 'unknown-classes',
+        folder: path,
+        classes: matches.size,
+        count: named.names.length,
+      },
+    );
   const classes = labels.map((label) => matches.get(label)?.index ?? withoutLabel);
   const names = labels.map((label) => matches.get(label)?.name ?? label);
   const counted = countClasses(names, classes).map((one) => {
@@ -278,7 +283,13 @@ export async function openRunPictures(
   if (!collection || collection.labels.length === 0) return undefined;
   const units = unit && unitsIn(collection, path, unit);
   const { labels, pictureAt, nameOf } = collection;
-  const { classes, counted, classOrder } = named
+  const {
+    classes,
+    counted,
+    classOrder,
+    sets,
+    warnings = [],
+  } = named
     ? classifyByName(collection, path, named)
     : classifyByPosition(collection, path, count, unit !== undefined);
 
@@ -293,6 +304,7 @@ export async function openRunPictures(
     count: labels.length,
     classes: counted,
     classOrder,
+    sets,
     classOf(index) {
       const number = classes[index];
       if (typeof number === 'number') return number;
@@ -309,7 +321,10 @@ export async function openRunPictures(
       checked = checkFiles(collection, frame, range);
       return [...withoutClass, ...(await checked).problems];
     },
-    warnings: async () => (await (checked ?? checkFiles(collection, frame, range))).warnings,
+    warnings: async () => [
+      ...warnings,
+      ...(await (checked ?? checkFiles(collection, frame, range))).warnings,
+    ],
   };
 }
 

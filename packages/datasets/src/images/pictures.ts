@@ -29,6 +29,8 @@ export interface PicturesInit {
 export interface NamedClasses {
   readonly names: readonly string[];
   readonly map?: ClassMap | undefined;
+  /** Whether a label lists any number of the classes. */
+  readonly isMultiLabel?: boolean;
 }
 
 /** The column of the table that says whose a picture is. */
@@ -87,6 +89,8 @@ export interface Pictures {
 /** As a run reads them, with its pixel range. */
 export interface RunPictures extends Omit<Pictures, 'read'> {
   read(index: number): Promise<Pixels>;
+  /** With several labels, `classOf` gives a position in these lists of class indices. */
+  readonly sets?: readonly (readonly number[])[] | undefined;
   /** About blank images and dropped pages, among a sample. They name files. */
   warnings(): Promise<readonly string[]>;
 }

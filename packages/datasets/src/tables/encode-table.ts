@@ -1,16 +1,11 @@
 /** A table's rows as model inputs: its columns are found by name, encoded by the run's schema, and kept in memory. */
-import {
-  classNamesOf,
-  type DataSettings,
-  EngineError,
-  namesInWords,
-  type SettingsOf,
-} from '@murmuration/base';
+import { classNamesOf, type DataSettings, EngineError, type SettingsOf } from '@murmuration/base';
 import type { Column } from '../batches/rows/column.ts';
 import { countOf, type RowMarks } from '../batches/rows/row-marks.ts';
 import type { RunData, SkippedSamples } from '../batches/samples.ts';
 import { unitFieldOf } from '../batches/unit-samples.ts';
 import { tableCellsMax } from '../defaults.ts';
+import { emptyLabelsInWords, listInWords } from '../documents/formats/label-lists.ts';
 import { noUnitInWords, readUnit } from '../split/unit-value.ts';
 import { type Cell, isMissing } from './cells.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
@@ -19,9 +14,9 @@ import { type EncodingContext, type InputPart, numberReader, type RowValues } fr
 import { exactColumnsOf } from './exact-columns.ts';
 import { featuresOf } from './features.ts';
 import { dateWarnings, MissingDurations, repeatedPatientsInWords } from './follow-up.ts';
+import { flagColumnsOf, listOfFlags } from './label-columns.ts';
 import { durationEncodingOf, labelEncodingOf, listReader } from './label-encoding.ts';
 import { leakWarnings } from './label-leaks.ts';
-import { flagColumnsOf, listOfFlags } from './label-lists.ts';
 import { oneClassWarnings } from './outcome-warnings.ts';
 import { PatientFinder, type Patients } from './patients.ts';
 import { type Notation, type RowTaker, readRows, type TableHeader } from './read-rows.ts';
@@ -119,13 +114,6 @@ function withCounts(targets: Column, names: readonly string[]): Column {
 const listsClasses = (cell: Cell, classes: readonly string[]): boolean =>
   countNames(String(cell).split(/[/|,;=()[\]]/), classes) === classes.length;
 
-const severalLabelsIn = (source: string, row: number, cell: Cell): EngineError =>
-  new EngineError(
-    `Cannot use ${source}, row ${row}: ${namesInWords([String(cell)])} lists several labels, but the run predicts one class for each row. ` +
-      "Keep one label in each cell, or create a run of a pretrained text encoder with --classes 'A|B|C'.",
-    { code: 'bad-data-path' },
-  );
-
 /** Reads all rows. Throws `EngineError` `bad-data-path`, `bad-samples`, `bad-privacy`. */
 export async function encodeTable(
   paths: readonly string[],
@@ -200,7 +188,8 @@ export async function encodeTable(
             // A sheet has one row of units, so a second list is none.
             if (reading && field && listsClasses(cell, classes) && !(isList && unitRows++ > 0))
               return problems.malformed({ source, row }, 'it is a row of units or descriptions');
-            if (isList) throw severalLabelsIn(source, row, cell);
+            if (isList)
+              throw new EngineError(listInWords(`${source}, row ${row}`, cell), { code: 'bad-data-path' });
             for (const name of multiLabel ? unknown : [cell]) problems.unknownClass({ source, row }, name);
             return;
           }
@@ -268,10 +257,7 @@ export async function encodeTable(
   const patients = reading && !field && !isTestSet && found && found.count < rows ? found : undefined;
   if (schema.survival && found && found.count < rows) warnings.push(repeatedPatientsInWords(found, rows));
   if (emptyLabels > 0)
-    warnings.push(
-      `${emptyLabels} of ${rows} rows are empty in ${JSON.stringify(label.name)}, and count as having none of the labels. ` +
-        `Write ${flagColumns.length > 0 ? '0' : 'none'} to confirm that, or NA to skip a row that is not labeled yet.`,
-    );
+    warnings.push(emptyLabelsInWords(emptyLabels, rows, label.name, flagColumns.length > 0 ? '0' : 'none'));
   if (classes && !multiLabel)
     warnings.push(...oneClassWarnings(schema, encodings[0]?.values, rows, options.classMap));
   const followUp = summaries[durationAt]?.report();

@@ -1,12 +1,12 @@
 /** The schema that a table's own rows suggest. */
 import { type ClassMap, EngineError, type TableColumn, type TableLabel } from '@murmuration/base';
 import { inferredCategoriesMax, madeUpRowsMax } from '../defaults.ts';
+import { combinationsInWords, labelSplitterOf } from '../documents/formats/label-lists.ts';
 import { isMissing } from './cells.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
 import { ColumnProfile } from './column-profile.ts';
 import { classesOf, columnOf, type LabelOptions, labelOf } from './column-types.ts';
 import { classRenamer } from './label-encoding.ts';
-import { combinationsInWords, labelSplitterOf } from './label-lists.ts';
 import { PatientFinder } from './patients.ts';
 import { type Notation, readRows } from './read-rows.ts';
 import { type Cells, columnKeyOf } from './sheet.ts';

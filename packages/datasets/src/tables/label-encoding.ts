@@ -1,8 +1,8 @@
 import { type ClassMap, namesInWords, type TableLabel } from '@murmuration/base';
 import { applicableMap, isNeutralClass, type Scaling, type TableReading } from '@murmuration/base/internal';
+import { labelsIn } from '../documents/formats/label-lists.ts';
 import { type Cell, categoryIndexer } from './cells.ts';
 import { type Encoding, type InputPart, numberReader, RowValues } from './encodings.ts';
-import { labelsIn } from './label-lists.ts';
 
 /** Returns a function from a local label to the name that `--map-class` gives it, or to itself. */
 export function classRenamer(map: ClassMap = {}): (cell: Cell) => Cell {

@@ -188,7 +188,10 @@ export const leavingKinds = {
         'protocol nonce name batch quorum founders spares invitationSignatures lateHeights snapshotEvery rounds sites partOf fineTuning.replay recipe',
         within('seed', 'value founder'),
         within('model', 'graph bytes frozen.tensors frozen.values frozen.bytes'),
-        within('data', 'kind context tokenizer reading patient pixelRange pixelRange.min pixelRange.max'),
+        within(
+          'data',
+          'kind context tokenizer reading patient multiLabel pixelRange pixelRange.min pixelRange.max',
+        ),
         within('data.resize', 'filter shortestEdge height width'),
         within('data.tokenizer', 'file bytes vocabulary begin end chat'),
         within('data.columns', 'name type center scale missing categories context'),

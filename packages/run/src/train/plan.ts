@@ -64,9 +64,9 @@ function checkBeforeDownload(request: Request, task: TaskName): void {
   if (!['pretrain', 'fine-tune', 'part', 'onnx'].includes(task)) checkPatterns(task, request);
   if (request.replay && task !== 'fine-tune' && task !== 'part')
     throw badOption('--replay requires a pretrained language model, whose abilities it keeps. Omit it.');
-  if (request.multiLabel && task !== 'encoder')
+  if (request.multiLabel && task !== 'encoder' && task !== 'image-encoder')
     throw badOption(
-      'Cannot predict several labels with this model: only a pretrained text encoder can, as in murmur train ' +
+      'Cannot predict several labels with this model: only a pretrained text or image model can, as in murmur train ' +
         'sentence-transformers/all-MiniLM-L6-v2 --data FILE --label COLUMN. Otherwise train one run for each label.',
     );
   const stray = task !== 'pretrain' && transformerSettings.find((key) => key in request);

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SampleSettings, SettingsOf } from '@murmuration/base';
 import { classNamesOf, EngineError } from '@murmuration/base';
+import { isMultiLabel } from '@murmuration/base/internal';
 import type { NamedClasses } from '../../images/pictures.ts';
 import type { SampleFiles, SampleReader } from '../reader.ts';
 import { type UnitField, unitFieldOf } from '../unit-samples.ts';
@@ -40,7 +41,9 @@ async function openRows(
   const images = settings.kind === 'arrays' ? settings : {};
   return (
     (holdsArrays ? undefined : await openPictureColumns(folder, inputs, rules, unitField, named, images)) ??
-    (named ? openNamedArrays(folder, { inputs, rules, ignored, named }) : openArrays(folder, inputs, rules))
+    (named && !named.isMultiLabel
+      ? openNamedArrays(folder, { inputs, rules, ignored, named })
+      : openArrays(folder, inputs, rules))
   );
 }
 
@@ -52,7 +55,7 @@ async function openRows(
 export const arrayReader = {
   read({ unit, directory, ...from }, settings: SampleSettings = { kind: 'arrays' }) {
     const names = classNamesOf(settings);
-    const named = names && { names, map: from.classMap };
+    const named = names && { names, map: from.classMap, isMultiLabel: isMultiLabel(settings) };
     const field = unit === undefined ? undefined : unitFieldOf(unit);
     async function marksOf(columns: readonly Column[], paths: readonly string[]): Promise<RowMarks> {
       const pictures = columns.find((column) => 'owners' in column);

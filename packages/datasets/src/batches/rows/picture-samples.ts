@@ -77,7 +77,7 @@ export function pictureColumnOf(pictures: Pick<RunPictures, 'count' | 'read'>, i
 }
 
 function columnsOf(pictures: RunPictures, input: PictureInput, target: ValueInfo): readonly Column[] {
-  const { count: rows } = pictures;
+  const { count: rows, sets } = pictures;
   const isWide = target.type === 'int64';
   return [
     {
@@ -110,16 +110,18 @@ function columnsOf(pictures: RunPictures, input: PictureInput, target: ValueInfo
     },
     {
       input: target.name,
-      type: isWide ? 'int64' : 'int32',
+      type: sets ? 'float32' : isWide ? 'int64' : 'int32',
       rows,
       classes: pictures.classes,
       classOrder: pictures.classOrder,
-      sample: (target.shape ?? []).slice(1) as readonly 1[],
+      sample: (target.shape ?? []).slice(1) as readonly number[],
       rowBytes: isWide ? 8 : 4,
       read(row, values, at) {
         try {
           const number = pictures.classOf(row);
-          values[at] = isWide ? BigInt(number) : number;
+          if (!sets) values[at] = isWide ? BigInt(number) : number;
+          else (values as Float32Array).fill(0, at, at + pictures.classes.length);
+          for (const index of sets?.[number] ?? []) values[at + index] = 1;
         } catch (error) {
           throw engineErrorOf(error);
         }
@@ -157,7 +159,7 @@ export async function openPictureColumns(
   const input = inputs.map(pictureInputOf).find((found) => found !== undefined);
   if (!input) return undefined;
   const others = inputs.filter(({ name }) => name !== input.name);
-  const target = others.find(takesClasses);
+  const target = named?.isMultiLabel ? others[0] : others.find(takesClasses);
   if (!target || others.length > 1)
     throw new EngineError(
       `Cannot use ${path}: it has no .npy file for each model input. An image folder needs a model with one ` +

@@ -1,6 +1,12 @@
 /** The classes of a new run on images or arrays. */
 
-import { classesSchema, dataSettingsOf, namesInWords, problemOfClassMap } from '@murmuration/base';
+import {
+  classesSchema,
+  dataSettingsOf,
+  namesInWords,
+  problemOfClassMap,
+  type SettingsOf,
+} from '@murmuration/base';
 import { type ImageClasses, listImageClasses } from '@murmuration/datasets';
 import { combinationsInWords } from '@murmuration/datasets/internal';
 import { settledDataPaths } from '../../create/data-paths.ts';
@@ -19,11 +25,12 @@ export function folderOf({ data = [] }: Request): string | undefined {
 }
 
 /** Without a model or classes, a folder counts only if it looks like a dataset of images. */
-export const imagesIn = (path: string, request: Request): ImageClasses | undefined =>
+export const imagesIn = (path: string, request: Request, readsLists = false): ImageClasses | undefined =>
   listImageClasses(path, {
     map: request.classMap ?? undefined,
     unitField: privacyUnitOf(request),
     isSure: (request.model ?? request.classes) !== undefined,
+    readsLists,
   });
 
 /** `declared` names count before `found` ones. Refuses what the founder's own peer would refuse, before there is a run. */
@@ -48,19 +55,30 @@ export async function settleClasses(
     );
   const problem = problemOfClassMap(names, dataSettingsOf(request).classMap);
   if (problem) throw badOption(problem);
-  images?.check(names);
+  images?.check(names, request.multiLabel);
   if (!declared)
     notify(request, `Classes from --data: ${namesInWords(names)}; all peers will see these names.`);
-  const combinations = !declared && combinationsInWords(names);
+  const combinations = !declared && !request.multiLabel && combinationsInWords(names);
   if (combinations) notify(request, `Warning: ${combinations}`);
   return names;
 }
 
 /** The classes of a model that reads only images. `remedy` is for data without any. */
-export async function classesOfImages(request: Request, remedy: string): Promise<string[]> {
+export async function classesOfImages(
+  request: Request,
+  remedy: string,
+  readsLists = false,
+): Promise<Pick<SettingsOf<'arrays'>, 'multiLabel'> & { readonly classes: string[] }> {
   const path = folderOf(request);
-  const found = path === undefined ? undefined : imagesIn(path, request);
+  const found =
+    path === undefined
+      ? undefined
+      : imagesIn(path, request, readsLists && !request.classes && !request.classWeights);
   if (path !== undefined && !found)
     throw badOption(`Cannot train a classifier on ${path}: it has no images. ${remedy}`);
-  return [...(await settleClasses(request.classes, found?.names, found, request))];
+  const multiLabel = request.multiLabel || found?.isMultiLabel === true;
+  const classes = [
+    ...(await settleClasses(request.classes, found?.names, found, { ...request, multiLabel })),
+  ];
+  return { classes, ...(multiLabel && { multiLabel: 'list' }) };
 }

@@ -48,11 +48,14 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
     throw badOption(
       `Cannot use --label with the image model ${model}. Use one folder per class, or name the table's column "label".`,
     );
-  const classes = await classesOfImages(request, `Pass a folder of images, which ${model} reads.`);
+  const labels = await classesOfImages(request, `Pass a folder of images, which ${model} reads.`, true);
+  const { classes, multiLabel } = labels;
   const use = { ...trainingUse({ train: encoderDefaults.train, ...request }), isImageModel: true };
   const { path, name } = await resolveModel(model, use, request);
   const seed = weightsSeedOf(request, freshNonce());
-  const classifier = imageClassifierOf(openCheckpoint(path), classes, seed);
+  const classifier = imageClassifierOf(openCheckpoint(path), classes, seed, {
+    multiLabel: multiLabel !== undefined,
+  });
   const { resize } = preprocessingOf(classifier);
   if (wantsProbe(request) && !classifier.keepsOutput && fitsProbe(classifier)) {
     const { head } = classifier;
@@ -83,9 +86,15 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
       `Cannot train ${name} with LoRA: it has convolutions instead of matrices. Omit --train to train its last stage, or pass --train all.`,
     );
   const graph = classifierGraphOf(classifier);
-  const weights = await trainableClassifier(graph, { head: classifier.head, trains, frozenBits, seed });
+  const weights = await trainableClassifier(graph, {
+    head: classifier.head,
+    trains,
+    frozenBits,
+    seed,
+    multiLabel,
+  });
   return {
-    model: { ...weights, data: { kind: 'arrays', classes, resize } },
+    model: { ...weights, data: { kind: 'arrays', ...labels, resize } },
     recipe: {
       ...supervisedRecipe(imageEncoderPresets[train.kind === 'lora' ? 'lora' : 'weights'], request),
       train,

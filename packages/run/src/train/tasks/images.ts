@@ -15,7 +15,7 @@ function matches(request: Request): boolean {
 }
 
 async function prepare(request: Request): Promise<PreparedTask> {
-  const classes = await classesOfImages(
+  const { classes } = await classesOfImages(
     request,
     'Pass a folder of images, name the label column of a table with --label, or name an ONNX model for arrays.',
   );

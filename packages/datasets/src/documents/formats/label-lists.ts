@@ -1,8 +1,6 @@
-/** Several labels for a record: a cell that lists them, or a column of yes and no for each. */
-import { type ClassMap, foldName, namesInWords } from '@murmuration/base';
-import { type Cell, isMissing } from './cells.ts';
-import { readRows } from './read-rows.ts';
-import type { Cells } from './sheet.ts';
+/** Cells that list several labels for a record. */
+import { foldName, namesInWords } from '@murmuration/base';
+import type { Cell } from './table-cell.ts';
 
 /** A label may contain those that come after its list's own. */
 const separators = ['|', ';', ','] as const;
@@ -78,49 +76,14 @@ export function combinationsInWords(classes: readonly string[]): string | undefi
   if (example.length === 0) return undefined;
   return (
     `Labels such as ${namesInWords(example)} look like lists, but each combination counts as one class. For several labels per ` +
-    "record, name a pretrained text encoder and --classes 'A|B|C'. With another model, train one run for each label."
+    "record, name a pretrained text or image model and --classes 'A|B|C'. With another model, train one run for each label."
   );
 }
 
-const flags: ReadonlyMap<string, boolean> = new Map([
-  ...['1', '1.0', 'true', 'yes', 'y', 'x'].map((word) => [word, true] as const),
-  ...['0', '0.0', 'false', 'no', 'n', ''].map((word) => [word, false] as const),
-]);
+export const listInWords = (source: string, cell: Cell): string =>
+  `Cannot use ${source}: ${namesInWords([String(cell)])} lists several labels, but the run predicts one class for each sample. ` +
+  "Keep one label, or create a run of a pretrained text or image model with --classes 'A|B|C'.";
 
-const flagOf = (cell: Cell | undefined): boolean | undefined => flags.get(foldName(String(cell ?? '')));
-
-/** A site's column for each label: the one that `--map-class COLUMN=LABEL` names, or the label's own. */
-export const flagColumnsOf = (labels: readonly string[], map: ClassMap = {}): readonly string[] =>
-  labels.flatMap((label) => {
-    const mapped = Object.keys(map).filter((column) => foldName(map[column] as string) === foldName(label));
-    return mapped.length > 0 ? mapped : [label];
-  });
-
-/** The cells of a row's label `columns` as one cell that lists them, or the first that is neither yes nor no. */
-export function listOfFlags(
-  columns: readonly string[],
-  cells: Cells,
-): string | { column: string; cell: Cell } {
-  const at = cells.findIndex((cell) => flagOf(cell) === undefined);
-  if (at >= 0) return { column: columns[at] as string, cell: cells[at] as Cell };
-  return cells.every((cell) => cell === '')
-    ? ''
-    : JSON.stringify(columns.filter((_, at) => flagOf(cells[at])));
-}
-
-/** Whether most cells of each column are yes or no. Throws as `readRows`. */
-export async function areFlagColumns(paths: readonly string[], names: readonly string[]): Promise<boolean> {
-  const balances = names.map(() => 0);
-  await readRows(paths, { names, reading: 2 }, ({ indexOf }) => {
-    const positions = names.map(indexOf);
-    return {
-      malformed: () => undefined,
-      row(cells) {
-        for (const [index, at] of positions.entries())
-          if (!isMissing(cells[at] ?? ''))
-            (balances[index] as number) += flagOf(cells[at]) === undefined ? -1 : 1;
-      },
-    };
-  });
-  return balances.every((balance) => balance >= 0);
-}
+export const emptyLabelsInWords = (count: number, rows: number, column: string, none: string): string =>
+  `${count} of ${rows} rows are empty in ${JSON.stringify(column)}, and count as having none of the labels. ` +
+  `Write ${none} to confirm that, or NA to skip a row that is not labeled yet.`;
