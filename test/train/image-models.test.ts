@@ -84,7 +84,10 @@ test('the exports of trained image models agree with predict', { skip: torchPyth
     await writeImageModel(name, models[name]);
     const directory = `${name}-peer`;
     const request = { ...peerOptions, ...job, directory, model: name, data: ['train'] };
-    await (await train({ ...request, rounds: 2, accumulate: 1, learningRate: 0.01 })).peer.finished;
+    const enough = new AbortController();
+    const onEvent = ({ kind, round }) => kind === 'certified' && round >= 2 && enough.abort();
+    const quick = { rounds: 3, accumulate: 1, learningRate: 0.01, signal: enough.signal, onEvent };
+    await (await train({ ...request, ...quick })).peer.finished;
     await predict({ directory, data: ['test'] }, (rows) =>
       predicted.push(...rows.map((row) => row.probability_dark)),
     );

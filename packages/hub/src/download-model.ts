@@ -257,10 +257,14 @@ export async function downloadModel(name: HubName, init: DownloadInit = {}): Pro
  */
 export async function findConfig(
   text: string,
-  { mayDownload, signal }: Pick<DownloadInit, 'signal'> & { mayDownload(): boolean },
+  {
+    mayDownload,
+    signal,
+    settings: given,
+  }: Pick<DownloadInit, 'signal' | 'settings'> & { mayDownload(): boolean },
 ): Promise<ModelHeader['config'] | undefined> {
   try {
-    const [name, settings] = [hubNameOf(text), hubSettings()];
+    const [name, settings] = [hubNameOf(text), given ?? hubSettings()];
     if (!name || name.quantization !== undefined) return undefined;
     const { repository, revision = 'main' } = name;
     const cache = new RepositoryCache(settings.cache, repository);

@@ -15,6 +15,7 @@ import { type TestContext, test } from 'node:test';
 import { fileSystem } from '@murmuration/files';
 import { commitOf, llamaHeader, type MockFile, startMockHub } from '../../../test/mock-hub.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { tinyImages } from '../../../test/tiny-image-models.ts';
 import { RepositoryCache } from '../src/cache.ts';
 import {
   type DownloadInit,
@@ -24,6 +25,7 @@ import {
   type HubSettings,
   parseHubName,
 } from '../src/index.ts';
+import { findConfig } from '../src/internal.ts';
 
 const { config, head, size } = llamaHeader({ width: 64, layers: 4 });
 const weights = Buffer.concat([
@@ -55,7 +57,7 @@ async function setUp(t: TestContext, changes: Files = {}, token?: string) {
     downloadModel(parseHubName(name) as HubName, { ...init, settings: { ...settings, ...init } });
   const folder = join(cache, 'models--us--tiny');
   const parts = (): string[] => readdirSync(join(folder, 'blobs')).filter((name) => name.includes('.'));
-  return { hub, download, folder, parts, commit: commitOf(repository) };
+  return { hub, settings, download, folder, parts, commit: commitOf(repository) };
 }
 
 const assertWeights = (path: string): void =>
@@ -304,3 +306,23 @@ for (const [name, changes, message] of refusals)
     await assert.rejects(download(name), message);
     assert.deepEqual(hub.downloads(), []);
   });
+
+test('an image model is recognized by its config, and downloaded with its preprocessing', async (t) => {
+  const files = Object.entries(tinyImages.models.dinov2.files).map(([name, bytes]) => [
+    name,
+    Buffer.from(bytes, 'latin1'),
+  ]);
+  const none = { 'tokenizer.json': undefined, 'chat_template.jinja': undefined };
+  const { settings, download } = await setUp(t, { ...none, ...Object.fromEntries(files) });
+  const typeOf = async (may: boolean) =>
+    (await findConfig('us/tiny', { settings, mayDownload: () => may }))?.model_type;
+  assert.deepEqual([await typeOf(false), await typeOf(true)], [undefined, 'dinov2']);
+  await assert.rejects(download(), /is an image model/);
+  const path = await download('us/tiny', { isImageModel: true });
+  assert.deepEqual(readdirSync(path).sort(), [
+    'config.json',
+    'model.safetensors',
+    'preprocessor_config.json',
+  ]);
+  assert.equal(await typeOf(false), 'dinov2');
+});

@@ -13,6 +13,8 @@ export interface ImageClassifier extends Omit<Classifier, 'contextMax'> {
   readonly lastStage: string | undefined;
 }
 
+const zero: CheckpointTensor = { shape: [], storage: 'float32', read: () => new Float32Array(1) };
+
 const [weight, bias] = ['classifier.weight', 'classifier.bias'];
 
 /**
@@ -95,9 +97,14 @@ export function savedImageClassifier(checkpoint: Checkpoint): Checkpoint {
   const { output, processorClass } = imageFamilyOf(checkpoint.config);
   const { feature_extractor_type: earlier = processorClass, ...settings } = checkpoint.preprocessor ?? {};
   const renamed = (name: string): string => name.replace(/^classifier\./, `${output}.`);
+  const named = [...checkpoint.tensors].map(([name, tensor]) => [renamed(name), tensor] as const);
+  // They are unused, but `transformers` warns of an untrained model without them.
+  const counters = named
+    .filter(([name]) => name.endsWith('.running_mean'))
+    .map(([name]) => [name.replace('running_mean', 'num_batches_tracked'), zero] as const);
   return {
     ...checkpoint,
-    tensors: new Map([...checkpoint.tensors].map(([name, tensor]) => [renamed(name), tensor])),
+    tensors: new Map([...named, ...counters]),
     preprocessor: {
       image_processor_type: String(earlier).replace('FeatureExtractor', 'ImageProcessor'),
       ...settings,
