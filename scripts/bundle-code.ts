@@ -5,6 +5,7 @@ import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import { cmapFolder } from '../packages/datasets/src/documents/pdf/cmaps.ts';
+import { codecFile, wasmCodecs } from '../packages/datasets/src/images/dicom/codec-files.ts';
 import { nativePackages } from './locked-versions.ts';
 
 // @reads packages/*/{src,bin,browser,python,examples}/**
@@ -24,6 +25,16 @@ const requiredHttp: Plugin = {
       kind === 'import-statement' ? { path: 'http', namespace } : undefined,
     );
     onLoad({ filter: /./, namespace }, () => ({ contents: "module.exports = require('node:http');" }));
+  },
+};
+
+/** Emscripten's loaders read `__dirname`, which a bundle lacks. They are given their WebAssembly, so any value does. */
+const emscripten: Plugin = {
+  name: 'emscripten',
+  setup({ onLoad }) {
+    onLoad({ filter: /wasm_decode\.js$/ }, ({ path }) => ({
+      contents: `const __dirname = '';${readFileSync(path, 'utf8')}`,
+    }));
   },
 };
 
@@ -91,7 +102,7 @@ export async function bundleCode(dist: string): Promise<string[]> {
     banner: {
       js: "import { createRequire as createBundleRequire } from 'node:module'; const require = createBundleRequire(import.meta.url);",
     },
-    plugins: [requiredHttp],
+    plugins: [requiredHttp, emscripten],
     sourcemap: true,
     sourcesContent: false,
     metafile: true,
@@ -99,6 +110,7 @@ export async function bundleCode(dist: string): Promise<string[]> {
   });
   writeLauncher(dist);
   copyTrainer(dist);
+  for (const name of wasmCodecs) cpSync(codecFile(name), join(dist, `${name}.wasm`));
   const cmaps = copyCmaps(dist);
   const pageFiles = runScript('scripts/build-page.mjs', join(dist, 'browser'), '--list');
   return [...Object.keys(metafile.inputs), cmaps, ...pageFiles];

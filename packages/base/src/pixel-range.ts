@@ -22,5 +22,5 @@ export const pixelRangeOf = (data: {
 
 export const pixelRangeInWords = (range: PixelRange): string =>
   range === 'per-image'
-    ? 'Scale each 16-bit, signed or floating-point image from its own minimum (black) to its maximum (white), before resizing.'
+    ? 'Scale each 16-bit, signed or floating-point image from its own minimum (black) to its maximum (white), before resizing. A DICOM file is scaled by its window, if it has one.'
     : `Clip and scale 16-bit, signed and floating-point images from ${range.min} (black) to ${range.max} (white), before resizing.`;

@@ -187,6 +187,13 @@ export const idxBytesMax: number = GiB;
 /** What is read of a picture to tell it from others: so much of a compressed one is never the same twice. */
 export const traceBytes: number = 16 * KiB;
 
+/** Of a DICOM file: what contains its SOP class, what contains nearly any header, and what a deflated one may expand to. */
+export const dicomBytes = {
+  start: 256,
+  header: (32 * KiB) as number,
+  inflatedMax: (1_024 * MiB) as number,
+} as const;
+
 // arrays/
 
 /** Longest header of a `.npy` file: version 1.0 holds at most 65,535 bytes, and NumPy's own are below 128. */

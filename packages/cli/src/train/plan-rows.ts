@@ -80,7 +80,9 @@ function schemaRows({ data }: RunConfig): Rows {
   const range = data.kind === 'arrays' && data.pixelRange;
   const resize = imageResizeOf(data);
   const scaling =
-    typeof range === 'object' ? `from ${range.min} to ${range.max}` : 'by their own range (--pixel-range)';
+    typeof range === 'object'
+      ? `from ${range.min} to ${range.max}`
+      : 'by their own range or DICOM window (--pixel-range)';
   if (data.kind !== 'table')
     return {
       classes: classes && [classesInWords(classes), 'multiLabel' in data && 'any number per image'],

@@ -18,7 +18,12 @@ export interface Collection {
   /** What `labels` says of pictures that have no class. */
   readonly withoutLabel: string;
   /** Of a table: the names of its columns, and what each row has in the one that was asked for, if there is that. */
-  readonly table?: { readonly fields: readonly string[]; readonly units: readonly string[] | undefined };
+  readonly table?: {
+    readonly fields: readonly string[];
+    readonly units: readonly string[] | undefined;
+    /** Of a column that is named like a patient's id. */
+    readonly patients?: { readonly column: string; readonly ids: readonly string[] } | undefined;
+  };
 }
 
 /** Pictures without labels. */

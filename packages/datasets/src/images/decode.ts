@@ -1,10 +1,13 @@
 /** One picture, brought to the size and the channels that a model wants. */
+
 import type { ImageResize, PixelRange } from '@murmuration/base/internal';
 import type { Metadata, Sharp, SharpOptions } from 'sharp';
 import { deepPicturesAtOnce, pixelsMax } from '../defaults.ts';
 import { ImagesError } from '../errors.ts';
 import type { GreyPicture } from './collection.ts';
 import { type DeepPicture, fitBytes, fitDeepPicture } from './deep-pixels.ts';
+import { isDicomImage } from './dicom/dicom-file.ts';
+import { checkDicom, readDicomPicture } from './dicom/dicom-picture.ts';
 
 /** What a model wants of a picture. */
 export interface Frame {
@@ -105,9 +108,27 @@ export async function decodePicture(picture: string | GreyPicture, frame: Frame)
   return channels === 1 ? greyOf(values) : values;
 }
 
+const readDicom = (path: string): Promise<DeepPicture> =>
+  readDicomPicture(path, async (jpeg, channels) => {
+    loading ??= loadSharp();
+    const image = (await loading)(jpeg, {
+      failOn: 'truncated',
+      limitInputPixels: pixelsMax,
+      ignoreIcc: true,
+    });
+    return image
+      .toColourspace(channels === 1 ? 'b-w' : 'srgb')
+      .raw()
+      .toBuffer();
+  });
+
 /** All RGB values as they are stored. Throws as `decodePicture`. */
 export async function pixelsOf(picture: string | GreyPicture): Promise<Uint8Array> {
   if (typeof picture !== 'string') return spread(picture, 3);
+  if (isDicomImage(picture)) {
+    const deep = await readDicom(picture);
+    return new Uint8Array(fitDeepPicture(deep, { ...deep, channels: 3 }, 'per-image').map(Math.round));
+  }
   loading ??= loadSharp();
   const opaque = open(await loading, picture)
     .toColourspace('srgb')
@@ -152,7 +173,9 @@ async function metadataOf(path: string, isScaled: boolean): Promise<Metadata> {
 
 /** Reads as much of a file as says what it is. Throws `ImagesError` `no-decoder`, and what the decoder says of it. */
 export const checkPicture = async (path: string, range?: PixelRange): Promise<PictureHeader> =>
-  headerOf(await metadataOf(path, range !== undefined));
+  isDicomImage(path)
+    ? { ...checkDicom(path), isDeep: true, hasExtraChannels: false }
+    : headerOf(await metadataOf(path, range !== undefined));
 
 async function readDeepPicture(path: string, metadata: Metadata): Promise<DeepPicture> {
   const { space, depth } = metadata;
@@ -176,6 +199,7 @@ export async function withDeepPicture<Result>(
   use: (deep: DeepPicture) => Result,
 ): Promise<Result | undefined> {
   if (typeof picture !== 'string') return undefined;
+  if (isDicomImage(picture)) return inTurn(async () => use(await readDicom(picture)));
   const metadata = await metadataOf(picture, true);
   if (!headerOf(metadata).isDeep) return undefined;
   return inTurn(async () => use(await readDeepPicture(picture, metadata)));

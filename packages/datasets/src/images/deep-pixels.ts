@@ -10,6 +10,11 @@ interface Size {
 /** Stored values [height, width, channels]: grey or RGB, and perhaps a 16-bit opacity. */
 export interface DeepPicture extends Size {
   readonly values: Float32Array;
+  /** A DICOM file's own black and white. A run's fixed range replaces them, unless the picture `keepsWindow`. */
+  readonly window?: Exclude<PixelRange, string> | undefined;
+  readonly keepsWindow?: boolean;
+  /** Its lowest values are white. */
+  readonly isInverted?: boolean;
 }
 
 const white = 255;
@@ -32,7 +37,9 @@ function extremesOf({ values, channels }: DeepPicture): Exclude<PixelRange, stri
 /** In place, to 0 … 255. NaN becomes black, as does a constant image without a window. */
 function scale(picture: DeepPicture, range: PixelRange, keepsOpacity: boolean): void {
   const { values, channels } = picture;
-  const { min, max } = range === 'per-image' ? extremesOf(picture) : range;
+  const bounds =
+    range === 'per-image' || picture.keepsWindow ? (picture.window ?? extremesOf(picture)) : range;
+  const [min, max] = picture.isInverted ? [bounds.max, bounds.min] : [bounds.min, bounds.max];
   const [colours, factor] = [coloursIn(channels), white / (max - min)];
   for (let pixel = 0; pixel < values.length; pixel += channels) {
     const opacity = channels > colours ? (values[pixel + colours] as number) / opaque : 1;

@@ -12,6 +12,7 @@ import {
 } from '../defaults.ts';
 import { labelsIn, listInWords } from '../documents/formats/label-lists.ts';
 import { ImagesError } from '../errors.ts';
+import { isPatientName } from '../split/patient-names.ts';
 import {
   type ClassNumber,
   classOrderOf,
@@ -25,6 +26,7 @@ import { findPictures, isFolder } from './find-pictures.ts';
 import { type LabelSets, labelSetsOf } from './label-sets.ts';
 import { createLabelMatcher } from './named-classes.ts';
 import { flawWarnings, type Inspection, isConstant } from './picture-flaws.ts';
+import { dicomPatientsOf, patientsOf } from './picture-patients.ts';
 import type {
   ClassOrder,
   NamedClasses,
@@ -80,12 +82,16 @@ function tablesIn(
   return { collection: chosenOf(found)?.collection, problem };
 }
 
-function collectionIn(folder: string, unitField: string | undefined): Collection | undefined {
+function collectionIn(
+  folder: string,
+  unitField: string | undefined,
+  readsDicom: boolean,
+): Collection | undefined {
   const idx = readdirSync(folder).filter((name) => idxPictures.test(name));
   const chosen = chosenOf(idx.map((path) => ({ path })));
   if (chosen) return readIdxPair(join(folder, chosen.path));
   const root = trainingPartOf(folder);
-  const paths = findPictures(root);
+  const paths = findPictures(root, readsDicom);
   if (paths.length === 0) return undefined;
   const { collection, problem } = tablesIn([folder, root], root, paths, unitField);
   const labelled = collection ?? readFolders(root, paths);
@@ -100,12 +106,16 @@ function collectionIn(folder: string, unitField: string | undefined): Collection
   );
 }
 
-export function collectionAt(path: string, unitField: string | undefined): Collection | undefined {
-  if (isFolder(path)) return collectionIn(path, unitField);
+export function collectionAt(
+  path: string,
+  unitField: string | undefined,
+  readsDicom = true,
+): Collection | undefined {
+  if (isFolder(path)) return collectionIn(path, unitField, readsDicom);
   if (!existsSync(path)) return undefined;
   return idxPictures.test(path)
     ? readIdxPair(path)
-    : readTable(path, dirname(path), findPictures(dirname(path)), unitField);
+    : readTable(path, dirname(path), findPictures(dirname(path), readsDicom), unitField);
 }
 
 const problemOf = (name: string, error: unknown): string =>
@@ -184,12 +194,16 @@ async function checkFiles(
   };
 }
 
-/** Whose each picture is. Throws `ImagesError` `no-units` where no table says it. */
-function unitsIn({ table }: Collection, path: string, { field, isOptional }: UnitColumn): Pictures['units'] {
+/** Whose each picture is. Throws `ImagesError` `no-units` where no table or DICOM header has it. */
+function unitsIn(collection: Collection, path: string, { field, isOptional }: UnitColumn): Pictures['units'] {
+  const { table } = collection;
   if (table?.units || isOptional) return table?.units;
+  const patients = dicomPatientsOf(collection);
+  if (patients && isPatientName(field)) return patients;
+  const remedy = patients ? " For the DICOM files' PatientID, pass unit=patient." : '';
   const found = table ? `the table has ${table.fields.join(', ') || 'no header'}` : 'there is no table';
   throw new ImagesError(
-    `${path}: privacy units need a table of the images with the column "${field}", but ${found}.`,
+    `${path}: privacy units need a table of the images with the column "${field}", but ${found}.${remedy}`,
     { code: 'no-units', path, field },
   );
 }
@@ -279,9 +293,11 @@ export async function openRunPictures(
   }: PicturesInit,
   range: PixelRange | undefined,
 ): Promise<RunPictures | undefined> {
-  const collection = collectionAt(path, unit?.field);
+  const collection = collectionAt(path, unit?.field, range !== undefined);
   if (!collection || collection.labels.length === 0) return undefined;
   const units = unit && unitsIn(collection, path, unit);
+  // Runs without a pixel range keep their split by image.
+  const { patients, warning = [] } = range && !unit ? patientsOf(collection) : {};
   const { labels, pictureAt, nameOf } = collection;
   const {
     classes,
@@ -311,6 +327,7 @@ export async function openRunPictures(
       throw unreadable(`${nameOf(index)}: ${number}`);
     },
     units,
+    patients,
     traceOf: (index) => unlessHeld(nameOf(index), () => readTrace(pictureAt(index))),
     expect: (index) => ready.expect(index),
     read: (index) => ready.read(index),
@@ -324,6 +341,7 @@ export async function openRunPictures(
     warnings: async () => [
       ...warnings,
       ...(await (checked ?? checkFiles(collection, frame, range))).warnings,
+      ...[warning].flat(),
     ],
   };
 }

@@ -9,6 +9,7 @@
  * await pictures?.read(0); // 224 × 224 × 3 bytes, row by row
  */
 import type { ClassMap } from '@murmuration/base';
+import type { Patients } from '../split/patient-names.ts';
 import type { Frame, Pixels } from './decode.ts';
 
 export interface PicturesInit {
@@ -71,7 +72,7 @@ export interface Pictures {
   readonly classOrder?: ClassOrder | undefined;
   /** Throws `ImagesError` `unreadable-picture` for one without a class. */
   classOf(index: number): number;
-  /** Whose each picture is, as the table says it; present with `unit`, if there is such a column. */
+  /** Whose each picture is, by the table or the DICOM headers; present with `unit`, if they have it. */
   readonly units: readonly string[] | undefined;
   /** Some bytes that tell a picture from others, wherever its file lies. Rejects with the system's errors. */
   traceOf(index: number): Promise<Uint8Array>;
@@ -91,6 +92,8 @@ export interface RunPictures extends Omit<Pictures, 'read'> {
   read(index: number): Promise<Pixels>;
   /** With several labels, `classOf` gives a position in these lists of class indices. */
   readonly sets?: readonly (readonly number[])[] | undefined;
+  /** Present where the validation split keeps each patient on one side. */
+  readonly patients?: Patients | undefined;
   /** About blank images and dropped pages, among a sample. They name files. */
   warnings(): Promise<readonly string[]>;
 }

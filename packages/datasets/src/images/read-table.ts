@@ -1,4 +1,5 @@
 /** Tables of files and labels: with any delimiter, with names above the columns or without, written on any system. */
+
 import { basename, join } from 'node:path';
 import Papa from 'papaparse';
 import { headerRowsMax, sampledRows, tableBytesMax } from '../defaults.ts';
@@ -6,6 +7,7 @@ import { beginsWithRecord, rowsOfJson } from '../documents/formats/json-rows.ts'
 import { isSureHeader } from '../documents/formats/sure-header.ts';
 import { excelDelimiter } from '../documents/formats/table-rows.ts';
 import { ImagesError } from '../errors.ts';
+import { isPatientName } from '../split/patient-names.ts';
 import type { Collection } from './collection.ts';
 import { readText } from './read-text.ts';
 
@@ -145,12 +147,17 @@ export function readTable(
     const written = row[files] ?? '';
     return join(root, find(written) ?? written);
   });
+  const patient = fields.findIndex((name, at) => at !== files && at !== label && isPatientName(name));
+  const patients =
+    patient < 0
+      ? undefined
+      : { column: fields[patient] as string, ids: listed.map((row) => row[patient] ?? '') };
   const nameOf = (index: number): string => found[index] as string;
   return {
     labels: listed.map((row) => row[label] ?? ''),
     pictureAt: nameOf,
     nameOf,
     withoutLabel: `no label in ${basename(table)}`,
-    table: { fields, units: unit < 0 ? undefined : listed.map((row) => row[unit] ?? '') },
+    table: { fields, patients, units: unit < 0 ? undefined : listed.map((row) => row[unit] ?? '') },
   };
 }

@@ -1,4 +1,5 @@
 /** Reads a bounded sample of any data into a sketch, without a model or a schema. */
+
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -7,7 +8,8 @@ import { sketchSizes } from '../defaults.ts';
 import { readRecords } from '../documents/read-records.ts';
 import { findFiles } from '../documents/selection/find-files.ts';
 import { DocumentsError } from '../errors.ts';
-import { findPictures, pictureName } from '../images/find-pictures.ts';
+import { dicomName } from '../images/dicom/dicom-file.ts';
+import { findPictures, isPicture, pictureName } from '../images/find-pictures.ts';
 import { idxPictures, readIdxPair } from '../images/read-idx.ts';
 import { tableName } from '../tables/read-rows.ts';
 import { hashOf, Sketch } from './sketch.ts';
@@ -45,7 +47,7 @@ function proseIn(tables: readonly Table[], lengthMax: number): readonly string[]
 }
 
 const listsPictures = ({ rows: [first = []] }: Table): boolean =>
-  first.some((cell) => pictureName.test(String(cell)));
+  first.some((cell) => pictureName.test(String(cell)) || dicomName.test(String(cell)));
 
 type BeforeFile = (file: string) => Promise<void>;
 
@@ -81,7 +83,7 @@ class Sketcher {
   /** Reads up to a `share` of what a sketch may read, and returns how much it has read. */
   async #add(file: string, share: number): Promise<number> {
     const { sketch } = this;
-    if (pictureName.test(file)) return (await sketchPicture(sketch, file, file)) / sketchSizes.pixelValuesMax;
+    if (isPicture(file)) return (await sketchPicture(sketch, file, file)) / sketchSizes.pixelValuesMax;
     if (/\.npy$/i.test(file)) return await sketchArray(sketch, file, share);
     if (!idxPictures.test(basename(file))) return await this.#addRecords(file, share);
     const { labels, pictureAt } = readIdxPair(file);

@@ -1,4 +1,5 @@
 /** What the name of a column suggests. */
+import { number, patientName, person, wordsOf } from '../split/patient-names.ts';
 import type { Cell } from './cells.ts';
 
 /** The row numbers that pandas, R and spreadsheets write. Privacy marks depend on this. */
@@ -9,24 +10,10 @@ export const isIndexName = (name: string): boolean =>
 export const namesTotals = (cell: Cell | undefined): boolean =>
   /^((grand |sub)?totals?|sum|summe|gesamt|average):?$/i.test(String(cell));
 
-/** `PatientID` as `patient id`. */
-export const wordsOf = (name: string): string =>
-  name
-    .normalize('NFC')
-    .replace(/(\p{Ll})(\p{Lu})/gu, '$1 $2')
-    .replace(/[\s_.()-]+/g, ' ')
-    .trim()
-    .toLowerCase();
-
-const person =
-  'patient(en)?|paciente|paziente|pat|u?subj(ect)?|person|participant|proband|customer|client|user';
-const number = 'id|identifier|no|nr|nbr|num|number|nummer|code|key|#';
+export { wordsOf };
 
 const patterns = {
-  /** A bare `pt` is the prothrombin time. */
-  patient: new RegExp(
-    `^(id )?(${person})$|(^| )(${person}|pt|nhs|member|medical record) ?(${number})$|(^| )(mrn|ssn)$`,
-  ),
+  patient: patientName,
   personName: new RegExp(
     `^(${person}|pt)? ?(first|last|middle|maiden|full|given|family|fore|sur|vor|nach|familien|geburts|[fl])? ?name$|` +
       '(^| )((first|last|maiden|family|sur) ?name|initials|e ?mail|phone|pr[eé]nom|apellidos?|cognome|sobrenome|achternaam|nazwisko)$|^(nom|nome|naam|address|姓名|氏名|фио|фамилия)$',

@@ -1,5 +1,7 @@
 /** Whose the rows of a table are: by the column that the schema names, or by an identifier that repeats. */
+
 import { patientCandidatesMax } from '../defaults.ts';
+import type { Patients } from '../split/patient-names.ts';
 import { risingOnce } from '../split/rising-once.ts';
 import { readUnit } from '../split/unit-value.ts';
 import { type Cell, isMissing } from './cells.ts';
@@ -8,12 +10,7 @@ import type { TableHeader } from './read-rows.ts';
 import { markOfKeys } from './row-hashes.ts';
 import { type Cells, columnKeyOf } from './sheet.ts';
 
-export interface Patients {
-  readonly column: string;
-  readonly count: number;
-  /** A hash of each row's patient. A row without an identifier is a patient by itself. */
-  readonly marks: BigUint64Array;
-}
+export type { Patients };
 
 /** A total or a footnote may stand among the cells, and pandas writes `48001.0`. */
 const areMost = (cells: readonly Cell[], pattern: RegExp, share = 0.9): boolean =>

@@ -11,7 +11,7 @@ import { pictureColumnOf, pictureInputOf } from '../batches/rows/picture-samples
 import { predictionBatch } from '../defaults.ts';
 import type { PictureList } from '../images/collection.ts';
 import { checkPicture, type Pixels } from '../images/decode.ts';
-import { findPictures, isFolder, pictureName } from '../images/find-pictures.ts';
+import { findPictures, isFolder, isPicture } from '../images/find-pictures.ts';
 import { decoderOf } from '../images/open-pictures.ts';
 import { caveatOf, isConstant } from '../images/picture-flaws.ts';
 import { idxPictures, readIdxPictures } from '../images/read-idx.ts';
@@ -23,11 +23,11 @@ type ModelInputs = Pick<SampleFiles, 'inputs' | 'rules'> & {
   readonly resize?: ImageResize | undefined;
 };
 
-function picturesAt(path: string): PictureList {
+function picturesAt(path: string, readsDicom: boolean): PictureList {
   const own = existsSync(path) ? [path] : [];
   const files = isFolder(path)
-    ? findPictures(path).map((below) => join(path, below))
-    : own.filter((file) => pictureName.test(file));
+    ? findPictures(path, readsDicom).map((below) => join(path, below))
+    : own.filter((file) => isPicture(file, readsDicom));
   const nameOf = (index: number): string => files[index] as string;
   if (files.length > 0) return { count: files.length, pictureAt: nameOf, nameOf };
   if (own.some((file) => idxPictures.test(basename(file)))) return readIdxPictures(path);
@@ -45,7 +45,7 @@ function open(
   const [input, ...others] = inputs.map(pictureInputOf);
   if (!input || others.length > 0 || existsSync(join(path, arrayFileName(input.name))))
     return { columns: openArrays(path, inputs, rules), nameOf: (row) => `${path}, row ${row}` };
-  const pictures = picturesAt(path);
+  const pictures = picturesAt(path, range !== undefined);
   const { count, nameOf } = pictures;
   const decode = decoderOf(pictures, { ...input.frame, resize }, range);
   const read = async (row: number): Promise<Pixels> => {

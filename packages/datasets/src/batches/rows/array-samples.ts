@@ -29,6 +29,8 @@ function folderOf(paths: readonly string[]): string {
   return folder;
 }
 
+const patientsOf = (columns: readonly Column[]): BigUint64Array | undefined => columns[0]?.patients?.marks;
+
 /** What a folder holds decides: pictures are read where the model takes them and no array is named after an input. */
 async function openRows(
   folder: string,
@@ -72,6 +74,8 @@ export const arrayReader = {
       ...from,
       unit,
       open: (paths) => openRows(folderOf(paths), from, field, named, settings),
+      patientsOf,
+      groupsOf: patientsOf,
       marksOf: unit === undefined ? undefined : marksOf,
     });
   },

@@ -2,6 +2,7 @@
 
 import { EngineError } from '@murmuration/base';
 import type { ArrayType } from '../../arrays/npy.ts';
+import type { Patients } from '../../split/patient-names.ts';
 import type { InputArray, Inputs } from '../inputs.ts';
 import type { SamplesReport } from '../reports.ts';
 
@@ -32,6 +33,8 @@ export interface Column {
   readonly source?: string;
   /** Of pictures in a table: what the field that was asked for says of each row. */
   readonly owners?: readonly string[] | undefined;
+  /** Of pictures that are split by patient. */
+  readonly patients?: Patients | undefined;
   /** Hears of rows that will soon be read, so that one which takes long is ready by then. */
   expect?(row: number): void;
   /**

@@ -83,6 +83,7 @@ function columnsOf(pictures: RunPictures, input: PictureInput, target: ValueInfo
     {
       ...pictureColumnOf(pictures, input),
       owners: pictures.units,
+      patients: pictures.patients,
       async content(first, count) {
         const found: Buffer[] = [];
         for (let begin = first; begin < first + count; begin += filesAtOnce) {

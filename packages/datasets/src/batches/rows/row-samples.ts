@@ -258,6 +258,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
   const warnings = rows ? await warningsOf(rows) : [];
   const truncated = rows?.columns.find((column) => column.truncated)?.truncated;
   const classOrder = rows?.columns.find((column) => column.classOrder)?.classOrder;
+  const patients = rows?.columns[0]?.patients;
   const units = rows?.units && { ...rows.units, largestGroup: largestGroupOf(unit, rows.unitCount) };
 
   return {
@@ -269,6 +270,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
       ...(warnings.length > 0 && { warnings }),
       ...(truncated && { truncated }),
       ...(classOrder && { classOrder }),
+      ...(patients && { patients: { column: patients.column, count: patients.count } }),
       ...(unit !== undefined && rows.unitCount && { unitCount: { unit, ...rows.unitCount } }),
     },
     sampleShapes: rows && Object.fromEntries(rows.columns.map(({ input, sample }) => [input, sample])),
