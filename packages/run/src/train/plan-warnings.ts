@@ -14,7 +14,7 @@ export const ignoredSettings: Readonly<Record<TaskName, readonly (keyof Request)
   part: [...ofGraphs, 'classes', 'label', 'schema', 'duration', 'horizon'],
   survival: ofModelFiles,
   encoder: [...ofGraphs, 'thinking', 'tokenizer', ...ofChats],
-  'image-encoder': [...ofGraphs, 'thinking', 'tokenizer', 'context', ...ofChats, 'field', 'schema'],
+  'image-encoder': [...ofGraphs, 'tokenizer', ...ofChats, 'field', 'schema'],
   table: ofModelFiles,
   onnx: ['schema'],
   'fine-tune': ['mode'],
