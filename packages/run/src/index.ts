@@ -116,6 +116,7 @@ export { type PolicyReport, policyOf } from './operate/policy.ts';
 export { removeFolder } from './operate/remove-folder.ts';
 export { stopPeer } from './operate/stop-peer.ts';
 export { type WithdrawOptions, withdrawFromReplay } from './operate/withdraw.ts';
+export { withdrawClassSums } from './operate/withdraw-sums.ts';
 
 // Monitor: status, warnings, and a local-only baseline.
 

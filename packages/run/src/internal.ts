@@ -32,6 +32,7 @@ export { baseModelIn } from './monitor/open-watch.ts';
 export { bagOfWordsWarnings, outcomeWarnings } from './monitor/outcome-warnings.ts';
 export { stopHolder } from './operate/stop-peer.ts';
 export { replayOf } from './operate/withdraw.ts';
+export { checkHasClassSums } from './operate/withdraw-sums.ts';
 export { notableRise } from './personal/defaults.ts';
 export type { OfferedModel } from './review/offered-models.ts';
 export type { ReviewedFile } from './review/review-files.ts';

@@ -3,7 +3,6 @@
 export { amendedGenesis } from './graph/first-weights.ts';
 export { factsOf, recipeIn, withPrivateTuning } from './graph/recipe-facts.ts';
 export type { PoolTrainer } from './local-trainer.ts';
-export { drawsFile } from './probe/draws.ts';
 export type { ProbeOrder, ProbeStatus } from './probe/probe-site.ts';
 export { type Absence, generativeReplayOf, isGenerativeReplayOn, type ReplayRule } from './steps/absence.ts';
 export { exposureOf } from './steps/exposure.ts';

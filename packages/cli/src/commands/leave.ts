@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { second } from '@murmuration/base';
 import { leaveWaitMs, removeFolder, stopPeer } from '@murmuration/run';
+import { checkHasClassSums } from '@murmuration/run/internal';
 import { openStore } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
 import type { Command } from 'commander';
@@ -8,7 +9,7 @@ import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
 import { sayFarewell } from '../terminal/farewell.ts';
-import { type LeaveOptions, settleReplay } from '../terminal/withdrawal.ts';
+import { type LeaveOptions, settleReplay, withdrawSums } from '../terminal/withdrawal.ts';
 import { advise } from '../words/advice.ts';
 import { commandLine } from '../words/command-line.ts';
 import { decimalNumber, withStore } from './options.ts';
@@ -21,6 +22,7 @@ export function addLeave(program: Command): void {
     )
     .option('--delete', 'then delete the data directory, including key and ledger', false)
     .option('--no-replay', 'first ask the other peers never to replay your text; a terminal offers this')
+    .option('--withdraw', "first subtract this peer's class sums from a classifier", false)
     .option('--yes', 'skip the confirmation prompt', false)
     .option('--now', 'do not wait until this member is retired', false)
     .option(
@@ -35,10 +37,11 @@ export function addLeave(program: Command): void {
 Example:
   murmur leave --store my-peer
 
-Past contributions stay in the shared model. A member counts toward the quorum
-until a block that retires it is final, so the peer runs once more until then.
-With --now it counts until the others retire it as inactive, which never happens
-with --quorum byzantine.
+Past contributions stay in the shared model, unless a classifier's class sums
+are withdrawn, which is final. A member counts toward the quorum until a block
+that retires it is final, so the peer runs once more until then. With --now it
+counts until the others retire it as inactive, which never happens with
+--quorum byzantine.
 
 Other peers keep what you taught by training on text that the model writes in
 imitation of yours (generative replay). --no-replay ends that for good. Unless a
@@ -51,9 +54,11 @@ rejoins as a guest, and so does an installed service: remove that with
     .action(async (options: LeaveOptions) => {
       const { store, yes, now, wait, delete: deletes } = options;
       openStore({ directory: store, readOnly: true }).close();
+      if (options.withdraw) await checkHasClassSums(store);
       if (!yes && !(await confirm(questionFor(store, deletes))))
         throw new CliError('Canceled. Nothing was changed.', { code: 'not-confirmed' });
       await stopPeer(store).catch(advise('not-stopped', ' Nothing was changed.'));
+      if (options.withdraw) await withdrawSums(options);
       await settleReplay(options);
       if (!now && (await wasMember(store)) && !(await sayFarewell(store, wait * second))) return;
       // A killed peer leaves its trainer's arrays in shared memory.

@@ -14,6 +14,7 @@ const lasting: readonly PeerEvent['kind'][] = [
   'trained-without-noise',
   'units-miscounted',
   'recipe-warning',
+  'probe',
   'files-missing',
   'files-skipped',
 ];

@@ -97,6 +97,23 @@ function announcedInWords({ announced, round, unit }: OpenedDelta): string[] {
   ];
 }
 
+const messages: Readonly<Record<NonNullable<OpenedDelta['message']>, string>> = {
+  sums: "noisy counts, sums and second moments of the encoder's features",
+  withdrawal: "the author's earlier sums, to be subtracted",
+  report: 'noisy validation scores of the head at several temperatures',
+  step: 'how much fine-tuning has improved the validation score',
+};
+
+function messageInWords({ message, classCounts = {} }: OpenedDelta): string[] {
+  const rows = Object.entries(classCounts).flatMap(([name, count]) =>
+    count ? [[printable(name), String(count)]] : [],
+  );
+  return [
+    ...(message ? [messages[message]] : []),
+    ...(rows.length > 0 ? ['', formatTable(['class', 'noisy count'], rows, ['left', 'right']), ''] : []),
+  ];
+}
+
 function deltaInWords(delta: OpenedDelta): string[] {
   const { author, values, parameters, bits, bytes, moments, statistics, tensors } = delta;
   const share = formatShare(values / parameters);
@@ -107,8 +124,11 @@ function deltaInWords(delta: OpenedDelta): string[] {
     formatShare(said / length),
     largest.toPrecision(2),
   ]);
+  const title = `a delta by ${shortName(author)}, ${formatBytes(bytes)}`;
+  if (values === 0) return [title, ...messageInWords(delta), ...announcedInWords(delta)];
   return [
-    `a delta by ${shortName(author)}, ${formatBytes(bytes)}`,
+    title,
+    ...messageInWords(delta),
     `${values} of ${parameters} parameters (${share}), ${bits} ${bits === 1 ? 'bit' : 'bits'} for each value`,
     moments === 0 ? 'no second moments' : `${moments} second moments: gradient magnitudes by row and column`,
     ...(statistics ? [`${statistics} running means and variances of batch normalization`] : []),

@@ -1,6 +1,6 @@
-/** What `murmur leave` asks and shows about generative replay. */
+/** What `murmur leave` asks and shows about generative replay and class sums. */
 import { second } from '@murmuration/base';
-import { withdrawFromReplay } from '@murmuration/run';
+import { withdrawClassSums, withdrawFromReplay } from '@murmuration/run';
 import { replayOf } from '@murmuration/run/internal';
 import { printError } from '../print-error.ts';
 import { advise } from '../words/advice.ts';
@@ -12,6 +12,7 @@ export interface LeaveOptions {
   readonly yes: boolean;
   readonly now: boolean;
   readonly replay: boolean;
+  readonly withdraw: boolean;
   readonly delete: boolean;
   readonly wait: number;
 }
@@ -38,6 +39,21 @@ async function deliver(directory: string, waitMs: number): Promise<void> {
     printError(
       `Warning: no confirmation from ${unconfirmed.join(', ')}. Versions up to 0.8.0 ignore the request. Ask the owners to update; or ${byFounder}.`,
     );
+}
+
+/** The peer must be stopped. */
+export async function withdrawSums({ store, wait }: LeaveOptions): Promise<void> {
+  console.log(`withdrawing this peer's class sums, for up to ${wait} s`);
+  await withdrawClassSums({ directory: store, waitMs: wait * second }).catch(
+    advise(
+      'not-delivered',
+      ' This peer has not left, and nothing was deleted. Try again when the other sites are online.',
+    ),
+  );
+  sayWrapped(
+    'The newest model is computed without your sums. Earlier rounds, exports and the copies that other peers have received still contain them.',
+    0,
+  );
 }
 
 /** The peer must be stopped. Throws if the owner asks for a request that is not delivered, except with `now`. */

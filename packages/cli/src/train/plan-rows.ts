@@ -186,18 +186,17 @@ function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
 
 /** They replace rows about training, which is the smaller part of such a run. */
 function probeRows(
-  { run: { probe, privacy }, train, probeEstimate: estimate }: TrainingPlan,
+  { run: { probe, privacy }, probeEstimate: estimate }: TrainingPlan,
   isPrivate: boolean,
 ): Rows {
   if (!probe) return {};
   const tunes = !isPrivate && !privacy?.asked;
   const lasting = (seconds: number): string => formatDuration(Math.ceil(seconds) * second);
-  const tuning =
-    train?.kind === 'lora' ? `LoRA of rank ${train.rank}` : probe.adapters.length > 0 ? 'LoRA' : 'the head';
+  const tuning = probe.adapters.length > 0 ? 'with LoRA' : 'of the head';
   return {
     method: [
       "a head from the sites' noisy class sums",
-      tunes ? `then fine-tuning of ${tuning}` : 'on the frozen encoder',
+      tunes ? `then fine-tuning ${tuning}` : 'on the frozen encoder',
       tunes && 'kept if it validates better',
     ],
     ...(!tunes && { steps: false, average: false }),

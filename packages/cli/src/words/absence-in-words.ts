@@ -33,9 +33,15 @@ export function absenceParts(status: PeerStatus): readonly string[] {
   ];
 }
 
-export function whoMustBeOnline({ trusted, sites }: Pick<RunConfig, 'trusted' | 'sites'>): string {
+export function whoMustBeOnline({
+  trusted,
+  sites,
+  probe,
+}: Pick<RunConfig, 'trusted' | 'sites' | 'probe'>): string {
   if (sites) return 'All sites must be online at the same time.';
   const joining = 'To join, a peer of the run must be online.';
+  if (probe)
+    return `${joining} Each site sends its class sums once, and may then stop. Fine-tuning without differential privacy needs all sites online.`;
   if (!trusted) return `${joining} Rounds need a quorum of its members online.`;
   return (
     `${joining} Afterwards you can train at different times, and must be online together for about two minutes ` +

@@ -105,6 +105,13 @@ export class EventWords {
               },
             ]
           : this.#inWords(event);
+      case 'converged':
+        return this.#status?.probe
+          ? this.#inWords(
+              event,
+              `converged after round ${event.round}: the sites that are online have nothing more to send`,
+            )
+          : this.#inWords(event);
       case 'status':
         this.#status = event.status;
         break;

@@ -43,7 +43,7 @@ export function newPromiseInWords({ before, guarantee }: Extract<PeerEvent, { ki
       'this peer trains WITHOUT DIFFERENTIAL PRIVACY from now on: its deltas can reveal its training data, and cannot be ' +
       `taken back${before ? `. The previous guarantee was ${guaranteeInBrief(before)}: to restore it, pass --privacy ${askedInWords(before)}` : ''}`
     );
-  const promise = `this peer trains with differential privacy (DP-SGD): ${guaranteeInBrief(guarantee)}`;
+  const promise = `this peer trains with differential privacy: ${guaranteeInBrief(guarantee)}`;
   if (before && !isAtLeast(guarantee, before))
     return `${promise}. THE PREVIOUS GUARANTEE WAS ${guaranteeInBrief(before)}: deltas sent from now on may reveal more of the training data`;
   return `${promise}. Training stops when this privacy budget is spent`;

@@ -1,4 +1,5 @@
 import type { PeerStatus } from '@murmuration/peer';
+import { counted } from './format.ts';
 
 type Probe = NonNullable<PeerStatus['probe']>;
 
@@ -20,11 +21,10 @@ function stageInWords({ stage, isTuned, isPrivate }: Probe): string {
   return `fine-tuning ${isTuned ? 'resumes' : 'begins'} when all of them are online`;
 }
 
-export function probeInWords(probe: Probe): string {
-  const { sites, obstacle } = probe;
-  const head =
-    sites === 0
-      ? 'the head has no class sums yet'
-      : `the head has the class sums of ${sites} ${sites === 1 ? 'site' : 'sites'}; ${stageInWords(probe)}`;
-  return obstacle ? `${head}. ${obstacles[obstacle]}` : head;
-}
+export const probeParts = (probe: Probe): readonly string[] =>
+  probe.sites === 0
+    ? ['no class sums yet']
+    : [`the class sums of ${counted(probe.sites, 'site')}`, stageInWords(probe)];
+
+export const probeInWords = (probe: Probe): string =>
+  `the head has ${probeParts(probe).join('; ')}${probe.obstacle ? `. ${obstacles[probe.obstacle]}` : ''}`;

@@ -9,6 +9,7 @@ import { metricParts } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';
 import { isQueued, mergedParts, poolParts } from './pool-in-words.ts';
 import { spentInBrief } from './privacy-in-words.ts';
+import { probeParts } from './probe-in-words.ts';
 import { waitingForPeers } from './stall-in-words.ts';
 
 export interface StatusRow {
@@ -122,6 +123,10 @@ export const trainingParts = (status: PeerStatus): readonly string[] => {
   if (volunteer && volunteer.state !== 'placed') return [];
   if ((status.waitsFor || lacksQuorum(status)) && !trainsAlone(status)) return [];
   const step = stepProgress === undefined ? [] : [`step ${Math.floor(100 * stepProgress)} % done`];
+  if (status.probe && status.probe.stage !== 'tuning')
+    return stepProgress === undefined
+      ? []
+      : [`encoding the records, ${Math.floor(100 * stepProgress)} % done`];
   if (tokensPerSecond === 0)
     return loss === undefined
       ? [`first ${step[0] ?? 'step in progress'}`]
@@ -195,6 +200,7 @@ export function statusRows(status: PeerStatus, certifiedMs?: number): readonly S
     ...row('pool', poolParts(status)),
     ...row('merged', mergedParts(status)),
     ...row('training', [...trainingParts(status), ...trainerParts(status)]),
+    ...row('head', status.probe ? probeParts(status.probe) : []),
     ...row('val loss', validationParts(status)),
     ...row('metrics', newestMetrics(status)),
     ...row('sites', secureParts(status)),

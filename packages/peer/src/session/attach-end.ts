@@ -67,7 +67,7 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
       if (speed) end.measureStart((stepsPerSecond ? steps / stepsPerSecond : tokens / speed) * second);
       offline?.noteDelta(delta);
       const improving = end.announce(delta);
-      return improving === undefined ? undefined : { improving };
+      return improving === undefined ? undefined : { improving, ...(probe?.withdraws && { text: 1 }) };
     },
   };
 }

@@ -47,6 +47,11 @@ export class ProbeWatch {
     return { probe };
   }
 
+  /** Its samples then weigh nothing (R147). */
+  get withdraws(): boolean {
+    return this.#order.withdraws;
+  }
+
   /** Whether `isUnfinished` may be out of date. */
   get isStale(): boolean {
     return this.#block !== this.#scope.view().head.block;

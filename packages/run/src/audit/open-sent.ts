@@ -1,16 +1,19 @@
 /** Opens one thing that has left a peer: what a delta changes, who made it, and what its author said of it. */
 import {
   type Cid,
+  classNamesOf,
   createLayout,
   DigestError,
   digestOfCid,
   type PeerId,
   parseCid,
   peerIdOf,
+  type RunConfig,
   runDigest,
   unitOf,
 } from '@murmuration/base';
-import { deltaLimits, indexDelta } from '@murmuration/delta';
+import { deltaLimits, type IndexedDelta, indexDelta } from '@murmuration/delta';
+import { classSumsIn } from '@murmuration/delta/internal';
 import { parametersOf, readModel } from '@murmuration/onnx';
 import type { StoredRun } from '@murmuration/peer/internal';
 import { type Contribution, readLedgerEntry } from '@murmuration/protocol';
@@ -34,6 +37,13 @@ export interface OpenedDelta {
   readonly moments: number;
   /** Running means and variances of batch normalization; absent if the delta has none. */
   readonly statistics?: number;
+  /**
+   * In a run whose head comes from class sums: `sums` adds or replaces the author's, `withdrawal` only removes them, `report`
+   * has validation scores by temperature, and `step` the gain of fine-tuning.
+   */
+  readonly message?: 'sums' | 'withdrawal' | 'report' | 'step';
+  /** Of `sums`: the noisy count of each class, which is 0 where it was within the noise. */
+  readonly classCounts?: Readonly<Record<string, number>>;
   /** Only the tensors for which the delta contains values. */
   readonly tensors: readonly DeltaTensor[];
   /** The author's announcement; `round` is the round that included it, if any. */
@@ -94,6 +104,18 @@ function findAnnounced(
   return { announced: undefined, round: undefined };
 }
 
+function messageOf(
+  { probe: message }: IndexedDelta,
+  { probe, data }: RunConfig,
+): Pick<OpenedDelta, 'message' | 'classCounts'> {
+  if (!message || !probe) return {};
+  if (message.kind !== 'sums') return { message: message.kind };
+  if (!message.added) return { message: 'withdrawal' };
+  const { counts } = classSumsIn(message.added, probe);
+  const named = classNamesOf(data)?.map((name, at) => [name, Math.round(counts[at] ?? 0)]);
+  return { message: 'sums', classCounts: Object.fromEntries(named ?? []) };
+}
+
 async function openDelta(
   store: Store,
   name: Cid,
@@ -118,6 +140,7 @@ async function openDelta(
     parameters: delta.length,
     moments: moments.length,
     ...(statistics.length > 0 && { statistics: statistics.length }),
+    ...messageOf(delta, run),
     tensors: tensorsIn(delta, slots),
     ...(stored ? findAnnounced(stored, name, round) : { announced: undefined, round: undefined }),
   };

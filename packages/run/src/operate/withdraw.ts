@@ -6,7 +6,7 @@ import { readStore } from '@murmuration/store/internal';
 import { badOption, RunError } from '../errors.ts';
 import { leaveWaitMs } from './leave.ts';
 
-/** The options of `withdrawFromReplay`. */
+/** The options of `withdrawFromReplay` and `withdrawClassSums`. */
 export interface WithdrawOptions {
   /** The data directory; its peer must be stopped. */
   readonly directory: string;

@@ -22,7 +22,8 @@ export interface Draw {
 
 type SavedDraw = Omit<Draw, 'sums' | 'tag'> & { readonly sums: Uint8Array };
 
-export const drawsFile = 'class-sums';
+/** Backups name it, too. */
+const drawsFile = 'class-sums';
 
 function drawOf(saved: SavedDraw): Draw {
   const sums = new Float32Array(new Uint8Array(saved.sums).buffer);

@@ -15,6 +15,7 @@ import {
   backupFormat,
   budgetFiles,
   budgetFolder,
+  classSumsFile,
   factsName,
   mayHold,
   policyFile,
@@ -172,7 +173,7 @@ async function addFolder(archive: BackupFile, store: Store, workplace: string): 
   removeFile(copy);
   for (const path of [store.bestState()?.path, await releasedState(store)])
     if (path !== undefined) await archive.addFile(relative(directory, path), path);
-  for (const name of smallFiles) await archive.addFile(name, join(directory, name));
+  for (const name of [...smallFiles, classSumsFile]) await archive.addFile(name, join(directory, name));
   for (const { name } of files) await archive.addFile(name, join(directory, name));
 }
 

@@ -57,10 +57,14 @@ export const budgetFiles = ['marks', 'touched', 'spent', 'links'] as const;
 /** The paths that the peer has trained on with differential privacy. */
 export const protectedFile = 'engine/privacy/protected.jsonl';
 
+/** The noisy class sums that the peer has drawn. */
+export const classSumsFile = 'engine/class-sums';
+
 const names = new RegExp(
   `^(key|ledger\\.sqlite|${smallFiles.join('|').replaceAll('.', '\\.')}|engine/(checkpoint|last-delta)-[01]|${budgetFolder}/[0-9a-f]{32}/(${budgetFiles.join('|')})|(best|evaluated)-\\d{1,15}|` +
     '(snapshots|blobs/[a-z2-7]{2})/b[a-z2-7]{58})$',
 );
 
 /** Whether a backup may put a file of this name into a folder. */
-export const mayHold = (name: string): boolean => name === protectedFile || names.test(name);
+export const mayHold = (name: string): boolean =>
+  [protectedFile, classSumsFile].includes(name) || names.test(name);

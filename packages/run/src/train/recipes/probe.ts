@@ -15,12 +15,14 @@ import { supervisedRecipe } from './supervised.ts';
 import { termsOf } from './terms.ts';
 
 /** The options that ask for training by gradients, or for something that only those support. */
-const gradientOptions = ['train', 'rounds', 'sites', 'pool', 'classWeights', 'scores', 'before'] as const;
+const gradientOptions = ['train', 'rounds', 'sites', 'pool', 'classWeights'] as const;
 
 export const wantsProbe = (request: Request): boolean =>
   termsOf(request).trusted !== undefined &&
   (request.aggregation ?? 'mean') === 'mean' &&
-  gradientOptions.every((option) => request[option] === undefined);
+  (request.scores ?? 'none') === 'none' &&
+  !request.before?.length &&
+  gradientOptions.every((option) => !request[option]);
 
 /** The steps are those of fine-tuning, in which no private site takes part. So a private run has the usual ones. */
 export function probeRecipe(kind: keyof typeof probePresets, request: Request): TaskSettings {

@@ -73,7 +73,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
     fixed: { model: path, samples: 'text' },
     facts: {
       model: modelName,
-      train,
+      ...(!probe && { train }),
       head: made.keepsOutput ? 'kept' : 'new',
       ...(made.changedClasses && { changedClasses: made.changedClasses }),
       ...split,

@@ -76,7 +76,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
       model: probed,
       recipe: { ...probeRecipe('images', request), train },
       fixed: { model: path },
-      facts: { model: name, train, head: 'new', ...(estimate && { probeEstimate: estimate }) },
+      facts: { model: name, head: 'new', ...(estimate && { probeEstimate: estimate }) },
     };
   }
   const train = request.train ?? usualTraining(classifier, request);
