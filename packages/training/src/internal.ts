@@ -1,5 +1,6 @@
 /** For our other packages only: any release may change these. */
 
+export { probeTuning } from './defaults.ts';
 export { amendedGenesis } from './graph/first-weights.ts';
 export { factsOf, recipeIn, withPrivateTuning } from './graph/recipe-facts.ts';
 export type { PoolTrainer } from './local-trainer.ts';

@@ -54,7 +54,7 @@ export class StatusReporter {
     // Before the delta leaves: `murmur status` shows its cost also after a crash.
     if (event.kind === 'contributed' && this.#components.config.privacy) this.save('now');
     if (event.kind === 'final-metrics' || event.kind === 'isolated') this.save('now');
-    if (event.kind === 'converged' || event.kind === 'ended') this.save('soon');
+    if (['converged', 'ended', 'probe'].includes(event.kind)) this.save('soon');
     if (event.kind === 'entries-missing') this.#missingRound = event.round;
     if (event.kind === 'certified') this.#contributors = event.authors.length;
     if (event.kind === 'connected' || event.kind === 'disconnected') {

@@ -73,7 +73,7 @@ const fromProbe = {
 
 /** Fine-tuning from a head of class sums: of texts with LoRA, and of images the output layer alone. */
 export const probePresets = {
-  texts: { ...fromProbe, batch: 32, learningRate: 2e-3 },
+  texts: { ...fromProbe, batch: 16, learningRate: 1.5e-3 },
   images: { ...fromProbe, batch: 16, learningRate: 1e-3 },
 } as const;
 

@@ -2,6 +2,8 @@
 import { fixDimensions } from '@murmuration/autodiff';
 import { tuningRules } from '@murmuration/delta/internal';
 import { countOf, inferShapes, type Model } from '@murmuration/onnx';
+import { probePresets } from '@murmuration/recipe/presets';
+import { probeTuning } from '@murmuration/training/internal';
 
 /** Of a forward pass, and of starting a peer. A step of LoRA costs `stepFactor` forward passes. */
 const cost = { multiplyAddSeconds: 3e-11, startSeconds: 8, stepFactor: 2.6, layerSeconds: 30 } as const;
@@ -36,8 +38,10 @@ export function estimateProbe(
 ): ProbeEstimate {
   const one = fixDimensions(graph, { batch: 1, tokens: Math.ceil(tokens) });
   const passSeconds = records * multiplyAddsOf(one) * cost.multiplyAddSeconds;
+  const { epochs, stepsMin } = probeTuning.encoderChecks;
+  const epochsMax = tuningRules.checksMax * Math.max(epochs, (stepsMin * probePresets.texts.batch) / records);
   const tuning = {
-    encoder: (tuningRules.checksMax / 2) * cost.stepFactor * passSeconds,
+    encoder: epochsMax * cost.stepFactor * passSeconds,
     layer: cost.layerSeconds,
   };
   return {
