@@ -41,7 +41,7 @@ import type { TrainingInit } from './training-init.ts';
 import type { TrainingTrouble } from './trouble.ts';
 
 export interface TrainerParts {
-  readonly init: Pick<TrainingInit, 'run' | 'runId' | 'self' | 'directory'>;
+  readonly init: Pick<TrainingInit, 'run' | 'runId' | 'self' | 'directory' | 'dataRevision'>;
   readonly recipe: Recipe;
   readonly runModel: RunModel;
   readonly data: RunData;

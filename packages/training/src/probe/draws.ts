@@ -10,8 +10,9 @@ import { saveFile, whenFreeSync } from '@murmuration/files';
 import { probeDrawsMax } from '../defaults.ts';
 
 export interface Draw {
-  /** The digest of the rows. */
+  /** The digest of the rows, and the revision of their files. */
   readonly data: string;
+  readonly revision: string;
   /** The noise multiplier. */
   readonly noise: number;
   readonly sums: Float32Array;

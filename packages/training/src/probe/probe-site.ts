@@ -57,6 +57,7 @@ interface ProbeSiteInit {
   readonly probe: ProbeSettings;
   readonly self: PeerId;
   readonly directory: string;
+  readonly dataRevision?: string | undefined;
   readonly head: Head;
   readonly records: RecordReader;
   readonly protection: Protection | undefined;
@@ -69,6 +70,8 @@ interface Situation extends Pick<ProbeStatus, 'duty' | 'obstacle'> {
   readonly counted: Draw | undefined;
   readonly wanted: Draw | undefined;
 }
+
+const flatCurve: readonly number[] = Array(curveLength).fill(0);
 
 const nameOf = (tag: Float32Array): string => tag.join('-');
 
@@ -114,6 +117,7 @@ export class ProbeSite {
       const sums = yield* noisySums(yield* records.frozen('training'), probe, this.#noise);
       this.#draws.put({
         data: this.#digest,
+        revision: this.#init.dataRevision ?? '',
         noise: this.#noise.multiplier,
         sums,
         tag: tagOf(sums),
@@ -144,8 +148,12 @@ export class ProbeSite {
       if (wanted) protection?.payOnce(nameOf(wanted.tag), 1);
       return { kind: 'sums', removed: counted?.sums, added: wanted?.sums };
     }
-    if (duty && counted && this.#lacksCurve(state, counted, wanted)) return undefined;
-    const curve = Float32Array.from(counted?.curves.at(-1)?.values ?? Array(curveLength).fill(0));
+    if (duty && counted && this.#lacksCurve(state, counted)) return undefined;
+    const { curves = [] } = counted ?? {};
+    const head = this.#headName(state);
+    const curve = Float32Array.from(
+      (curves.find((each) => each.head === head) ?? curves.at(-1))?.values ?? flatCurve,
+    );
     return { kind: 'report', version, tunes: !protection, curve };
   }
 
@@ -165,26 +173,36 @@ export class ProbeSite {
     return Math.max(stepsMin, Math.ceil(epochs * epochSteps));
   }
 
+  /**
+   * Others must not learn whether a private site's records have changed, only that a file was written. So while its budget lasts
+   * that decides, and afterwards its last sums stay.
+   */
+  get #wanted(): Draw | undefined {
+    const { protection, dataRevision = '' } = this.#init;
+    const own = this.#draws.all.filter(({ noise }) => noise === this.#noise.multiplier);
+    if (protection?.budget.stepsLeft === 0) return own.at(-1);
+    return own.findLast(
+      ({ data, revision }) => data === this.#digest && (!protection || revision === dataRevision),
+    );
+  }
+
   #situation({ withdraws }: ProbeOrder): Situation {
     const { self, protection } = this.#init;
     const { state } = this;
     const site = siteOf(state, self);
     const draws = this.#draws.all;
     const counted = site && draws.find(({ tag }) => isSameTag(tag, site.tag));
-    const wanted = withdraws
-      ? undefined
-      : draws.findLast(({ data, noise }) => data === this.#digest && noise === this.#noise.multiplier);
+    const wanted = withdraws ? undefined : this.#wanted;
     const known = { state, counted, wanted };
     const isSettled = withdraws ? !site : wanted !== undefined && wanted === counted;
     const obstacles = {
-      'sums-lost': site && !counted,
-      'budget-spent': !withdraws && !wanted && protection?.budget.stepsLeft === 0,
-      'too-many-sites': !site && state.sites.length >= probeSitesMax,
+      'sums-lost': !isSettled && site && !counted,
+      'too-many-sites': !isSettled && !site && state.sites.length >= probeSitesMax,
+      'budget-spent': !withdraws && wanted?.data !== this.#digest && protection?.budget.stepsLeft === 0,
     };
-    const obstacle = isSettled
-      ? undefined
-      : (Object.keys(obstacles) as (keyof typeof obstacles)[]).find((key) => obstacles[key]);
-    if (!isSettled && !obstacle) return { ...known, duty: 'sums' };
+    const obstacle = (Object.keys(obstacles) as (keyof typeof obstacles)[]).find((key) => obstacles[key]);
+    const maySend = !obstacle || (obstacle === 'budget-spent' && wanted !== undefined);
+    if (!isSettled && maySend) return { ...known, duty: 'sums' };
     const stage = probeStages[state.stage];
     const isAwaited = !protection && stage === 'waiting' && !site?.isReady;
     const owesReport = site?.reported !== state.version || isAwaited;
@@ -200,18 +218,19 @@ export class ProbeSite {
     return discriminantsOf(classSumsIn(totals, this.#init.probe), this.#init.probe);
   }
 
-  /** With differential privacy, only the data that the sums were paid for may be measured, and only a few times. */
-  #lacksCurve(state: ProbeState, { curves }: Draw, wanted: Draw | undefined): boolean {
-    const isAllowed = !this.#init.protection || (wanted !== undefined && curves.length < privateCurvesMax);
-    return isAllowed && curves.at(-1)?.head !== this.#headName(state);
+  /** With differential privacy, the sums' charge covers a few curves. */
+  #lacksCurve(state: ProbeState, { curves, noise }: Draw): boolean {
+    const isPaid = noise === this.#noise.multiplier && curves.length < privateCurvesMax;
+    const name = this.#headName(state);
+    return (!this.#init.protection || isPaid) && curves.every(({ head }) => head !== name);
   }
 
   /** The validation split has other units than the sums, so its curves share a budget of the same size. */
   async *#calibrate(order: ProbeOrder): Work<void> {
     const { records, probe, protection } = this.#init;
     const heldOut = yield* records.frozen('held-out');
-    const { state, counted, wanted } = this.#situation(order);
-    if (!counted || !this.#lacksCurve(state, counted, wanted)) return;
+    const { state, counted } = this.#situation(order);
+    if (!counted || !this.#lacksCurve(state, counted)) return;
     const { curves, tag } = counted;
     const head = this.#headName(state);
     const multiplier = this.#noise.multiplier * Math.sqrt(protection ? privateCurvesMax : 1);
@@ -219,8 +238,8 @@ export class ProbeSite {
     const isNew = protection?.payOnce(`${nameOf(tag)}-${curves.length}`, 0) ?? true;
     const values = isNew
       ? [...noisyCurve(heldOut, this.#headOf(state), probe, { ...this.#noise, multiplier })]
-      : (curves.at(-1)?.values ?? Array(curveLength).fill(0));
-    this.#draws.put({ ...counted, curves: [...(protection ? curves : []), { head, values }] });
+      : (curves.at(-1)?.values ?? flatCurve);
+    this.#draws.put({ ...counted, curves: [...curves, { head, values }] });
   }
 
   async *#validate(state: ProbeState): Work<void> {

@@ -15,7 +15,7 @@ import { type ProbeOrder, ProbeSite } from './probe-site.ts';
 import type { RecordReader } from './records.ts';
 
 interface TrainerParts {
-  readonly init: Pick<TrainingInit, 'run' | 'runId' | 'self' | 'directory'>;
+  readonly init: Pick<TrainingInit, 'run' | 'runId' | 'self' | 'directory' | 'dataRevision'>;
   readonly data: Pick<RunData, 'digest'>;
   readonly records?: RecordReader | undefined;
   readonly protection?: Protection | undefined;
