@@ -31,8 +31,9 @@ describe('the tutorial', { skip: whyNoNamespaces() ?? torchPython.skip }, () => 
       'route add 224.0.0.0/4 dev lan',
     ])
       ip(`-n ${namespace} ${line}`);
-    // The namespace has no way out, so the model must be in the cache.
+    // The namespace has no way out, so the models must be in the cache.
     await downloadModel({ repository: 'HuggingFaceTB/SmolLM2-135M-Instruct' });
+    await downloadModel({ repository: 'sentence-transformers/all-MiniLM-L6-v2' }, { isEncoder: true });
     user = await createUserWithPackage(
       home,
       { MURMUR_PRIVACY_LEDGER: join(home, 'privacy') },
