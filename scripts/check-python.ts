@@ -10,9 +10,16 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const programs = join(root, 'node_modules/.cache/murmuration/python/bin');
 const examples = join(root, 'packages/trainer/examples');
-const benchmarks = ['friends', 'confidential', 'consortium', 'rivals', 'secure', 'tables', 'throughput'].map(
-  (name) => join(root, 'scripts/bench', name),
-);
+const benchmarks = [
+  'friends',
+  'classifiers',
+  'confidential',
+  'consortium',
+  'rivals',
+  'secure',
+  'tables',
+  'throughput',
+].map((name) => join(root, 'scripts/bench', name));
 
 const checks = [
   ['ruff', 'check', '.', examples, ...benchmarks],

@@ -15,8 +15,9 @@ import { rivalPackages } from './tables/setup.ts';
 
 type Words = readonly string[];
 
-const takeData = ['confidential', 'retention'];
-const takePython = 'confidential knowledge friends tables throughput secure consortium rivals'.split(' ');
+const takeData = ['confidential', 'retention', 'classifiers'];
+const takePython =
+  'confidential knowledge friends tables throughput secure classifiers consortium rivals'.split(' ');
 const takeMurmur = [...takePython, 'retention', 'homes', 'parts', 'large'];
 const text = { type: 'string' } as const;
 

@@ -9,6 +9,7 @@ import { downloadModel } from '@murmuration/hub';
 import { installInto, packInto } from '../../install-package.ts';
 import { quickSettings } from '../friends/job.ts';
 import { installPeft } from '../friends/peft.ts';
+import { listOf } from '../list-option.ts';
 import type { Sides } from '../record.ts';
 import { folderOfSource } from '../source.ts';
 import { model } from '../throughput/version.ts';
@@ -42,12 +43,6 @@ const quick = {
   settings: quickSettings,
   epochs: 0.1,
 } as const;
-
-function listOf(flag: string, text: string, known: readonly string[]): string[] {
-  const names = text === 'none' ? [] : text.split(',');
-  if (names.every((name) => known.includes(name))) return names;
-  throw new Error(`--${flag}: expected some of ${known}, or none, got ${text}`);
-}
 
 function positive(flag: string, text: string): number {
   if (Number(text) > 0) return Number(text);
