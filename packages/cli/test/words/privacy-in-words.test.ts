@@ -34,7 +34,7 @@ test('newPromiseInWords warns of a weaker promise, and of none', () => {
   assert.equal(first.level, 'info');
   assert.match(
     first.text,
-    /\(DP-SGD\): ε 8, δ 1e-6 for each patient\. Training stops when this privacy budget is spent$/,
+    /differential privacy: ε 8, δ 1e-6 for each patient\. Training stops when this privacy budget is spent$/,
   );
   assert.equal(told({ ...guarantee, epsilon: 4 }, guarantee).level, 'info');
   for (const changes of [{ epsilon: 9 }, { delta: 1e-5 }, { unit: 'document' }]) {
