@@ -57,7 +57,17 @@ export interface Recording extends Sides {
 
 const ofMachine = ['--python', '--keep'];
 /** These select sides, and change none. */
-const selectors = ['--jobs', '--sides', '--skip', '--parts', '--cases', '--tables', '--turns', '--xquad'];
+const selectors = [
+  '--jobs',
+  '--sides',
+  '--setting',
+  '--skip',
+  '--parts',
+  '--cases',
+  '--tables',
+  '--turns',
+  '--xquad',
+];
 
 const without = (flags: readonly string[], words: readonly string[]): string[] =>
   words.filter((word, at) => !flags.includes(word) && !flags.includes(words[at - 1] ?? ''));

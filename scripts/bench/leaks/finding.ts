@@ -10,6 +10,8 @@ export interface Finding {
   readonly measure: 'AUC' | 'bits' | 'share';
   readonly guess: number;
   readonly found: number;
+  /** The same without the noise that is always added. */
+  readonly control?: number;
 }
 
 export interface SettingInit {

@@ -5,13 +5,13 @@ type BySetting = Readonly<Record<string, readonly Finding[]>>;
 
 export const table = (report: { readonly open: BySetting; readonly protected?: BySetting }): string =>
   markdown(
-    ['Setting', 'Attack', 'Metric', 'Chance', 'No DP', 'DP'],
+    ['Setting', 'Attack', 'Metric', 'Chance', 'Control', 'No DP', 'DP'],
     Object.entries(report.open).flatMap(([setting, findings]) =>
-      findings.map(({ attack, measure, guess, found }, at) => [
+      findings.map(({ attack, measure, guess, control, found }, at) => [
         at === 0 ? `\`${setting}\`` : '',
         attack,
         measure,
-        ...[guess, found, report.protected?.[setting]?.[at]?.found].map((value) => fixed(value, 2)),
+        ...[guess, control, found, report.protected?.[setting]?.[at]?.found].map((value) => fixed(value, 2)),
       ]),
     ),
   );
