@@ -194,8 +194,11 @@ export const spareRowsMin = 6;
 /** Rows that a probe reads at once. Texts are then grouped by length. */
 export const probeBatches = { texts: 256, images: 4 } as const;
 
-/** The noise multiplier of class sums without differential privacy: `bench leaks` finds no code at it. ε = 8 needs 0.66. */
-export const plainSumsNoise = 0.2;
+/**
+ * The noise multiplier of class sums without differential privacy; ε = 8 needs 0.66. At 0.2 the head gains one to four points,
+ * but `bench leaks` finds up to 6 % of the codes, and membership with an AUC of 0.96.
+ */
+export const plainSumsNoise = 0.6;
 
 /** Calibration curves that share one budget. A private site sends one for each head that it sees, as others join. */
 export const privateCurvesMax = 3;
