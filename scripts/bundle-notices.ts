@@ -8,11 +8,14 @@ const noticeName = /^(licen[sc]e|notice|copying)/i;
 export const packageFolderOf = (file: string): string | undefined =>
   /^(.*\/)?node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0];
 
-/** Libraries that a package contains as WebAssembly, without their licences. */
+/** Libraries that a package contains as WebAssembly, without their licences. Those are in the folder `licenses`. */
 const compiledIn: Readonly<Record<string, string>> = {
-  '@cornerstonejs/codec-charls': 'Contains CharLS (BSD-3-Clause), https://github.com/team-charls/charls',
-  '@cornerstonejs/codec-openjpeg': 'Contains OpenJPEG (BSD-2-Clause), https://github.com/uclouvain/openjpeg',
+  '@cornerstonejs/codec-charls': 'CharLS',
+  '@cornerstonejs/codec-openjpeg': 'OpenJPEG',
 };
+
+const noticeOfLibrary = (name: string): string =>
+  `Contains ${name}:\n\n${readFileSync(join(import.meta.dirname, 'licenses', `${name}.txt`), 'utf8').trim()}`;
 
 function noticeOf(folder: string): string {
   const { name, version, license, author, homepage } = JSON.parse(
@@ -26,9 +29,9 @@ function noticeOf(folder: string): string {
   if (license === undefined && texts.length === 0)
     throw new Error(`${name} has no licence, so it cannot be bundled: replace it`);
   const facts = [license, typeof author === 'object' ? author.name : author, homepage].filter(Boolean);
-  return [`=== ${name}@${version}`, facts.join(', '), ...texts]
-    .concat(compiledIn[`${name}`] ?? [])
-    .join('\n\n');
+  const library = compiledIn[`${name}`];
+  if (library) texts.push(noticeOfLibrary(library));
+  return [`=== ${name}@${version}`, facts.join(', '), ...texts].join('\n\n');
 }
 
 /** The text of `THIRD-PARTY-NOTICES.txt`. `files` are paths from `root`, with forward slashes. */
