@@ -1,5 +1,5 @@
 /** Tiny classifiers of each encoder family, and what `transformers` computes with them (`encoder-reference.py`). */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { gunzipSync } from 'node:zlib';
@@ -21,9 +21,12 @@ export const tinyEncoders: Readonly<Record<'bert' | 'distilbert' | 'roberta' | '
     ).toString(),
   );
 
-/** The model's folder, which is removed after the test. */
-export function encoderFolder(test: TestContext, { files }: TinyEncoder): string {
-  const folder = temporaryFolder(test);
+export function writeEncoder(folder: string, { files }: TinyEncoder): string {
+  mkdirSync(folder, { recursive: true });
   for (const [name, bytes] of Object.entries(files)) writeFileSync(join(folder, name), bytes, 'latin1');
   return folder;
 }
+
+/** The model's folder, which is removed after the test. */
+export const encoderFolder = (test: TestContext, encoder: TinyEncoder): string =>
+  writeEncoder(temporaryFolder(test), encoder);

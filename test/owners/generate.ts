@@ -5,6 +5,8 @@ import { allowedPairs, ownersOf, type Sequence } from './sequence.ts';
 /** From within a write to beyond a reload of the data, in seconds. */
 const pauses = [0.003, 0.02, 0.1, 0.6, 1.5, 4, 7];
 
+const withoutSums: Sequence['features'] = ['secure', 'pools', 'parts', 'study', 'mixed', 'rendezvous'];
+
 /** An action, and what follows it later. Being away and changing the data are what owners do most. */
 function episodesOf(features: Sequence['features'], who: string): readonly (readonly string[])[] {
   const common = [
@@ -40,9 +42,14 @@ export function generate(seed: number): Sequence {
   if (!features.includes('secure') && random.below(16) === 0) features.push('three');
   if (seed % 5 === 0 && /^privacy,(pools|parts|amend)/.test(features.join())) features.push('mixed');
   if (features.join().startsWith('secure,rendezvous') && seed % 3 === 0) features.push('plan');
+  const allowsSums = !features.some((feature) => withoutSums.includes(feature));
+  if (allowsSums && seed % 2 === 1) features.push('sums');
   const owners = ownersOf(features);
   // Each second of a fast run costs as much as a whole sequence, so it has no faults.
-  if (seed % 23 === 6 && !features.some((feature) => ['secure', 'pools', 'privacy'].includes(feature)))
+  if (
+    seed % 23 === 6 &&
+    !features.some((feature) => ['secure', 'pools', 'privacy', 'sums'].includes(feature))
+  )
     return {
       features: [...features, 'fast'],
       seed,

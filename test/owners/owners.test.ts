@@ -82,6 +82,17 @@ test('friends take turns through a stop, a crash, a restore and an amendment', a
   assert.match(trace.join('\n'), /founder {"kind":"contributed".*"steps":6,/);
 });
 
+test('private class sums reach the model through a crash, a restore and a roll-back', async () => {
+  const { exercised, trace } = await holds(
+    'privacy+amend+sums 1: start founder; start friend; wait 0.6; crash friend; start friend; wait 4; backup friend; amend founder back; wait 7; restore friend; wait 7',
+  );
+  for (const name of ['epsilon', 'noise', 'restore', 'amend back']) assert.ok(exercised.includes(name), name);
+  assert.match(
+    trace.findLast((line) => line.includes('founder {"kind":"probe"')),
+    /"sites":2/,
+  );
+});
+
 test('a distant newcomer gets to contribute to a fast run', () =>
   holds('fast 2: start founder; wait 4; join friend far'));
 

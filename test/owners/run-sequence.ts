@@ -69,7 +69,9 @@ async function perform({ world, journal, owners }: Group, step: string): Promise
 /** For a second, owners do what their peers ask for. */
 async function attend(world: World, owners: readonly Owner[]): Promise<void> {
   for (const owner of owners) {
-    if (!owner.witness.hasFinished) await actions.start(owner, owner.witness.remedy);
+    // A latecomer to a run of class sums needs the peer that has the vote.
+    if (!owner.witness.hasFinished || owner.witness.status?.probe)
+      await actions.start(owner, owner.witness.remedy);
     await actions.accept(owner);
   }
   await world.wait(second);

@@ -58,6 +58,7 @@ export interface Sequence {
     | 'plan'
     | 'fast'
     | 'turns'
+    | 'sums'
   )[];
   /** Of keys, noise and jitter. */
   readonly seed: number;
@@ -97,7 +98,9 @@ export function parseSequence(text: string): Sequence {
   const bad =
     features.find(
       (name) =>
-        ![...featureNames, 'always-on', 'three', 'mixed', 'asked', 'plan', 'fast', 'turns'].includes(name),
+        ![...featureNames, 'always-on', 'three', 'mixed', 'asked', 'plan', 'fast', 'turns', 'sums'].includes(
+          name,
+        ),
     ) ?? steps.find((step) => !isStep(step));
   if (bad !== undefined)
     throw new Error(

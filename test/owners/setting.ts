@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
 import type { PeerRequest, TrainRequest } from '@murmuration/run';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { tinyEncoders, writeEncoder } from '../tiny-encoders.ts';
 import { peerOptions } from '../train/local-peer.ts';
 import type { Sequence } from './sequence.ts';
 
@@ -39,12 +40,21 @@ const rows = lines(
   150,
   (below) => `${below(9_000) / 100},${below(9_000) / 100},${below(2) ? 'sick' : 'well'}`,
 );
+const notes = lines(150, (below) => {
+  const [word, outcome] = below(2) ? ['bad', 'sick'] : ['good', 'well'];
+  const text = Array.from({ length: 8 }, () => [word, 'the', 'is', '.'][below(4)]).join(' ');
+  return `${text},${outcome}`;
+});
 const tooLong = ['user', 'assistant'].map((role) => ({ role, content: 'owl lark '.repeat(300) }));
 const plan = { path: 'plan.toml', text: 'models = [{ name = "crude", covariates = ["age"] }]' };
-const header = 'age,weight,outcome\n';
+const tables = {
+  table: (name?: string) => `age,weight,outcome\n${name ? rows(name) : ''}`,
+  classify: (name?: string) => `text,outcome\n${name ? notes(name) : ''}`,
+};
 
 /** Tables are cheapest, but study material, parts and rendezvous by default need a language model. */
-export function taskOf({ features, seed }: Sequence): 'table' | 'pretrain' | 'fine-tune' {
+export function taskOf({ features, seed }: Sequence): 'table' | 'pretrain' | 'fine-tune' | 'classify' {
+  if (features.includes('sums')) return 'classify';
   if (features.includes('plan')) return 'table';
   if (features.includes('mixed')) return 'fine-tune';
   if (features.includes('study') || (features.includes('parts') && seed % 3 === 0)) return 'fine-tune';
@@ -55,12 +65,14 @@ export function taskOf({ features, seed }: Sequence): 'table' | 'pretrain' | 'fi
 export async function settingOf(sequence: Sequence, folder: string): Promise<Setting> {
   const has = (feature: Sequence['features'][number]): boolean => sequence.features.includes(feature);
   const [task, model, schema] = [taskOf(sequence), join(folder, 'model'), join(folder, 'example.csv')];
-  const isTable = task === 'table';
-  if (isTable) writeFileSync(schema, header + rows('example'));
+  const isTable = task === 'table' || task === 'classify';
+  if (task === 'table') writeFileSync(schema, tables.table('example'));
+  if (task === 'classify') writeEncoder(model, tinyEncoders.bert);
   if (task === 'fine-tune')
     await writeTinyChatModel(model, `${words.join(' ')} . ?`, { width: 8, layers: 1 });
   const models = {
     table: { label: 'outcome', schema },
+    classify: { model, label: 'outcome', field: 'text', classes: ['sick', 'well'] },
     pretrain: { width: 4, layers: 1, heads: 1, context: 8, ...(has('parts') && { parts: 0.5, width: 8 }) },
     'fine-tune': {
       model,
@@ -76,7 +88,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
   return {
     run: {
       ...models[task],
-      ...(!has('mixed') && { rounds: has('fast') ? 100_000 : 40 }),
+      ...(!has('mixed') && !has('sums') && { rounds: has('fast') ? 100_000 : 40 }),
       ...(sequence.seed % 7 === 5 && { seed: sequence.seed }),
       ...(hasOverrides && { set: { 'schedule.warmupSteps': 3 } }),
       grace: 2,
@@ -99,7 +111,9 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
     },
     privacy,
     extension: isTable ? 'csv' : 'jsonl',
-    records: isTable ? (name) => header + rows(name) : documents,
-    unusable: { table: header, pretrain: '', 'fine-tune': JSON.stringify({ redacted: tooLong }) }[task],
+    records: isTable ? tables[task] : documents,
+    unusable: isTable
+      ? tables[task]()
+      : { pretrain: '', 'fine-tune': JSON.stringify({ redacted: tooLong }) }[task],
   };
 }

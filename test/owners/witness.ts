@@ -49,6 +49,7 @@ export class Witness {
   #recipe: object | undefined;
   #mergedDeltas = 0;
   #steps: { readonly fromMs: number; untilMs?: number }[] = [];
+  #probe: Extract<PeerEvent, { kind: 'probe' }> | undefined;
   #report: Extract<PeerEvent, { kind: 'documents' }> | undefined;
   /** Whether the last engine memorized, the saved options say so, and this start does. A start that fails saves only a refusal. */
   #memorizes: Partial<Record<'opened' | 'saved' | 'now', boolean | undefined>> = {};
@@ -132,6 +133,8 @@ export class Witness {
     if (event.kind === 'listening' || event.kind === 'amended') this.runId = event.runId;
     if (event.kind === 'opened') this.#noteOpened();
     if (['ended', 'converged', 'budgets-spent'].includes(event.kind)) this.hasFinished = true;
+    if (event.kind === 'probe') this.#probe = event;
+    if (event.kind === 'converged') this.#checkSums();
     if (event.kind === 'documents' && JSON.stringify(event).includes('"study"')) this.features.add('study');
     if (event.kind === 'documents' && this.declines)
       this.#check('choice', !event.training?.study, 'studies after --no-memorize');
@@ -161,6 +164,19 @@ export class Witness {
     this.#life.hasOpened = true;
     this.#isPrivacyPending = false;
     this.#memorizes = { opened: !this.declines, saved: !this.declines };
+  }
+
+  /** With `--until-end`, a site exits when its run has converged. */
+  #checkSums(): void {
+    if (!this.#probe) return;
+    const { hasOwnSums, obstacle, sites } = this.#probe;
+    const { wasExcluded, group } = this.#owner;
+    this.#check(
+      'contribution',
+      hasOwnSums || Boolean(obstacle) || wasExcluded,
+      'ends without its class sums',
+    );
+    this.#check('contribution', sites <= group.owners.length, `counts the sums of ${sites} sites`);
   }
 
   #checkReplay({ count, problem }: Extract<PeerEvent, { kind: 'generative-replay' }>): void {
