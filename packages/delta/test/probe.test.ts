@@ -126,6 +126,10 @@ test("R163: the temperature is the minimum of the sites' summed curves", () => {
   run.block(...[7, 8].map((lowest, site) => [site, { kind: 'report', tunes: false, curve: curve(lowest) }]));
   assert.ok(Math.abs(Math.log2(pooledTemperature(run.state())) - 3.5) < 1e-9);
   assert.ok(run.logits([3, 0, 0, 0])[0] < before);
+  run.block(adds(2));
+  assert.ok(Math.abs(Math.log2(pooledTemperature(run.state())) - 3.5) < 1e-9);
+  run.block([2, { kind: 'report', tunes: false, curve: curve(10) }]);
+  assert.equal(pooledTemperature(run.state()), 64);
 });
 
 test('R164: fine-tuning needs every site, and steps outside of it are undone', () => {

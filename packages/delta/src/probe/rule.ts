@@ -121,10 +121,11 @@ function startTuning(state: ProbeState): void {
   for (const site of state.sites) site.lastStep = state.steps;
 }
 
-/** The temperature that suits all sites' newest reports. */
-export function pooledTemperature({ sites }: ProbeState): number {
+/** A report on an earlier head counts only until there is one on the present head, whose logits may have another scale. */
+export function pooledTemperature({ sites, version }: ProbeState): number {
+  const current = sites.filter(({ reported }) => reported === version);
   const curve = new Float64Array(curveLength);
-  for (const site of sites) addScaled(curve, site.curve, 1);
+  for (const site of current.length > 0 ? current : sites) addScaled(curve, site.curve, 1);
   return temperatureOf(curve);
 }
 
