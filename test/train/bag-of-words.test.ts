@@ -89,6 +89,9 @@ test('a language model mentions the classifier only for a table of labels', boun
   assert.match(await notesOf({}), command);
   assert.match(await notesOf({ promptField: 'text', answerField: 'topic' }), command);
   await assert.rejects(notesOf({ promptField: 'note', answerField: 'topic' }), command);
+  const visits = Array.from({ length: 100 }, (_, row) => `p${row},is the good ${row} the bad up,${row % 2}`);
+  writeFileSync('a.csv', ['patient,text,ward', ...visits].join('\n'));
+  assert.match(await notesOf({}), /--label ward/);
   const rows = Array.from(
     { length: 100 },
     (_, row) => `is the good ${row} the bad,the good is the bad ${row},${row % 2}`,

@@ -126,7 +126,7 @@ export function familyOf(config: Config): EncoderFamily {
   const known = Object.keys(families);
   throw new CheckpointError(
     `config.json: model_type ${JSON.stringify(type ?? null)} cannot be fine-tuned as a text classifier ` +
-      `(supported: ${known.join(', ')}). Choose an encoder such as distilbert/distilbert-base-uncased, ` +
+      `(supported: ${known.join(', ')}). Choose an encoder such as sentence-transformers/all-MiniLM-L6-v2, ` +
       'or omit --label to fine-tune a language model.',
     { code: 'unknown-architecture', type, known },
   );

@@ -46,11 +46,12 @@ export async function findLabelColumn(
   const texts = columns.filter(
     ({ cells }) => !areLabels(cells) && cells.some((cell) => wordsIn(cell) > labelColumn.wordsMax),
   );
+  const labeled = columns.filter(({ cells }) => areLabels(cells));
   // Beside a question and its answer, a category is no answer.
   const isAnswer = (name: string): boolean =>
     answer
       ? columnKeyOf(name) === columnKeyOf(answer)
       : texts.length === 1 &&
-        (columns.length === 2 || isClassField(name) || /^(answer|output|completion|response)$/i.test(name));
-  return columns.find(({ name, cells }) => texts.length > 0 && isAnswer(name) && areLabels(cells))?.name;
+        (labeled.length === 1 || isClassField(name) || /^(answer|output|completion|response)$/i.test(name));
+  return labeled.find(({ name }) => texts.length > 0 && isAnswer(name))?.name;
 }
