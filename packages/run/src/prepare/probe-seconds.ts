@@ -1,12 +1,17 @@
 /** How long a site computes in a run with a probe, on one AVX2 core, from the sizes of model and data alone. */
 import { fixDimensions } from '@murmuration/autodiff';
-import { tuningRules } from '@murmuration/delta/internal';
+import { sumsLength, tuningRules } from '@murmuration/delta/internal';
 import { countOf, inferShapes, type Model } from '@murmuration/onnx';
+import type { RunModel } from '@murmuration/peer';
 import { probePresets } from '@murmuration/recipe/presets';
 import { probeTuning } from '@murmuration/training/internal';
 
 /** Of a forward pass, and of starting a peer. A step of LoRA costs `stepFactor` forward passes. */
-const cost = { multiplyAddSeconds: 3e-11, startSeconds: 8, stepFactor: 2.6, layerSeconds: 30 } as const;
+const cost = { multiplyAddSeconds: 3e-11, startSeconds: 8, stepFactor: 2.6 } as const;
+/** Of a round that trains the head alone. Most of it copies and hashes the sums. */
+const roundCost = { seconds: 0.04, valueSeconds: 1.7e-7 } as const;
+
+type Checks = (typeof probeTuning)['encoderChecks' | 'layerChecks'];
 
 export interface ProbeEstimate {
   /** This site's records. */
@@ -29,7 +34,7 @@ function multiplyAddsOf(model: Model): number {
 
 /** `tokens`: the mean length of a text. */
 export function estimateProbe(
-  graph: Model,
+  { graph, probe }: Pick<RunModel, 'graph' | 'probe'>,
   {
     records,
     tokens = 1,
@@ -38,11 +43,14 @@ export function estimateProbe(
 ): ProbeEstimate {
   const one = fixDimensions(graph, { batch: 1, tokens: Math.ceil(tokens) });
   const passSeconds = records * multiplyAddsOf(one) * cost.multiplyAddSeconds;
-  const { epochs, stepsMin } = probeTuning.encoderChecks;
-  const epochsMax = tuningRules.checksMax * Math.max(epochs, (stepsMin * probePresets.texts.batch) / records);
+  const stepsMax = ({ epochs, stepsMin }: Checks, batch: number): number =>
+    tuningRules.checksMax * Math.max(stepsMin, (epochs * records) / batch);
+  const { texts, images } = probePresets;
+  const epochsMax = (stepsMax(probeTuning.encoderChecks, texts.batch) * texts.batch) / records;
+  const roundSeconds = roundCost.seconds + roundCost.valueSeconds * (probe ? sumsLength(probe) : 0);
   const tuning = {
     encoder: epochsMax * cost.stepFactor * passSeconds,
-    layer: cost.layerSeconds,
+    layer: stepsMax(probeTuning.layerChecks, images.batch) * roundSeconds,
   };
   return {
     records,

@@ -36,9 +36,10 @@ const sampledTexts = 200;
 
 /** Absent without data. */
 export async function estimateForTexts(
-  { graph, data, tokenizer: file }: RunModel,
+  model: RunModel,
   request: Request,
 ): Promise<ProbeEstimate | undefined> {
+  const { data, tokenizer: file } = model;
   const schema = data as SettingsOf<'table'>;
   const column = textColumnOf(schema);
   if (!request.data || !column || !file) return undefined;
@@ -50,17 +51,17 @@ export async function estimateForTexts(
   for (let at = 0; at < sampledTexts; at++)
     await mask?.read(Math.floor((at * rows) / sampledTexts), masks, at * column.context);
   const tokens = masks.filter(Boolean).length / sampledTexts;
-  return estimateProbe(graph, {
+  return estimateProbe(model, {
     records: rows,
     tokens,
     tunes: isPrivateRun(request) ? undefined : 'encoder',
   });
 }
 
-export function estimateForImages({ graph }: RunModel, request: Request): ProbeEstimate | undefined {
+export function estimateForImages(model: RunModel, request: Request): ProbeEstimate | undefined {
   const path = folderOf(request);
   const records = path && imagesIn(path, request)?.images;
   return records
-    ? estimateProbe(graph, { records, tunes: isPrivateRun(request) ? undefined : 'layer' })
+    ? estimateProbe(model, { records, tunes: isPrivateRun(request) ? undefined : 'layer' })
     : undefined;
 }
