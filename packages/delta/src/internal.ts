@@ -2,7 +2,16 @@
 
 export { announcedNorm } from './decode.ts';
 export { probeIn } from './execute.ts';
-export { classSumsIn, groupCount, isSameTag, recordCount, sumsLength, tagOf } from './probe/class-sums.ts';
+export {
+  type ClassSums,
+  classSumsIn,
+  groupCount,
+  isSameTag,
+  type ProbeShape,
+  recordCount,
+  sumsLength,
+  tagOf,
+} from './probe/class-sums.ts';
 export { type Discriminant, discriminantsOf } from './probe/discriminant.ts';
 export { messageBytesMax, type ProbeMessage, writeMessage } from './probe/message.ts';
 export { pooledTemperature, probeAfter, siteOf, tuningRules } from './probe/rule.ts';

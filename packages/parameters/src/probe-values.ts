@@ -2,7 +2,14 @@
 import { type Cid, digestOfCid, nameBlob, type PeerId, publicKeyOf, type RunConfig } from '@murmuration/base';
 import type { ProbeSettings } from '@murmuration/base/internal';
 import { encodeShard, joinShards, shardCount } from '@murmuration/delta';
-import { type ProbeMessage, probeAfter, probeIn, writeMessage } from '@murmuration/delta/internal';
+import {
+  classSumsIn,
+  type ProbeMessage,
+  probeAfter,
+  probeIn,
+  recordCount,
+  writeMessage,
+} from '@murmuration/delta/internal';
 import type { DeltaReader, ReadInput } from './delta-reader.ts';
 import { type EncodedDelta, forEachOverwritten, type Head } from './parameters.ts';
 import type { ExecutionInput } from './replicated-parameters.ts';
@@ -62,6 +69,8 @@ export function encodeMessage(
   });
   const header = { runDigest, base: digestOfCid(base), author: publicKeyOf(self) };
   const bytes = joinShards(shards, length, header, run.delta, undefined, undefined, writeMessage(message));
-  const work = { norm: 1, tokens: 1, steps: 1, loss: 0 };
+  const sums = message.kind === 'sums' && message.added;
+  const records = sums && run.probe ? recordCount(classSumsIn(sums, run.probe), run.probe) : 0;
+  const work = { norm: 1, tokens: Math.max(1, Math.round(records)), steps: 1, loss: 0 };
   return { blob: nameBlob(bytes, hash).cid, bytes, base, baseHeight, ...work, probe: message.kind };
 }

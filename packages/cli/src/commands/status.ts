@@ -30,6 +30,7 @@ import { ownOutcomeRows } from '../words/own-outcome-in-words.ts';
 import { shortName, withNickname } from '../words/peer-names.ts';
 import { isQueued, mergedParts, poolParts } from '../words/pool-in-words.ts';
 import { privacyInWords } from '../words/privacy-in-words.ts';
+import { probeParts, probeWarnings } from '../words/probe-in-words.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { stallInWords } from '../words/stall-in-words.ts';
 import { roleInWords, secureParts } from '../words/status-rows.ts';
@@ -144,6 +145,9 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
     ...(status.secure?.training === false
       ? []
       : [['training', isRunning && isQueued(status) ? 'none until your turn' : work]]),
+    ...(status.probe
+      ? [['head', [...probeParts(status.probe), ...probeWarnings(status.probe)].join('; ')]]
+      : []),
     ...(status.secure ? [['sites', secureParts(status).join(', ')]] : []),
     ...(status.privacy ? [['privacy', privacyInWords(status.privacy)]] : []),
     ...(status.privacy || status.trains === false

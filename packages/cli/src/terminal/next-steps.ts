@@ -10,6 +10,7 @@ import { absenceParts } from '../words/absence-in-words.ts';
 import { commandLine } from '../words/command-line.ts';
 import { formatShare } from '../words/format.ts';
 import { ownOutcomeRows } from '../words/own-outcome-in-words.ts';
+import { probeWarnings } from '../words/probe-in-words.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
 import type { PeerView } from './peer-view.ts';
 
@@ -67,9 +68,9 @@ export function betterRoundInWords({ outcome, heldOut, privacy }: PeerStatus): s
   return `round ${heldOut.best.round} had a ${formatShare(1 - heldOut.best.loss / heldOut.loss)} lower loss on your validation split: to use that model, pass --best`;
 }
 
-/** A volunteer's deltas are not in the ledger, and a local part is personal already. */
-const hasBaseline = ({ delta }: RunConfig, { trains, volunteer, heldOut }: PeerStatus): boolean =>
-  trains === true && heldOut !== undefined && !volunteer && delta.localFrom === undefined;
+/** A volunteer's deltas are not in the ledger, and a local part is personal already. A personal classifier forgets the classes of other sites. */
+const hasBaseline = ({ delta, probe }: RunConfig, { trains, volunteer, heldOut }: PeerStatus): boolean =>
+  trains === true && heldOut !== undefined && !volunteer && delta.localFrom === undefined && !probe;
 
 const untilSummed = (peer: Peer): Promise<void> =>
   new Promise((resolve) => {
@@ -96,7 +97,7 @@ export function tellNextSteps(
   let awaitsSums = false;
   peer.on(async ({ kind }) => {
     if (kind !== 'ended' && kind !== 'converged' && kind !== 'budgets-spent') return;
-    const { outcome, unit, privacy } = peer.status();
+    const { outcome, unit, privacy, probe } = peer.status();
     if (kind === 'budgets-spent' && !outcome) return;
     const run = await settingsOf(store);
     if (isStatisticsOnly(run)) {
@@ -124,10 +125,13 @@ export function tellNextSteps(
       view.tell('this peer stops soon; pass --no-until-end to keep it running for peers that join late');
     const [absence] = peer.status().unfinished ? absenceParts(peer.status()) : [];
     if (absence) view.tell(`${absence}: training resumes when they return`);
-    const warnings = warningsInWords(
-      [...outcomeWarnings(outcome, true), ...bagOfWordsWarnings(outcome?.bagOfWords)],
-      unit,
-    );
+    const warnings = [
+      ...warningsInWords(
+        [...outcomeWarnings(outcome, true), ...bagOfWordsWarnings(outcome?.bagOfWords)],
+        unit,
+      ),
+      ...(probe ? probeWarnings(probe) : []),
+    ];
     for (const row of ownOutcomeRows(outcome)) view.tell(row.join(': '));
     if (outcome && privacy)
       view.tell('with --privacy, only `murmur eval --data PATH` measures answers and recitation');

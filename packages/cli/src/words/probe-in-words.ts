@@ -26,5 +26,15 @@ export const probeParts = (probe: Probe): readonly string[] =>
     ? ['no class sums yet']
     : [`the class sums of ${counted(probe.sites, 'site')}`, stageInWords(probe)];
 
+/** Why a model should not be used as it is. */
+export function probeWarnings({ sites, faintClasses }: Probe): readonly string[] {
+  if (sites === 0) return ['the model is untrained: no site has sent class sums'];
+  if (!faintClasses) return [];
+  return [
+    `${faintClasses === 1 ? 'one class has' : `${faintClasses} classes have`} too few records to stand out from the noise, and may not be recognized. ` +
+      'Add records or sites, and check with `murmur eval --data PATH`',
+  ];
+}
+
 export const probeInWords = (probe: Probe): string =>
   `the head has ${probeParts(probe).join('; ')}${probe.obstacle ? `. ${obstacles[probe.obstacle]}` : ''}`;

@@ -26,6 +26,7 @@ import { plainSumsNoise, privateCurvesMax, probeTuning } from '../defaults.ts';
 import type { Protection } from '../private/protection.ts';
 import { secretRandomness } from '../private/secret-random.ts';
 import { type Draw, Draws } from './draws.ts';
+import { faintClassCount } from './faint-classes.ts';
 import { type Noise, noisySums } from './noisy-sums.ts';
 import type { RecordReader, Work } from './records.ts';
 import { noisyCurve, scoreOfHead, scoreOfModel } from './validation.ts';
@@ -46,6 +47,8 @@ export interface ProbeStatus {
   /** Whether a site has declined fine-tuning, because it has differential privacy. */
   readonly isPrivate: boolean;
   readonly hasOwnSums: boolean;
+  /** Of a model that is not fine-tuned: how many classes have too few records to stand out from the noise. */
+  readonly faintClasses?: number;
   /** The kind of this site's next message, if it owes one. */
   readonly duty?: ProbeMessage['kind'];
   /** Why the model cannot get the sums of this site's present data, or lose them. */
@@ -96,13 +99,19 @@ export class ProbeSite {
 
   async status(order: ProbeOrder): Promise<ProbeStatus> {
     this.#digest ??= await this.#init.digest();
+    const { probe, self, protection } = this.#init;
     const { state, duty, obstacle } = this.#situation(order);
+    const hasOwnSums = siteOf(state, self) !== undefined;
+    const faintClasses = state.isTuned ? 0 : faintClassCount(classSumsIn(state.totals, probe), probe);
     return {
       sites: state.sites.length,
       stage: probeStages[state.stage] ?? 'waiting',
       isTuned: state.isTuned === 1,
-      isPrivate: state.sites.some(({ reported, tunes }) => reported > 0 && !tunes),
-      hasOwnSums: siteOf(state, this.#init.self) !== undefined,
+      isPrivate:
+        (hasOwnSums && protection !== undefined) ||
+        state.sites.some(({ reported, tunes }) => reported > 0 && !tunes),
+      hasOwnSums,
+      ...(faintClasses > 0 && { faintClasses }),
       ...(duty && { duty }),
       ...(obstacle && { obstacle }),
     };

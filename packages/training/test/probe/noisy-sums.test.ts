@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { classSumsIn, discriminantsOf } from '@murmuration/delta/internal';
 import { fc } from '../../../../test/properties.ts';
+import { faintClassCount } from '../../src/probe/faint-classes.ts';
 import { noisySums } from '../../src/probe/noisy-sums.ts';
 import { finish } from '../../src/probe/records.ts';
 import { noisyCurve } from '../../src/probe/validation.ts';
@@ -121,4 +122,15 @@ test('noisy sums give the class means, and leave out the classes that the site l
 test('a site with a handful of records sends no class', async () => {
   const { counts, sums } = classSumsIn(await finish(noisySums(recordsOf(6), shape, seededNoise(4))), shape);
   assert.deepEqual([Math.max(...counts), Math.hypot(...sums.flatMap((sum) => [...sum]))], [0, 0]);
+});
+
+test('classes count as faint where they are absent, or do not differ beyond the noise', async () => {
+  const faintIn = async (records) =>
+    faintClassCount(classSumsIn(await finish(noisySums(records, shape, seededNoise(1))), shape), shape);
+  assert.equal(await faintIn(recordsOf(600)), 2);
+  const alike = recordsOf(600).map((record, row, all) => ({
+    ...record,
+    features: all[Math.floor(row / 3)].features,
+  }));
+  assert.equal(await faintIn(alike), 5);
 });

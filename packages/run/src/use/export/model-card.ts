@@ -162,6 +162,11 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
       'resizing',
       facts.resize && `To ${imageResizeInWords(facts.resize)}, then a center crop to the input's size.`,
     ],
+    [
+      'method',
+      facts.hasClassSums &&
+        "linear discriminant analysis of the sites' noisy class sums; fine-tuning only where no site had differential privacy",
+    ],
     ['certified rounds', `${round.toLocaleString('en')} of ${rounds.toLocaleString('en')}`],
     ...(facts.amendments ?? []).map(amendmentRow),
     ['training peers', ofLedger(peers)],

@@ -65,6 +65,8 @@ export interface RunFacts {
   readonly amendments?: readonly PastAmendment[];
   /** How many sites trained with secure aggregation. */
   readonly sites?: number;
+  /** Present if the head was computed from class sums. */
+  readonly hasClassSums?: true;
   /** This peer's latest validation loss up to this round; absent with differential privacy or secure aggregation. */
   readonly heldOut: MeasuredRound | undefined;
   /** Of a classifier or a regression after this very round; absent too in a run that requires differential privacy. */
@@ -250,6 +252,7 @@ export async function runFactsOf(
     }),
     privacy: run.privacy?.asked ?? undefined,
     ...(run.follows && (await chainFacts(directory, height))),
+    ...(run.probe && { hasClassSums: true }),
     ...(run.sites && { sites: run.sites.length }),
     ...(await keptFacts(directory, height, totals.from !== 1)),
     ...(await notesOf(directory, run, height)),
