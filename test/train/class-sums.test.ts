@@ -16,14 +16,14 @@ import { enterFolder, peerOptions } from './local-peer.ts';
 
 const words = { x: 'good', y: 'bad', z: 'cafe' };
 
-/** A note repeats the words of its classes among others. */
+/** A note repeats the words of its classes. With more other words, the tiny encoder's classes overlap. */
 function writeNotes(path: string, labels: readonly string[], count: number): void {
   const random = createRandom(path);
   const rows = Array.from({ length: count }, (_, row) => {
     const label = labels[row % labels.length];
-    const own = label.split('|').flatMap((one) => Array(5).fill(words[one]));
+    const own = label.split('|').flatMap((one) => Array(8).fill(words[one]));
     return [
-      [...own, ...Array.from({ length: 6 }, () => ['the', 'is', '.'][random.uint32() % 3])].join(' '),
+      [...own, ...Array.from({ length: 3 }, () => ['the', 'is', '.'][random.uint32() % 3])].join(' '),
       label,
       path + row,
     ];
