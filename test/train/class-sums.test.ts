@@ -50,8 +50,17 @@ function createSites(t: TestContext) {
       opened.flatMap(({ delta }) => (delta?.classCounts ? [JSON.stringify(delta.classCounts)] : [])),
     );
   }
+  /** The model knows these sites' classes, and no other unless noise invented its count, as it does once in a hundred. */
+  async function assertKnows(store: string, sites: readonly string[]): Promise<void> {
+    const draws = (await Promise.all(sites.map(drawsOf))).flatMap((each) => [...each]);
+    const recalls = await recallOf(store);
+    for (const [index, label] of Object.keys(words).entries()) {
+      const isInvented = !sites.includes(label) && draws.some((draw) => JSON.parse(draw)[label] > 0);
+      if (!isInvented) assert.equal(recalls[index], sites.includes(label), `class ${label}`);
+    }
+  }
   const founding = `train ${encoderFolder(t, tinyEncoders.bert)} --label label --classes x,y,z --store x --data x.csv --no-until-end`;
-  return { ...site, at, recallOf, drawsOf, founding };
+  return { ...site, at, recallOf, drawsOf, assertKnows, founding };
 }
 
 async function untilHead(peer, holds: (probe) => boolean) {
@@ -67,7 +76,7 @@ async function untilSettled(peer, sites: number): Promise<void> {
 }
 
 test('private sites that are never online together get one model', bounded, async (t) => {
-  const { startPeer, run, at, recallOf, drawsOf, founding } = createSites(t);
+  const { startPeer, run, at, drawsOf, assertKnows, founding } = createSites(t);
   const privacy = '--privacy epsilon=8,unit=row';
   const founder = startPeer(`${founding} ${privacy}`);
   await untilSettled(founder, 1);
@@ -77,7 +86,7 @@ test('private sites that are never online together get one model', bounded, asyn
     await untilSettled(guest, 2 + index);
     await guest.stop();
   }
-  assert.deepEqual(await recallOf('z'), [true, true, true]);
+  await assertKnows('z', ['x', 'y', 'z']);
   const spentBy = async (store: string) => (await run(`status --store ${store}`)).status.status.privacy.spent;
   const [spent, draws] = [await spentBy('z'), await drawsOf('z')];
   assert.ok(spent > 7.9 && spent <= 8, `${spent}`);
@@ -94,10 +103,8 @@ test('private sites that are never online together get one model', bounded, asyn
   await untilSettled(amended, 1);
   const restored = startPeer('start --store z --no-until-end');
   await untilSettled(restored, 2);
-  assert.deepEqual(
-    [await recallOf('z'), await spentBy('z'), await drawsOf('z')],
-    [[true, false, true], spent, draws],
-  );
+  await assertKnows('z', ['x', 'z']);
+  assert.deepEqual([await spentBy('z'), await drawsOf('z')], [spent, draws]);
 
   // Changed data have no budget left, so the old sums stay.
   writeNotes(at('z.csv'), ['z'], 310);
@@ -109,7 +116,7 @@ test('private sites that are never online together get one model', bounded, asyn
     stdio: 'pipe',
   });
   await untilSettled(amended, 1);
-  assert.deepEqual(await recallOf('x'), [true, false, false]);
+  await assertKnows('x', ['x']);
   await run('verify --store x');
 });
 
