@@ -17,13 +17,24 @@ export interface AdapterNames extends Pick<CheckpointAdapter, 'weight' | 'scale'
  * model; adapters are the inputs that `adapterInputs` names. Returns nothing for any other model, and for one
  * with linear attention unless `isSingle` promises one sequence at a time.
  */
-export function packedGraphOf(
+export const packedGraphOf = (
+  model: Model,
+  options: {
+    readonly context: number;
+    readonly adapters: readonly AdapterNames[];
+    readonly isSingle?: boolean;
+  },
+): Model | undefined => decoderGraphOf(model, options);
+
+/** With `hasPrefix`, as `prefixedText` has it. That returns nothing unless all layers attend. */
+export function decoderGraphOf(
   model: Model,
   {
     context,
     adapters,
     isSingle,
-  }: { readonly context: number; readonly adapters: readonly AdapterNames[]; readonly isSingle?: boolean },
+    hasPrefix,
+  }: Parameters<typeof packedGraphOf>[1] & { readonly hasPrefix?: boolean },
 ): Model | undefined {
   if (!isFromCheckpoint(model)) return undefined;
   const { inputs, initializers } = model.graph;
@@ -41,9 +52,10 @@ export function packedGraphOf(
   if (!checkpoint) return undefined;
   try {
     const source = { ...checkpoint, tokenizer: undefined };
-    const use = { texts: { packed: context }, lastOnly: false, bits: 32 } as const;
+    const use = { texts: { packed: context, hasPrefix }, lastOnly: false, bits: 32 } as const;
     const decoder = decoderIn(source);
     if (!isSingle && decoder.layers.some(({ linear }) => linear)) return undefined;
+    if (hasPrefix && decoder.layers.some(({ linear, taps }) => linear || taps)) return undefined;
     const { graph, ...rest } = buildDecoder(source, decoder, use);
     const used = new Set(graph.initializers.map(({ name }) => name));
     const isWeight = ({ name }: { readonly name: string }): boolean =>

@@ -3,7 +3,7 @@ export type { Masks } from './masking/answer-masks.ts';
 export { type MaskedStream, maskedStream } from './masking/masked-stream.ts';
 export { type Span, type TokenStream, unlearned } from './masking/token-stream.ts';
 export { shortAnswers } from './study/defaults.ts';
-export { generalQuiz, replaySample } from './study/general-samples.ts';
+export { generalQuiz, generalSamples, replaySample } from './study/general-samples.ts';
 export { type Encode, type Item, isPassage, type Passage, turnsOf } from './study/item.ts';
 export { questionOpeningsOf, wordsOf } from './study/languages.ts';
 export { clozeOf, reworded } from './study/questions.ts';

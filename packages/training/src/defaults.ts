@@ -101,6 +101,21 @@ export const plannedPassesMax = 50;
  */
 export const unitNormShare = 0.01;
 
+/** The activations of a private peer's frozen lower layers take at most this share of the machine's memory, and so many bytes. */
+export const activationCache = { share: 1 / 8, bytesMax: 2_048 * MiB } as const;
+
+/**
+ * Of a frozen A. `ridge` is a multiple of the median second moment, and `inputsMax` bounds a cubic cost. Every so many-th pass
+ * measures the Fisher information of the Bs, whose trace is then set for each predicted token, at a LoRA scale of 1.
+ */
+export const whitening = {
+  context: 256,
+  ridge: 0.5,
+  inputsMax: 2_048,
+  measuredEvery: 6,
+  fisherTrace: 7_000,
+} as const;
+
 /**
  * A private step of a packed model has slices of at most `sliceRows` full rows, between which the engine serves calls. A row's time
  * follows from the median of the last `timings` passes over `referenceTokens`, with a margin for errors of `cost`.

@@ -2,8 +2,9 @@
 
 export { probeTuning } from './defaults.ts';
 export { amendedGenesis } from './graph/first-weights.ts';
-export { factsOf, recipeIn, withPrivateTuning } from './graph/recipe-facts.ts';
+export { factsOf, recipeIn, withFrozenA, withPrivateTuning } from './graph/recipe-facts.ts';
 export type { PoolTrainer } from './local-trainer.ts';
+export { whitenedParameters } from './private/whitened-adapters.ts';
 export type { ProbeOrder, ProbeStatus } from './probe/probe-site.ts';
 export { type Absence, generativeReplayOf, isGenerativeReplayOn, type ReplayRule } from './steps/absence.ts';
 export { exposureOf } from './steps/exposure.ts';

@@ -205,6 +205,7 @@ export async function prepareTrainer(
           ...parts,
           packed,
           protection,
+          tokenizer,
           trainer: trainer && unitsByTrainer(trainer),
           batch,
           sampleShapes,

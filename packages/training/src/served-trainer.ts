@@ -285,9 +285,10 @@ export class ServedTrainer {
     const { run } = this.#parts.init;
     const { counters } = this.#state;
     if (this.#probe) return this.#probe.rateShare;
-    if (rateFactor) return privateRateShare(run, rateFactor);
+    // The mean of several peers has less noise, so whitened adapters bear a higher rate.
+    if (rateFactor) return privateRateShare(run, rateFactor) * peerFactorOf(this.#contributors, peerScaling);
     const text = this.#parts.data.report?.training;
-    // A higher rate would amplify the noise of DP-SGD.
+    // Elsewhere, a higher rate would amplify the noise of DP-SGD.
     const factor = this.#parts.protection ? 1 : peerFactorOf(this.#contributors, peerScaling);
     if (!text || !(exposureMax || rewarm)) return factor;
     const { tokens } = text;

@@ -22,7 +22,7 @@ import { withPrunedVocabulary } from './pruned-vocabulary.ts';
 
 /** What prunes a model and computes its lower layers. Work on the recipe changes none of it, so the cache stays warm. */
 const computing =
-  /^packages\/((autodiff|checkpoints|onnx|tokenizer)\/src\/|training\/src\/(runtime\/|graph\/(passes|packed-program|\w+-weights)))/;
+  /^packages\/((autodiff|checkpoints|onnx|tokenizer)\/src\/|training\/src\/(runtime\/|graph\/(passes|packed-program|lower-layers|\w+-weights)))/;
 
 function folderIn({ cache, keep = cache }: Folders): string {
   const source = hashFiles(checkout, [

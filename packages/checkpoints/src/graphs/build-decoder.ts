@@ -13,7 +13,7 @@ import { layerEmbeddings, withLayerEmbedding } from './layer-embeddings.ts';
 import { linearAttention } from './linear-attention.ts';
 import { plainMatrices, withAdapters, withPartAsInputs } from './matrices.ts';
 import { nibbleMatrices } from './nibble-matrices.ts';
-import { packedTexts } from './packed-texts.ts';
+import { packedTexts, prefixedText } from './packed-texts.ts';
 import { perceptron } from './perceptron.ts';
 import { rotatedMatrices } from './rotated-matrices.ts';
 import type { Span, SpanInit } from './span.ts';
@@ -117,7 +117,11 @@ export interface DecoderUse {
    * programs around `transformers` know it, `kept` in buffers of the caller. `packed`: sequences of up to so many
    * tokens in one row.
    */
-  readonly texts: 'whole' | 'continued' | 'kept' | { readonly packed: number };
+  readonly texts:
+    | 'whole'
+    | 'continued'
+    | 'kept'
+    | { readonly packed: number; readonly hasPrefix?: boolean | undefined };
   /** Logits of the last token of each text alone; `counted`: of as many last ones as the input `predictions` says. */
   readonly lastOnly: boolean | 'counted';
   /** Bits of each value in matrices. With 4, those that are not stored so have 8. */
@@ -187,7 +191,9 @@ export function buildDecoder(
     matrices,
     decoder,
     span: (init) =>
-      typeof texts === 'string' ? spans[texts](init, decoder) : packedTexts(init, texts.packed),
+      typeof texts === 'string'
+        ? spans[texts](init, decoder)
+        : (texts.hasPrefix ? prefixedText : packedTexts)(init, texts.packed, decoder),
   });
   const { root, table, head } = bordersOf(decoder, weights, checkpoint);
   const vocabulary = weights.shapeOf(table)[0] ?? 0;

@@ -1,4 +1,5 @@
 import { float32Tensor, int, tensorAttribute } from '@murmuration/onnx';
+import type { Decoder } from './decoder.ts';
 import { float32Code, hidden, type Span, type SpanInit, sizeOf } from './span.ts';
 
 /**
@@ -54,6 +55,39 @@ export function packedTexts({ graph, once }: SpanInit, context: number): Span {
           return graph.node('Where', [seen, graph.float32(0), graph.float32(hidden)], {}, 'mask');
         }),
       withEarlier: (_, key, value) => [key, value],
+    },
+  };
+}
+
+/**
+ * One sequence after a prefix, which may be empty, for a decoder whose layers all attend. It reads `prefix_positions` [prefix] in
+ * place of `visible`, and `prefix.N.key` and `.value` of each layer. The sequence's own have these names with `:next` appended.
+ */
+export function prefixedText(init: SpanInit, context: number, decoder: Decoder): Span {
+  const { graph, once } = init;
+  const span = packedTexts(init, context);
+  const before = graph.input('prefix_positions', 'int64', ['prefix']);
+  const rows = graph.node('Unsqueeze', [span.places(), graph.int64s([1])]);
+  const distances = graph.node('Sub', [
+    rows,
+    graph.node('Concat', [before, span.places()], { axis: int(0) }),
+  ]);
+  function maskOf(window: number | undefined): string {
+    const earlier = graph.node('GreaterOrEqual', [distances, graph.int64(0)]);
+    const near = window !== undefined && graph.node('Less', [distances, graph.int64(window)]);
+    const seen = near ? graph.node('And', [earlier, near]) : earlier;
+    return graph.node('Where', [seen, graph.float32(0), graph.float32(hidden)], {}, 'mask');
+  }
+  function joined(layer: number, kind: string, own: string): string {
+    const { keyHeads, headWidth } = { ...decoder, ...decoder.layers[layer]?.sizes };
+    const name = graph.input(`prefix.${layer}.${kind}`, 'float32', [1, keyHeads, 'prefix', headWidth]);
+    return graph.node('Concat', [name, graph.node('Identity', [own], {}, `${name}:next`)], { axis: int(2) });
+  }
+  return {
+    ...span,
+    sight: {
+      mask: (window) => once(`mask ${window}`, () => maskOf(window)),
+      withEarlier: (layer, key, value) => [joined(layer, 'key', key), joined(layer, 'value', value)],
     },
   };
 }

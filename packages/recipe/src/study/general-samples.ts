@@ -20,6 +20,10 @@ export function replaySample(encode: Encode, seed: string, position: number): Ui
   return encode(turnsOf([question, text]), general.answerTokens);
 }
 
+/** All that are replayed, as they stand. */
+export const generalSamples = (encode: Encode): readonly Uint32Array[] =>
+  replayed.map((exchange) => encode(turnsOf(exchange), general.answerTokens));
+
 /** Samples that are never replayed. */
 export const generalQuiz = (encode: Encode): readonly Uint32Array[] =>
   heldOut.map((exchange) => encode(turnsOf(exchange), general.answerTokens));

@@ -1,6 +1,7 @@
 /** A run's model for packed sequences: its decoder built again, followed by the run's own loss. */
 import { adaptersOf, classesOf } from '@murmuration/autodiff';
-import { adapterInputs, packedGraphOf } from '@murmuration/checkpoints';
+import { adapterInputs } from '@murmuration/checkpoints';
+import { decoderGraphOf } from '@murmuration/checkpoints/internal';
 import type { Inputs } from '@murmuration/datasets';
 import { type Graph, type Model, pruneModel, renameGraph } from '@murmuration/onnx';
 import { passTokensMax } from '../defaults.ts';
@@ -34,13 +35,20 @@ function lossOf(model: Model): Graph | undefined {
 }
 
 /** Returns nothing unless the run trains an open language model with a cross-entropy. */
-export function packedModelOf(runModel: RunModel, context: number): PackedModel | undefined {
+export const packedModelOf = (runModel: RunModel, context: number): PackedModel | undefined =>
+  modelOf(runModel, context, false);
+
+/** For one sequence after a prefix whose keys and values are given. Returns nothing unless all layers attend, too. */
+export const prefixedModelOf = (runModel: RunModel, context: number): PackedModel | undefined =>
+  modelOf(runModel, context, true);
+
+function modelOf(runModel: RunModel, context: number, hasPrefix: boolean): PackedModel | undefined {
   const { model, layout, frozen } = runModel;
   const classes = classesOf(model);
   if (!classes) return undefined;
   const adapters = adaptersOf(model);
-  const shared = packedGraphOf(model, { context, adapters });
-  const decoder = shared ?? packedGraphOf(model, { context, adapters, isSingle: true });
+  const shared = decoderGraphOf(model, { context, adapters, hasPrefix });
+  const decoder = shared ?? decoderGraphOf(model, { context, adapters, hasPrefix, isSingle: true });
   const loss = decoder && lossOf(model);
   if (!decoder || !loss) return undefined;
   const names = new Map(

@@ -116,7 +116,7 @@ export async function loadPackedTraining(init: PackedTrainingInit): Promise<Pack
   const training = { ...header, graph: { ...graph, outputs: [...graph.outputs, ...others] } };
   const integers = createIntegerWeights(init);
   const longest = Math.min(batch * context, Math.max(context, packed.tokensMax));
-  refuseHuge(fixDimensions(training, { tokens: longest, predictions: longest }), {
+  refuseHuge(fixDimensions(training, { tokens: longest, predictions: longest, prefix: 1 }), {
     ...init,
     ...(stepBytesMax !== undefined && { stepBytesMax: stepBytesMax - integers.bytes - gradient.byteLength }),
   });

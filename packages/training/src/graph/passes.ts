@@ -45,7 +45,7 @@ export function sequencesIn(inputs: Inputs, ignored: number): readonly Sequence[
   }).filter(({ tokens }) => tokens.length > 0);
 }
 
-function sharedLength({ tokens }: Sequence, other: Sequence | undefined): number {
+export function sharedLength({ tokens }: Sequence, other: Sequence | undefined): number {
   const first = tokens.findIndex((token, index) => token !== other?.tokens[index]);
   return first < 0 ? tokens.length : first;
 }

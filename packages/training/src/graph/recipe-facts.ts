@@ -3,7 +3,9 @@ import { adaptersOf, classesOf } from '@murmuration/autodiff';
 import type { RunConfig } from '@murmuration/base';
 import type { RunData } from '@murmuration/datasets';
 import { type Model, parametersOf } from '@murmuration/onnx';
+import type { CoordinateRange } from '@murmuration/parameters';
 import { type Facts, type Owner, type Recipe, recipeOf } from '@murmuration/recipe';
+import { parameterRanges } from '../optimizers/ranges.ts';
 import type { RunModel } from './run-model.ts';
 
 /** Released peers look for this mark. It changes only what happens after the noise, so it cannot weaken a guarantee. */
@@ -13,6 +15,25 @@ export const withPrivateTuning = (model: Model): Model => ({
   ...model,
   metadata: { ...model.metadata, [key]: mark },
 });
+
+/** LoRA's A stays a parameter, which DP-SGD and replay do not move. Steps without privacy are too small to matter for it. */
+const frozenAKey = 'murmuration.frozen-a';
+
+export const withFrozenA = (model: Model): Model => ({
+  ...model,
+  metadata: { ...model.metadata, [frozenAKey]: 'true' },
+});
+
+export const hasFrozenA = ({ metadata }: Model): boolean => metadata[frozenAKey] === 'true';
+
+/** The coordinates that DP-SGD and replay move. */
+export function movedRangesOf({ model, declarations, layout }: RunModel): readonly CoordinateRange[] {
+  if (!hasFrozenA(model)) return parameterRanges(declarations, layout).trained;
+  const frozen = new Set(adaptersOf(model).map(({ a }) => a));
+  return layout.slots.flatMap(({ name, offset, length }) =>
+    frozen.has(name) ? [] : [{ start: offset, end: offset + length }],
+  );
+}
 
 function adapterOf(model: Model): Facts['adapter'] {
   const adapters = adaptersOf(model);

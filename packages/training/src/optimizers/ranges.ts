@@ -1,5 +1,7 @@
 import type { ParameterLayout, RunConfig, TensorSlot } from '@murmuration/base';
+import { addScaled } from '@murmuration/base/internal';
 import type { ParameterDeclaration } from '@murmuration/onnx';
+import type { CoordinateRange } from '@murmuration/parameters';
 
 /** Neighbouring coordinates that a step treats alike. */
 export interface TrainedRange {
@@ -62,6 +64,15 @@ export function parameterRanges(
       update ? [{ start: offset, end: offset + length, momentum: update.momentum }] : [],
     ),
   };
+}
+
+export function addInRanges(
+  sum: Float32Array,
+  part: Float32Array,
+  factor: number,
+  ranges: readonly CoordinateRange[],
+): void {
+  for (const { start, end } of ranges) addScaled(sum.subarray(start, end), part.subarray(start, end), factor);
 }
 
 /** Whether a trained parameter is a matrix inside the network, or a kernel. */

@@ -2,8 +2,9 @@
 
 import { classesOf } from '@murmuration/autodiff';
 import { sizeInputs } from '@murmuration/datasets';
+import type { Tokenizer } from '@murmuration/tokenizer';
 import { unitNormShare } from '../defaults.ts';
-import { parameterRanges } from '../optimizers/ranges.ts';
+import { movedRangesOf } from '../graph/recipe-facts.ts';
 import type { LearnerInit, PlacedLearner } from '../steps/create-learner.ts';
 import { LotPadding, timingNoiseFactor } from './lot-padding.ts';
 import { createLots, type Lots, paddedSize } from './lots.ts';
@@ -19,11 +20,12 @@ export interface LearnerWithLots extends PlacedLearner {
   readonly lots: Lots;
 }
 
-/** One unit a pass for packed models and where a graph needs that, else a whole micro-batch. Throws as `createLearner`. */
+/** Paced passes for packed models, one unit a pass where a graph needs that, else a whole micro-batch. Throws as `createLearner`. */
 export async function createLearnerByUnits(
   init: Omit<LearnerInit, 'sizes'> & {
     readonly protection: Protection;
     readonly trainer?: RemoteUnits | undefined;
+    readonly tokenizer?: Tokenizer;
     readonly batch: number;
     readonly sampleShapes: Readonly<Record<string, readonly number[]>>;
   },
@@ -32,7 +34,7 @@ export async function createLearnerByUnits(
   const runModel = privateModelOf(init.runModel);
   const classFactors = classFactorsOf(init.runModel);
   const { units, rate, lotSize, budget, randomness } = protection;
-  const { trained } = parameterRanges(runModel.declarations, runModel.layout);
+  const trained = movedRangesOf(runModel);
   const { clipNorm } = inner;
   const unitNorm = unitNormShare * clipNorm;
   const ignored =
@@ -64,7 +66,11 @@ export async function createLearnerByUnits(
   async function byEngine() {
     if (packed) {
       const single = partsFor(1);
-      const gradients = await createSequenceGradients({ ...single.init, packed });
+      const gradients = await createSequenceGradients({
+        ...single.init,
+        packed,
+        plannedUnits: protection.plannedUnits,
+      });
       const rowsMax = paddedSize(lotSize, rate);
       const padding = new LotPadding({ noise: budget.noise, rate, rowsMax }, randomness?.noisyRows);
       const paced = new PacedLots({ lots: single.lots, gradients, padding });

@@ -13,6 +13,8 @@ export interface Lots extends SampleSource {
   readonly weights: Float32Array;
   /** Of each place: what its dropout masks follow from, so that they do not depend on the units before it. */
   readonly maskSeeds: readonly string[];
+  /** The units in the places of the newest micro-batch. */
+  readonly drawn?: readonly number[];
   /** Whether the lot under way has been given as a whole. */
   readonly isStepWhole: boolean;
   /** How much of it has been given. */
@@ -53,11 +55,15 @@ export function createLots(units: UnitData, init: LotsInit): Lots {
   let given = 0;
   let places = 0;
   let tokens = 0;
+  let now: readonly number[] = [];
   return {
     weights,
     maskSeeds,
     // Nothing goes on where it was: the next lot depends on no other one.
     position: 0,
+    get drawn() {
+      return now;
+    },
     get isStepWhole() {
       return given >= places;
     },
@@ -76,7 +82,7 @@ export function createLots(units: UnitData, init: LotsInit): Lots {
         given = 0;
         places = Math.max(lot.length, placesMin);
       }
-      const now = lot.slice(given, given + batch);
+      now = lot.slice(given, given + batch);
       given += batch;
       weights.fill(0).fill(1, 0, now.length);
       for (const [place, unit] of now.entries()) {

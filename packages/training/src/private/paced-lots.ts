@@ -5,7 +5,8 @@
  */
 import type { Inputs } from '@murmuration/datasets';
 import { pacing } from '../defaults.ts';
-import { type Sequence, sequencesIn, tokensIn } from '../graph/passes.ts';
+import { sequencesIn, tokensIn } from '../graph/passes.ts';
+import type { UnitSample } from './activation-cache.ts';
 import type { LotPadding } from './lot-padding.ts';
 import type { Lots } from './lots.ts';
 import type { SequenceGradients } from './sequence-gradients.ts';
@@ -24,7 +25,7 @@ interface Clock {
 }
 
 interface Slice {
-  readonly units: Sequence[];
+  readonly units: UnitSample[];
   rows: number;
 }
 
@@ -88,7 +89,8 @@ export class PacedLots implements Lots, UnitProgram {
   }
 
   async #timeRow(): Promise<void> {
-    const { sum, reference, rowsOf } = this.#init.gradients;
+    const { prepare, sum, reference, rowsOf } = this.#init.gradients;
+    await prepare();
     const timed = this.#timedMs;
     timed.shift();
     while (timed.length < pacing.timings) {
@@ -100,20 +102,22 @@ export class PacedLots implements Lots, UnitProgram {
     this.#rowMs = (pacing.margin * medianMs) / rowsOf(reference);
   }
 
-  async #drawLot(): Promise<readonly Sequence[]> {
+  async #drawLot(): Promise<readonly UnitSample[]> {
     const { lots, gradients } = this.#init;
-    const lot: Sequence[] = [];
+    const lot: UnitSample[] = [];
     lots.discard();
     do {
       await lots.fill(this.inputs);
-      const [unit] = lots.weights[0] ? sequencesIn(this.inputs, gradients.ignored) : [];
-      if (unit) lot.push({ ...unit, tokens: unit.tokens.slice(), targets: unit.targets.slice() });
+      const [sample] = lots.weights[0] ? sequencesIn(this.inputs, gradients.ignored) : [];
+      const unit = lots.drawn?.[0] as number;
+      if (sample)
+        lot.push({ ...sample, unit, tokens: sample.tokens.slice(), targets: sample.targets.slice() });
     } while (!lots.isStepWhole);
     return lot;
   }
 
   /** Longest first, each into the slice that has the least. */
-  #divide(lot: readonly Sequence[]): void {
+  #divide(lot: readonly UnitSample[]): void {
     const { rowsOf } = this.#init.gradients;
     const padded = this.#init.padding.pad(lot.reduce((sum, unit) => sum + rowsOf(unit), 0));
     this.#slices = Array.from({ length: Math.ceil(padded / pacing.sliceRows) }, () => ({

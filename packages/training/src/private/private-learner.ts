@@ -16,7 +16,7 @@ export interface PrivateLearnerInit {
   /** It must have a sum of micro-batches. */
   readonly optimizer: Optimizer;
   readonly lots: Lots;
-  /** Coordinates that the optimizer moves; running statistics are frozen. */
+  /** Coordinates that get noise, in rising order. The sum of all others is dropped. */
   readonly trained: readonly CoordinateRange[];
   /** Of a unit's gradient, and what it counts as in a step. */
   readonly unitNorm: number;
@@ -37,7 +37,13 @@ export function createPrivateLearner(init: PrivateLearnerInit): Learner {
   function protect(sum: Float32Array): void {
     randomness.addNoise(sum, trained, noise * unitNorm);
     const scale = clipNorm / unitNorm / lotSize;
-    for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] as number) * scale;
+    let done = 0;
+    for (const { start, end } of trained) {
+      sum.fill(0, done, start);
+      for (let i = start; i < end; i++) sum[i] = (sum[i] as number) * scale;
+      done = end;
+    }
+    sum.fill(0, done);
     optimizer.collected = 1;
   }
 

@@ -1,12 +1,20 @@
 /** Clipped gradients of a packed model, one sequence a pass, and what such a pass costs. */
 import type { Inputs } from '@murmuration/datasets';
+import { machineMemory } from '@murmuration/machine';
+import { countOf, type Model } from '@murmuration/onnx';
 import type { CoordinateRange } from '@murmuration/parameters';
-import { cost, pacing } from '../defaults.ts';
+import type { Tokenizer } from '@murmuration/tokenizer';
+import { activationCache, cost, pacing } from '../defaults.ts';
+import { cutOf, loadLowerLayers } from '../graph/lower-layers.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
 import { loadPackedTraining } from '../graph/packed-program.ts';
-import { passesOf, type Sequence } from '../graph/passes.ts';
+import { type Pass, passesOf } from '../graph/passes.ts';
+import type { RunModel } from '../graph/run-model.ts';
 import { clipFactor } from '../optimizers/clip-factor.ts';
+import { addInRanges } from '../optimizers/ranges.ts';
 import { integerBytesOf } from '../steps/create-learner.ts';
+import { ActivationCache, type UnitSample } from './activation-cache.ts';
+import { loadPublicPrefix } from './public-prefix.ts';
 import type { UnitProgramInit } from './unit-program.ts';
 
 export interface SequenceGradients {
@@ -16,75 +24,105 @@ export interface SequenceGradients {
   /** At which gradients are taken. */
   readonly parameters: Float32Array;
   /** Contains no data. */
-  readonly reference: Sequence;
+  readonly reference: UnitSample;
+  /** Must follow each change of the parameters. */
+  prepare(): Promise<void>;
   /** The estimated time of its pass, as a share of a full row's. At most 1. */
-  rowsOf(sequence: Sequence): number;
+  rowsOf(sample: UnitSample): number;
   /** Leaves the sum of the clipped gradients in the optimizer's gradient, and resolves to the mean loss. */
-  sum(units: readonly Sequence[]): Promise<number>;
+  sum(samples: readonly UnitSample[]): Promise<number>;
 }
 
 interface SequenceGradientsInit extends UnitProgramInit {
   readonly packed: PackedModel;
   readonly trained: readonly CoordinateRange[];
+  readonly tokenizer?: Tokenizer;
+  readonly plannedUnits: number;
 }
 
+/** `lower`: the frozen layers, which take a forward pass only, and none if they are cached. */
 function passSecondsOf(
   { runModel: { layout, frozen }, packed: { vocabulary } }: SequenceGradientsInit,
   hasIntegers: boolean,
-): (tokens: number, targets: number) => number {
-  const sizeOf = (shape: readonly number[]): number => shape.reduce((product, size) => product * size, 1);
-  const shapes = [...layout.slots, ...frozen.slots].map(({ shape }) => shape);
-  const head = Math.max(vocabulary, ...shapes.filter((shape) => shape.includes(vocabulary)).map(sizeOf));
-  const body = shapes.reduce((sum, shape) => sum + (shape.includes(vocabulary) ? 0 : sizeOf(shape)), 0);
-  return (tokens, targets) =>
-    (cost.passTokens + tokens) * body * (hasIntegers ? cost.integerSeconds : cost.floatSeconds) +
-    tokens ** 2 * ((body * vocabulary) / head) * cost.attentionSeconds +
-    targets * head * cost.floatSeconds;
+  lower: Model | undefined,
+): (tokens: number, targets: number, isCached: boolean) => number {
+  const slots = [...layout.slots, ...frozen.slots];
+  const sizesOf = (some: typeof slots): number[] => some.map(({ shape }) => countOf(shape));
+  const head = Math.max(vocabulary, ...sizesOf(slots.filter(({ shape }) => shape.includes(vocabulary))));
+  const layers = slots.filter(({ shape }) => !shape.includes(vocabulary));
+  const read = new Set(lower?.graph.nodes.flatMap(({ inputs }) => inputs));
+  const [all = 0, below = 0] = [layers, layers.filter(({ name }) => read.has(name))].map((some) =>
+    sizesOf(some).reduce((sum, size) => sum + size, 0),
+  );
+  return (tokens, targets, isCached) => {
+    const body = all - (isCached ? below : below / 2);
+    return (
+      (cost.passTokens + tokens) * body * (hasIntegers ? cost.integerSeconds : cost.floatSeconds) +
+      tokens ** 2 * ((body * vocabulary) / head) * cost.attentionSeconds +
+      targets * head * cost.floatSeconds
+    );
+  };
 }
 
-function referenceOf(context: number): Sequence {
+function referenceOf(context: number): UnitSample {
   const tokens = new BigInt64Array(Math.min(context, pacing.referenceTokens)).fill(1n);
-  return { row: 0, tokens, targets: tokens, counted: tokens.length };
+  return { unit: -1, row: 0, tokens, targets: tokens, counted: tokens.length };
+}
+
+/** The others get no gradient. */
+function withOnly(runModel: RunModel, trained: readonly CoordinateRange[]): RunModel {
+  const isTrained = (offset = -1): boolean =>
+    trained.some(({ start, end }) => start <= offset && offset < end);
+  const declarations = runModel.declarations.filter((_, at) => isTrained(runModel.layout.slots[at]?.offset));
+  return { ...runModel, declarations };
 }
 
 /** `sizes` are those of one row. Throws `EngineError` `bad-graph`, `too-much-memory`. */
-export async function createSequenceGradients(init: SequenceGradientsInit): Promise<SequenceGradients> {
-  const { optimizer, packed, trained, unitNorm } = init;
+export async function createSequenceGradients(given: SequenceGradientsInit): Promise<SequenceGradients> {
+  const { runModel, optimizer, trained, unitNorm, plannedUnits } = given;
   const { gradient } = optimizer;
   const [parameters, own] = [new Float32Array(gradient.length), new Float32Array(gradient.length)];
+  const init = { ...given, parameters, gradient, integerBytesMax: integerBytesOf(given) };
+  const prefix = await loadPublicPrefix(init);
+  const { packed } = prefix ?? init;
+  const cut = packed.activationsOf ? undefined : cutOf(packed.model, runModel);
   const { runPacked, inputs, integers, context } = await loadPackedTraining({
     ...init,
-    parameters,
-    gradient,
-    integerBytesMax: integerBytesOf(init),
+    runModel: withOnly(runModel, trained),
+    packed: { ...packed, model: cut?.upper ?? packed.model },
   });
-  const secondsOf = passSecondsOf(init, integers.bytes > 0);
+  const bytesMax = Math.min(activationCache.bytesMax, activationCache.share * machineMemory().bytes);
+  const cache =
+    cut &&
+    new ActivationCache({
+      ...cut,
+      compute: await loadLowerLayers(cut, init, integers),
+      bytesMax,
+      plannedUnits,
+    });
+  const secondsOf = passSecondsOf(init, integers.bytes > 0, cut?.lower);
   return {
     inputs,
     parameters,
     ignored: packed.ignored,
     reference: referenceOf(context),
-    rowsOf: ({ tokens, counted }) => secondsOf(tokens.length, counted) / secondsOf(context, context),
-    async sum(units) {
+    prepare: async () => prefix?.refresh(),
+    rowsOf: (sample) =>
+      secondsOf(
+        sample.tokens.length - (prefix?.lengthIn(sample) ?? 0),
+        sample.counted,
+        cache?.has(sample) === true,
+      ) / secondsOf(context, context, false),
+    async sum(samples) {
       let lossSum = 0;
       gradient.fill(0);
-      for (const unit of units) {
-        for (const pass of passesOf([unit], packed.ignored, context))
-          lossSum += await runPacked(pass.inputs, own);
-        addScaled(gradient, own, clipFactor(own, trained, unitNorm), trained);
+      for (const sample of samples) {
+        const pass =
+          prefix?.passOf(sample) ?? (passesOf([sample], packed.ignored, context).next().value as Pass).inputs;
+        lossSum += await runPacked({ ...pass, ...(await cache?.activationsOf(sample, pass)) }, own);
+        addInRanges(gradient, own, clipFactor(own, trained, unitNorm), trained);
       }
-      return lossSum / Math.max(1, units.length);
+      return lossSum / Math.max(1, samples.length);
     },
   };
-}
-
-function addScaled(
-  sum: Float32Array,
-  part: Float32Array,
-  factor: number,
-  ranges: readonly CoordinateRange[],
-): void {
-  if (factor === 0) return;
-  for (const { start, end } of ranges)
-    for (let i = start; i < end; i++) sum[i] = (sum[i] as number) + factor * (part[i] as number);
 }

@@ -15,9 +15,11 @@ import { createIntegerWeights } from '../graph/integer-weights.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
 import { loadPass, type RunPass } from '../graph/packed-program.ts';
 import { countedIn, passesOf, sequencesIn } from '../graph/passes.ts';
+import { movedRangesOf } from '../graph/recipe-facts.ts';
 import { textContextOf } from '../graph/text-model.ts';
 import { differentiateModel } from '../graph/training-graph.ts';
 import { clipFactor } from '../optimizers/clip-factor.ts';
+import { addInRanges } from '../optimizers/ranges.ts';
 import type { TrainingInit } from '../training-init.ts';
 import { integerBytesOf, type LearnerInit } from './create-learner.ts';
 import type { Learner } from './learner.ts';
@@ -65,7 +67,7 @@ export function createReplay(
   let distill: RunPass | undefined;
   const base = firstParameters(init, runModel);
   const gradient = new Float32Array(parameters.length);
-  const whole = [{ start: 0, end: gradient.length }];
+  const moved = movedRangesOf(runModel);
   return async (learner, step) => {
     if (replayWeightAt(step, recipe) === 0) return;
     const sequences = sequencesIn(inputsOfSamples(replayedAt(init, encoding, step, samples), -1), -1);
@@ -83,8 +85,8 @@ export function createReplay(
       } as const;
       await distill({ ...pass.inputs, teacher }, gradient);
       const normMax = pass.counted * clipShare * init.run.inner.clipNorm;
-      const factor = scale * (clipShare ? clipFactor(gradient, whole, normMax) : 1);
-      for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] as number) + factor * (gradient[i] as number);
+      const factor = scale * (clipShare ? clipFactor(gradient, moved, normMax) : 1);
+      addInRanges(sum, gradient, factor, moved);
     }
     learner.push('all');
   };

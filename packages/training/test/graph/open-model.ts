@@ -13,6 +13,27 @@ import type { RunModel } from '../../src/graph/run-model.ts';
 
 export const ignored = -100;
 
+export const architectures = [
+  'llama',
+  'llama-dynamic',
+  'mistral',
+  'qwen3',
+  'gemma2',
+  'gemma3',
+  'phi3',
+  'gpt2',
+  'gpt_neox',
+  'olmo2',
+  'olmo3',
+  'smollm3',
+  'granite',
+  'ministral3',
+  'apertus',
+  'lfm2',
+  'qwen3_5',
+  'gemma4',
+];
+
 interface Size {
   readonly batch: number;
   readonly context: number;

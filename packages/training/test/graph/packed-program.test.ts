@@ -8,29 +8,9 @@ import { packedModelOf } from '../../src/graph/packed-model.ts';
 import { createPackedLoss, createPackedTraining } from '../../src/graph/packed-program.ts';
 import { createTrainingProgram } from '../../src/graph/program.ts';
 import { readRunModel } from '../../src/graph/run-model.ts';
-import { differenceOf, fillRows, openModel, type Row, rowsOf, widened } from './open-model.ts';
+import { architectures, differenceOf, fillRows, openModel, type Row, rowsOf, widened } from './open-model.ts';
 
 const lora = { kind: 'lora', rank: 2 } as const;
-const architectures = [
-  'llama',
-  'llama-dynamic',
-  'mistral',
-  'qwen3',
-  'gemma2',
-  'gemma3',
-  'phi3',
-  'gpt2',
-  'gpt_neox',
-  'olmo2',
-  'olmo3',
-  'smollm3',
-  'granite',
-  'ministral3',
-  'apertus',
-  'lfm2',
-  'qwen3_5',
-  'gemma4',
-];
 const cases = [
   ...architectures.map((name) => ({ name, what: 'adapters', request: { trains: lora } })),
   { name: 'gpt2', what: 'all weights', request: { trains: { kind: 'all' } } },
