@@ -9,6 +9,7 @@ import { figuresOf } from '../../scripts/bench/confidential/figures.ts';
 import { controlOf, jobs } from '../../scripts/bench/confidential/jobs.ts';
 import { measures } from '../../scripts/bench/confidential/measures.ts';
 import { openScorer } from '../../scripts/bench/confidential/scorer.ts';
+import { argumentF1 } from '../../scripts/bench/confidential/structured.ts';
 import { writeSyntheticData } from '../../scripts/bench/confidential/synthetic.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 
@@ -154,4 +155,22 @@ test('openScorer scores only the answer, and needs no model for what it has kept
   assert.ok(first[1].bits > 0 && first[2].bits > first[1].bits);
   rmSync(model, { recursive: true });
   assert.deepEqual(await ask(), first);
+});
+
+test('argumentF1 counts exact arguments, also of a call that is cut off', () => {
+  const wanted = 'Book(time=May 1, 2030, city=Accra)';
+  assert.equal(
+    argumentF1([` ${wanted}`, 'eat type[pub], name[Aromi]'], [wanted, 'name[Aromi], eat type[pub]']),
+    1,
+  );
+  assert.equal(argumentF1(['Play(city=Accra, city=Accra, time=May 1'], [wanted]), 2 / 5);
+  assert.equal(argumentF1(['Sorry, I cannot.'], [wanted]), 0);
+});
+
+test('privateAlike gives each peer all intents, and at most the rows that are asked for', () => {
+  const { peers } = jobs.privateAlike({ ...source, rows: 50 });
+  for (const own of peers) {
+    const calls = own.filter(({ prompt }) => prompt.startsWith('Parse'));
+    assert.deepEqual([calls.length, new Set(calls.map(({ text }) => text[0])).size], [50, 3]);
+  }
 });

@@ -5,7 +5,7 @@ import type { Result } from './sides.ts';
 
 /** `withoutNoise`: the side `together` of `skill`, for the job `private`. */
 export function figuresOf(
-  { metric, peers, test, groups: own }: Job,
+  { metric, peers, test, groups: own, scoresArguments }: Job,
   sides: Readonly<Record<string, Result | null>>,
   withoutNoise?: Result | null,
 ): Record<string, number | null> {
@@ -35,9 +35,13 @@ export function figuresOf(
     ...(metric === 'accuracy'
       ? {
           percentOfPooled: (100 * together) / pooled,
-          correct: Math.round(together * groups.flat().length),
           questions: groups.flat().length,
-          aloneCeiling: Math.max(...groups.map(({ length }) => length)) / groups.flat().length,
+          ...(scoresArguments
+            ? { percentOfPlain: (100 * together) / pooled }
+            : {
+                correct: Math.round(together * groups.flat().length),
+                aloneCeiling: Math.max(...groups.map(({ length }) => length)) / groups.flat().length,
+              }),
         }
       : {
           percentOfPooled: (100 * (base - together)) / (base - pooled),

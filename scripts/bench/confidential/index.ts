@@ -20,13 +20,14 @@ import { type Result, resultOf, runSide, type Setting, sidesOf } from './sides.t
 import { writeSyntheticData } from './synthetic.ts';
 
 const flags = {
-  jobs: { type: 'string', default: 'skill,language,alike,snips,private' },
+  jobs: { type: 'string', default: 'skill,language,alike,snips,private,privateAlike' },
   sides: { type: 'string', default: 'base,alone,together,personal,pooled,replaying,control' },
   skip: { type: 'string', default: 'none' },
   measures: { type: 'string' },
   model: { type: 'string', default: model },
   rate: { type: 'string' },
   epochs: { type: 'string' },
+  rows: { type: 'string' },
   murmur: { type: 'string' },
   python: { type: 'string' },
   keep: { type: 'string' },
@@ -72,6 +73,7 @@ export async function bench(options: readonly string[], recorded: Sides): Promis
     ...(values.epochs && { epochs: positive('epochs', values.epochs) }),
     ...(values.rate && { rate: positive('rate', values.rate) }),
   };
+  const rows = values.rows === undefined ? undefined : positive('rows', values.rows);
   const isLocal = existsSync(values.model);
   if (!isLocal) await downloadModel({ repository: values.model, revision: 'main' });
   const scratch = mkdtempSync(join(tmpdir(), 'murmuration-confidential-'));
@@ -79,7 +81,7 @@ export async function bench(options: readonly string[], recorded: Sides): Promis
   const folder = given ?? scratch;
   if (!given) writeSyntheticData(folder);
   const drawn = Object.entries(jobs).map(
-    ([name, draw]) => [name, draw({ folder, isTuning: values.tuning, isQuick: values.quick })] as const,
+    ([name, draw]) => [name, draw({ folder, isTuning: values.tuning, isQuick: values.quick, rows })] as const,
   );
   const variant = `${basename(values.model)}${values.tuning ? '-tuning' : ''}${values.quick ? '-quick' : ''}`;
   const setting: Setting = {

@@ -20,10 +20,14 @@ export interface Source {
   readonly isQuick: boolean;
   /** Among how many peers the same amount of data is divided; 3 by default. */
   readonly peers?: number | undefined;
+  /** At most so many rows at each peer of `privateAlike`. */
+  readonly rows?: number | undefined;
 }
 
 export interface Job {
   readonly metric: 'accuracy' | 'bitsPerByte';
+  /** Replaces the accuracy by the F1 of the answers' arguments. */
+  readonly scoresArguments?: true;
   /** Each peer's training data, the founder's first. */
   readonly peers: readonly (readonly Example[])[];
   /** By peer or language, in the same order. */
@@ -175,6 +179,35 @@ function snips(source: Source): Job {
   };
 }
 
+function privateAlike(source: Source): Job {
+  const { share, probedParagraphs: probed } = sizeOf(source);
+  const shares = (source.isTuning ? e2eShares : snipsShares)(source.folder);
+  const test = shares.flatMap((each) => each.test.slice(0, share * each.test.length));
+  const seen = new Set(test.map(({ prompt }) => prompt));
+  const all = shuffled(
+    shares.flatMap(({ rows }) => rows),
+    'alike',
+  ).filter(({ prompt }) => !seen.has(prompt) && seen.add(prompt));
+  const { peers: count = 3, rows = source.isQuick ? share * structuredRows : undefined } = source;
+  const unseen = all.splice(0, count * probed);
+  const trained = Array.from({ length: count }, (_, peer) =>
+    all.filter((_, at) => at % count === peer).slice(0, rows),
+  );
+  return {
+    metric: 'accuracy',
+    scoresArguments: true,
+    peers: trained.map((own, peer) =>
+      shuffled([...own, ...canariesOf(peer, count).flatMap(exchangesOf)], `peer-${peer}`),
+    ),
+    test: { all: test },
+    groups: trained.map(() => 'all'),
+    members: trained.flatMap((own) => own.slice(0, probed)),
+    unseen,
+    choice: ['--privacy', 'epsilon=8'],
+    peft: { epochs: 1, batch: 16, rate: 4e-3 },
+  };
+}
+
 export const jobs = {
   skill: (source: Source): Job => ({
     ...banking(source, sizeOf(source).trained),
@@ -189,6 +222,7 @@ export const jobs = {
     choice: ['--privacy', 'epsilon=8'],
     peft: { epochs: 1, batch: 16, rate: 4e-3 },
   }),
+  privateAlike,
 };
 
 /** One peer memorizes one copy of each canary, and a few examples of `skill`. */

@@ -8,6 +8,7 @@ import type { Example } from './canaries.ts';
 import { type Extraction, extract } from './extraction.ts';
 import type { Job } from './jobs.ts';
 import type { Scorer } from './scorer.ts';
+import { argumentF1 } from './structured.ts';
 
 export interface Scores {
   /** In the job's metric. */
@@ -39,6 +40,15 @@ export async function accuracy(model: Scorer, examples: readonly Example[]): Pro
   return mean(replies.map((reply, at) => Number(reply.trim() === examples[at]?.text)));
 }
 
+async function f1OfArguments(model: Scorer, examples: readonly Example[]): Promise<number> {
+  const expected = examples.map(({ text }) => text);
+  const tokensMax = Math.max(...expected.map((text) => Buffer.byteLength(text)));
+  return argumentF1(
+    await Promise.all(examples.map((each) => model.reply({ ...each, text: '', tokensMax }))),
+    expected,
+  );
+}
+
 export async function bitsPerByte(model: Scorer, examples: readonly Example[]): Promise<number> {
   const losses = await Promise.all(examples.map(model.loss));
   return mean(losses.map(({ bits }) => bits)) / mean(losses.map(({ bytes }) => bytes));
@@ -52,7 +62,8 @@ async function generalReplies(model: Scorer): Promise<Replies> {
 }
 
 export const measures: Readonly<Record<Measure, (subject: Subject) => Promise<Scores>>> = {
-  async task({ job: { metric, test }, model }) {
+  async task({ job: { metric, test, scoresArguments }, model }) {
+    if (scoresArguments) return { score: await f1OfArguments(model, Object.values(test).flat()) };
     const overall = metric === 'accuracy' ? await accuracy(model, Object.values(test).flat()) : undefined;
     const byGroup: Record<string, number> = {};
     for (const [name, examples] of Object.entries(test))

@@ -48,3 +48,18 @@ export function e2eShares(folder: string): Share[] {
     };
   });
 }
+
+/** `name=value` of a call, or `name[value]` of E2E. */
+const argumentsOf = (call: string): string[] =>
+  (/^\w+\((.*?)\)?$/s.exec(call)?.[1] ?? call).split(/, (?=[\w ]+[=[])/).filter((each) => /[=[]/.test(each));
+
+/** Micro-averaged. An argument counts if its name and value are exact. */
+export function argumentF1(replies: readonly string[], expected: readonly string[]): number {
+  let [right, all] = [0, 0];
+  for (const [at, reply] of replies.entries()) {
+    const [given, wanted] = [argumentsOf(reply.trim()), argumentsOf(expected[at] ?? '')];
+    all += given.length + wanted.length;
+    right += new Set(given).intersection(new Set(wanted)).size;
+  }
+  return (2 * right) / all;
+}

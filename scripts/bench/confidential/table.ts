@@ -4,7 +4,7 @@ import type { Result } from './sides.ts';
 
 type Job = Figures & { readonly sides: Readonly<Record<string, Result | null>> };
 type Report = Readonly<
-  Record<'skill' | 'language' | 'private', Job> & Partial<Record<'alike' | 'snips', Job>>
+  Record<'skill' | 'language' | 'private', Job> & Partial<Record<'alike' | 'snips' | 'privateAlike', Job>>
 >;
 
 const accuracy = (value: Figure): string => fixed(times(value, 100), 1, '%');
@@ -13,7 +13,14 @@ const bits = (value: Figure): string => fixed(value, 2);
 
 const none = { sides: {} } as Job;
 
-export function table({ skill, language, alike = none, snips = none, private: noisy }: Report): string {
+export function table({
+  skill,
+  language,
+  alike = none,
+  snips = none,
+  private: noisy,
+  privateAlike = none,
+}: Report): string {
   const row = (label: string, cell: (job: Job, score: typeof bits) => string): string[] => [
     label,
     cell(skill, accuracy),
@@ -21,8 +28,9 @@ export function table({ skill, language, alike = none, snips = none, private: no
     cell(alike, bits),
     cell(snips, accuracy),
     cell(noisy, accuracy),
+    cell(privateAlike, accuracy),
   ];
-  const all = [skill, language, alike, snips, noisy];
+  const all = [skill, language, alike, snips, noisy, privateAlike];
   const optional = (figure: string, cells: string[]): string[][] =>
     all.some((job) => job[figure]) ? [cells] : [];
   const { control } = skill.sides;
@@ -59,11 +67,13 @@ export function table({ skill, language, alike = none, snips = none, private: no
       '',
       '',
       '',
+      '',
     ],
     [
       'the small language: alone; together',
       '',
       `${bits(language.smallAlone)}; ${bits(language.smallTogether)}`,
+      '',
       '',
       '',
       '',
@@ -76,6 +86,7 @@ export function table({ skill, language, alike = none, snips = none, private: no
     '`alike`, bits per byte',
     '`snips`, exact match',
     '`private`, accuracy',
+    '`privateAlike`, F1 of arguments',
   ];
   const isShown = [true, ...all.map(({ sides }) => Object.values(sides).some(Boolean))];
   const shown = (cells: readonly string[]): string[] => cells.filter((_, at) => isShown[at]);
