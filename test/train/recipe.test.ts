@@ -55,7 +55,7 @@ for (const [preset, choice] of Object.entries({
     if (preset === 'memorize') assert.ok(values['replay.every'] > 1);
     assert.deepEqual(
       [usual.run.protocol, 'recipe' in usual.run],
-      preset === 'no-memorize' ? [9, true] : [7, false],
+      ['no-memorize', 'private'].includes(preset) ? [9, true] : [7, false],
     );
     const named = await planWith(values);
     assert.deepEqual([valuesOf(named), settingsOf(named)], [values, settingsOf(usual)]);
@@ -82,7 +82,7 @@ for (const [preset, choice] of Object.entries({
     assert.deepEqual({ ...values, ...switched }, { ...values, ...switches });
   });
 
-test("LoRA's alpha falls with the model's weights, also with privacy, unless it is given", async (t) => {
+test("LoRA's alpha falls with the model's weights, unless it is given or whitening scales A", async (t) => {
   await writeInputs(t);
   const alphasOf = async (weightMax) => {
     const model = `model-${weightMax}`;
@@ -92,8 +92,8 @@ test("LoRA's alpha falls with the model's weights, also with privacy, unless it 
       alphas.push(valuesOf(await planTraining({ ...job, ...choice, model }))['adapter.alpha']);
     return alphas;
   };
-  assert.deepEqual(await alphasOf(0.15), [64, 2_048, 5]);
-  assert.deepEqual(await alphasOf(0.0005), [8, 256, 5]);
+  assert.deepEqual(await alphasOf(0.15), [64, 128, 5]);
+  assert.deepEqual(await alphasOf(0.0005), [8, 128, 5]);
 });
 
 test('a plan names the origin of each value, and refuses what the run cannot use', async (t) => {

@@ -13,9 +13,11 @@ export function scheduleOf({
   schedule: kind,
   rounds,
   decayRounds,
-}: Pick<RunSettings, 'schedule' | 'rounds' | 'decayRounds'>): Schedule {
+  decayShare = 1 / 5,
+}: Pick<RunSettings, 'schedule' | 'rounds' | 'decayRounds'> & Pick<TaskSettings, 'decayShare'>): Schedule {
   const { floor } = runDefaults.inner.schedule;
-  if (kind === 'wsd') return { kind, floor, decayRounds: decayRounds ?? Math.max(1, Math.round(rounds / 5)) };
+  if (kind === 'wsd')
+    return { kind, floor, decayRounds: decayRounds ?? Math.max(1, Math.round(decayShare * rounds)) };
   return kind === 'cosine' ? { kind, floor } : { kind };
 }
 

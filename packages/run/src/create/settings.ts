@@ -35,6 +35,10 @@ export interface TaskSettings extends Partial<RunSettings> {
   /** Local rules for all peers, which the founder's `set` overrides. */
   readonly rules?: Overrides;
   readonly isMadeForPrivacy?: true;
+  /** LoRA's A is frozen, and computed when the run is created. */
+  readonly isWhitened?: true;
+  /** Of the rounds, with the schedule `wsd`. */
+  readonly decayShare?: number;
   readonly warmupRounds?: number;
   readonly decaySamples?: number;
   readonly trusted?: NonNullable<RunConfigInput['trusted']>;

@@ -4,29 +4,66 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { learningRate, privateAdapters } from '@murmuration/recipe/presets';
+import { countOf } from '@murmuration/onnx';
+import { learningRate, privateAdapters, whitenedAdapters } from '@murmuration/recipe/presets';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { flagOf, type TaskSettings } from '../../create/settings.ts';
 import { type ModelSize, scaleShareOf } from './fine-tuning-plan.ts';
 
+type Adapters = Required<Pick<TaskSettings, 'train' | 'learningRate'>> & TaskSettings;
+
+function randomAdaptersOf(model: ModelSize): Adapters {
+  const { mlps = [], width } = model;
+  const { fromDepth, rank, scale, lot, rate, rounds } = privateAdapters;
+  const targets = mlps.slice(Math.floor(fromDepth * mlps.length), -1).flat();
+  return {
+    ...lot,
+    train: { kind: 'lora', rank, alpha: scaleShareOf(model) * scale * rank, targets },
+    learningRate: Number((rate * Math.min(1, learningRate.width / width)).toPrecision(2)),
+    rounds,
+  };
+}
+
+/** Whitening scales A to the model, so alpha and the learning rate are the same for all. */
+function whitenedAdaptersOf({ mlps = [] }: ModelSize): Adapters {
+  const { depths, rank, lot, rate, rounds, decayShare, deltas, rules } = whitenedAdapters;
+  const layers = mlps.slice(...depths.map((depth) => Math.floor(depth * mlps.length)));
+  const targets = layers.flatMap((names) => names.slice(-1));
+  return {
+    ...lot,
+    ...deltas,
+    train: { kind: 'lora', rank, alpha: rank, targets },
+    learningRate: rate,
+    weightDecay: 0,
+    rounds,
+    decayShare,
+    rules,
+    isWhitened: true,
+  };
+}
+
 /** These settings work only together, so a founder who chooses other adapters or another optimizer gets none of them. */
 export function privateAdaptersOf(request: Request, model: ModelSize): TaskSettings | undefined {
-  const { mlps = [], width } = model;
+  const { mlps = [], shapes, part } = model;
   const { privacy, askPrivacy, sites, strangers, pool } = request;
-  const { layersMin, fromDepth, rank, scale, lot, rate, rounds } = privateAdapters;
-  if (!(privacy || askPrivacy?.asked) || sites || strangers || pool || mlps.length < layersMin)
+  if (
+    !(privacy || askPrivacy?.asked) ||
+    sites ||
+    strangers ||
+    pool ||
+    mlps.length < privateAdapters.layersMin
+  )
     return undefined;
-  const targets = mlps.slice(Math.floor(fromDepth * mlps.length), -1).flat();
-  const tuned = {
-    train: { kind: 'lora', rank, alpha: scaleShareOf(model) * scale * rank, targets },
-    optimizer: 'adamw',
-    learningRate: Number((rate * Math.min(1, learningRate.width / width)).toPrecision(2)),
-  } as const;
+  const weights = shapes.reduce((sum, shape) => sum + countOf(shape), 0);
+  const usual = (part || weights > whitenedAdapters.weightsMax ? randomAdaptersOf : whitenedAdaptersOf)(
+    model,
+  );
+  const tuned = { train: usual.train, optimizer: 'adamw', learningRate: usual.learningRate } as const;
   const [other] =
     Object.entries(tuned).find(([key, value]) => !isDeepStrictEqual(Object(request)[key] ?? value, value)) ??
     [];
-  if (!other) return { ...lot, ...tuned, schedule: 'wsd', rounds, isMadeForPrivacy: true };
+  if (!other) return { ...usual, ...tuned, schedule: 'wsd', isMadeForPrivacy: true };
   notify(
     request,
     `Warning: ${flagOf(other)} replaces the whole recipe for differential privacy, whose values work only together. ` +

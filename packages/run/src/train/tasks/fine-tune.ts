@@ -2,8 +2,9 @@ import { FactError } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
 import { findLabelColumn } from '@murmuration/datasets/internal';
 import { rank } from '@murmuration/recipe/presets';
-import { withPrivateTuning } from '@murmuration/training/internal';
+import { withFrozenA, withPrivateTuning } from '@murmuration/training/internal';
 import { chooseModel } from '../../create/choose-model.ts';
+import { foundWhitened } from '../../create/found-whitened.ts';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { resolveModelOptions, trainingUse } from '../../create/resolve-model.ts';
@@ -40,8 +41,10 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
   });
   if (advice) notify(request, `Note: ${advice}`);
   const { model } = await chooseModel(await knownOf(path, { ...resolved, ...recipe }));
+  const graph = recipe.isMadeForPrivacy ? withPrivateTuning(model.graph) : model.graph;
   return {
-    model: recipe.isMadeForPrivacy ? { ...model, graph: withPrivateTuning(model.graph) } : model,
+    model: { ...model, graph: recipe.isWhitened ? withFrozenA(graph) : graph },
+    ...(recipe.isWhitened && { found: foundWhitened }),
     recipe,
     fixed: { model: path, samples: 'text' },
     facts: { model: modelNameOf(path), ...facts },
