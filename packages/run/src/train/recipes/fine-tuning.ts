@@ -26,6 +26,7 @@ import {
   unknownData,
   usualLength,
   warmupRounds,
+  whitenedAdapters,
 } from '@murmuration/recipe/presets';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { withThinking } from '@murmuration/tokenizer/internal';
@@ -154,6 +155,8 @@ export async function fineTuningRecipe(
         `Use ${privateExamplesMin} or more.`,
     );
   const { train, frozenBits, steps } = plan.settings;
+  // The layers below the first adapter are cached.
+  const computedShare = privateAdapters?.isWhitened ? 1 - whitenedAdapters.depths[0] : 1;
   const period = hasLongRounds ? Math.min(steps, round.stepsMax) : 1;
   const { replay = replayWeight[study && !hasPassages && period === 1 ? 'conversations' : 'usual'] } =
     request;
@@ -187,11 +190,13 @@ export async function fineTuningRecipe(
         data: { conversations: data.conversations, tokens: data.conversationTokens + data.textTokens },
       }),
       estimate: {
-        seconds: plan.jobSeconds(
-          trusted?.earlyStopping ? usualRounds : rounds,
-          replays ? 1 / (pace?.replayEvery ?? period) : 0,
-          followsData ? undefined : data,
-        ),
+        seconds:
+          computedShare *
+          plan.jobSeconds(
+            trusted?.earlyStopping ? usualRounds : rounds,
+            replays ? 1 / (pace?.replayEvery ?? period) : 0,
+            followsData ? undefined : data,
+          ),
         memoryBytes: plan.memoryBytes,
       },
     },
