@@ -20,7 +20,7 @@ export interface LearnerWithLots extends PlacedLearner {
   readonly lots: Lots;
 }
 
-/** Paced passes for packed models, one unit a pass where a graph needs that, else a whole micro-batch. Throws as `createLearner`. */
+/** One unit a pass for packed models and where a graph needs that, else a whole micro-batch. Throws as `createLearner`. */
 export async function createLearnerByUnits(
   init: Omit<LearnerInit, 'sizes'> & {
     readonly protection: Protection;

@@ -1,5 +1,5 @@
 /**
- * LoRA for DP-SGD. Clipping gives each example one unit of gradient, and the late MLPs use it best: there examples with the
+ * LoRA for DP-SGD. Clipping gives each example one unit of gradient, and the MLPs of the upper half use it best: there examples with the
  * same answer agree most. Attention and the last layer have sharp directions, in which noise does the most harm.
  */
 
