@@ -193,6 +193,8 @@ export const keptReportsMax = 8;
  * so many points with round 0. A long run pays for them once.
  */
 export const earlyPointsMax = 8;
+/** With early stopping, a peer that joins later than this measures none: its friends would wait, and may soon leave. */
+export const earlyPointsMissedMax = 16;
 /** Each set lengthens the time between two measurements. */
 export const evaluationSetsMax = 16;
 /** A folder's first measurement is tried so often: what it takes of memory may end the engine. */

@@ -20,6 +20,7 @@ import type { BlockId } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import {
   earlyPointsMax,
+  earlyPointsMissedMax,
   heldOutFirstMs,
   heldOutFirstShare,
   heldOutMinMs,
@@ -205,8 +206,8 @@ export class HeldOutLoss {
   async #measureEarly(what: Omit<Measured, 'set'>): Promise<boolean> {
     this.#followed++;
     if (this.#isOff || !this.#isSized || !Number.isInteger(Math.log2(this.#followed))) return false;
-    const { store, studies } = this.#components;
-    if (studies) return false;
+    const { store, studies, stopping } = this.#components;
+    if (studies || (stopping && what.round > this.#followed + earlyPointsMissedMax)) return false;
     const before = this.#status;
     for (const set of this.#all) {
       const { rounds } = measuredCurve(store, set?.path);

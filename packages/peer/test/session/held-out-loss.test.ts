@@ -54,6 +54,20 @@ test('HeldOutLoss adds a few early points, which are not due, and never takes ro
   assert.deepEqual([heldOut.status?.best.round, kept[0]], [1, 1]);
 });
 
+test('HeldOutLoss adds no early points for a latecomer in a run with early stopping', async (t) => {
+  const evaluate: Engine['evaluate'] = async () => ({ loss: 1, bytes: 10 }) as Evaluation;
+  const stopping = { isValidationDue: false, validationRows: undefined };
+  const { heldOut, store } = heldOutOf(t, evaluate, stopping);
+  for (let round = 60; round <= 100; round++) {
+    stopping.isValidationDue = round % 25 === 0;
+    await heldOut.settled('block' as BlockId, round, false);
+  }
+  assert.deepEqual(
+    measuredCurve(store).rounds.map(({ round }) => round),
+    [0, 75, 100],
+  );
+});
+
 test('HeldOutLoss takes no quiz for sizing or for early points in a run of fixed length', async (t) => {
   let quizzes = 0;
   t.mock.method(performance, 'now', () => 5_000 * quizzes);
