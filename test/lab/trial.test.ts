@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { createRandom } from '@murmuration/base';
 import { canaries } from '../../scripts/bench/confidential/canaries.ts';
 import { writeSyntheticData } from '../../scripts/bench/confidential/synthetic.ts';
 import { armsOf } from '../../scripts/lab/arms.ts';
@@ -123,6 +125,32 @@ test('schedule.peerScaling changes the rate among peers, and not that of a lone 
     ).stateRoots[0];
   assert.notEqual(await rootOf(''), await rootOf('schedule.peerScaling=off'));
   assert.equal(await rootOf('side=pooled'), await rootOf('side=pooled schedule.peerScaling=off'));
+});
+
+test('merge.interpolation keeps more of what an absent peer taught, and changes nothing while all are present', async (t) => {
+  const job = await birds(t);
+  const both = async (words: string) => {
+    const usual = `memorize=false replay.weight=0 tags.share=0 roundsMax=60 ${words}`;
+    return [await run(t, job, usual), await run(t, job, `${usual} merge.interpolation=off`)];
+  };
+  const [interpolated, plain] = await both('0.online=0-20 1.online=20-');
+  const figures = JSON.stringify([interpolated, plain]);
+  assert.ok(interpolated.figures['score.0'] < plain.figures['score.0'], figures);
+  const [present, again] = await both('roundsMax=4');
+  assert.deepEqual(present.stateRoots, again.stateRoots);
+});
+
+test('the recitation check stops a peer whose deltas could be extrapolated to a model that recites', async (t) => {
+  const job = await birds(t);
+  const random = createRandom('answers');
+  const draw = (length) => Array.from({ length }, () => random.below(60)).join(' ');
+  const chats = Array.from({ length: 12 }, () => JSON.stringify({ prompt: draw(2), completion: draw(24) }));
+  writeFileSync(job.data[1][0], chats.join('\n'));
+  const words = `memorize=false replay.weight=0 tags.share=0 rounds=200 batch=4 steps=4 learningRate=0.01
+    schedule.exposureMax=0 merge.interpolation=1 0.online=0-2`;
+  const { peers, events } = await trainTeam(teamsOf(job, trialOf(words), folderOf(t))[0]);
+  assert.ok(events.includes('reciting'));
+  assert.equal((await peers[1].own.engine.evaluateRecitation({})).isReciting, false);
 });
 
 test('schedule.rewarm lowers the loss of a latecomer, unless it has had most of its data before', async (t) => {

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { createRandom, hour, minute, second } from '@murmuration/base';
 import { removeTree } from '@murmuration/files';
 import { amend, backUp, join as joinRun, openChat, restore, train } from '@murmuration/run';
+import { readCheckpoint } from '../../packages/engine/src/disk/checkpoint.ts';
 import { slowTest } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { inWorld } from '../world/world.ts';
@@ -93,6 +94,14 @@ async function meetAndPart(founder, friend, run = {}, own = {}) {
   return link;
 }
 
+/** The last array of a checkpoint before the shared second moments. */
+function withheldBy({ directory }) {
+  const { state, lengths, arrays, close } = readCheckpoint(join(directory, 'engine'));
+  const all = lengths.map(() => new Float32Array(arrays.take()));
+  close();
+  return state.withholds && all.at(state.moments ? -2 : -1);
+}
+
 const longestDelta = (owner) => Math.max(0, ...owner.of('contributed').map(({ steps }) => steps));
 
 test(
@@ -106,6 +115,7 @@ test(
     assert.equal(await friend.labels(1), false);
 
     friend.machine.crash();
+    const withheld = withheldBy(friend);
     await friend.start({}, link);
     await friend.fillsItsBound();
     assert.ok(friend.of('status').every(({ status }) => !(status.withoutQuorum?.steps < steps)));
@@ -115,6 +125,8 @@ test(
     await friend.call(backUp, { file });
     removeTree(friend.directory);
     await friend.call(restore, { file });
+    const change = Math.hypot(...withheldBy(friend).map((value, at) => value - withheld[at]));
+    assert.ok(change < Math.hypot(...withheld) / 5, 'only the steps that the crash lost are added');
 
     await founder.start();
     await friend.start({}, link);
@@ -127,6 +139,7 @@ test(
     assert.equal(friend.status().withoutQuorum, undefined);
     await friend.stop();
     assert.equal(await friend.labels(1), true);
+    assert.equal(withheldBy(friend), undefined);
   }),
 );
 

@@ -54,7 +54,7 @@ function gradientsAt(
 /** `Evaluator` in the engine's process, with the other calls that only read the model. */
 export function serveEvaluator(
   parts: EvaluatorParts,
-  state: () => Pick<TrainingState, 'head' | 'counters'> & {
+  state: () => Pick<TrainingState, 'head' | 'counters' | 'withheld'> & {
     readonly trainer?: { readonly position: number };
   },
 ): ServedEvaluator {
@@ -100,8 +100,12 @@ export function serveEvaluator(
   function using<Result>(
     which: 'common' | 'local' | 'initial',
     use: (parameters: HeldParameters) => Promise<Result>,
+    withWithheld = false,
   ): Promise<Result> {
-    const { parameters, position } = state().head;
+    const { head, withheld } = state();
+    const { parameters, position } = head;
+    if (withWithheld && withheld && which !== 'initial')
+      return use({ values: copyOf(which).map((value, at) => value + (withheld[at] as number)) });
     const isTheta = which === 'common' || (which === 'initial' && position.height === 0);
     if (isTheta && parameters instanceof Float32Array && ownRanges().length === 0)
       return theta.hold(parameters, use);

@@ -101,6 +101,8 @@ export function encodeTrained(
     readonly self: PeerId;
     readonly kept: readonly CoordinateRange[];
     readonly k: number;
+    /** Scales what was trained, in a run without pools. */
+    readonly gain?: number | undefined;
     /** Volunteers' deltas, which are merged in. */
     readonly pool?: readonly PooledDelta[] | undefined;
     readonly moments: { say(height: number): Float32Array | undefined } | undefined;
@@ -117,7 +119,7 @@ export function encodeTrained(
   const { block: base, height: baseHeight } = head.position;
   const spent = pay?.(counters.stepsSinceEncode);
   try {
-    if (run.pools) extrapolate(head, kept, run.round.steps / counters.stepsSinceEncode);
+    extrapolate(head, kept, run.pools ? run.round.steps / counters.stepsSinceEncode : (from.gain ?? 1));
     const header = { runDigest, base: digestOfCid(base), author: publicKeyOf(self) };
     const said = mergePool(head, kept, reader, pool, moments?.say(baseHeight));
     const count = Math.min(fragments, Math.ceil(head.residual.length / chunkLength));

@@ -96,6 +96,7 @@ const groups = {
   merge: {
     steps: stored('round.steps', whole(1, 100_000), 1),
     overlap: stored('round.overlapSteps', whole(0, 100_000), 0),
+    interpolation: local('peer', upTo(1), 0),
     k: stored('delta.k', whole(1, 4_096), 4_096),
     bits: stored('delta.bits', z.literal([1, 2, 4, 8])),
     feedback: stored('delta.feedback', upTo(1), 0),

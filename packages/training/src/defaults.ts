@@ -203,6 +203,12 @@ export const dilution = { power: 0.75, contributorsMax: 3 } as const;
 /** With more contributors than these, `schedule.peerScaling` raises the learning rate no further. */
 export const scaledPeersMax = 10;
 
+/** With less of its change, a newcomer after many absent peers would teach too little. */
+export const interpolationShareMin = 0.5;
+
+/** Compression and the mean with a friend's delta halve the steps made without a quorum. An interpolated delta makes up for that. */
+export const staleDelta = { roundsMin: 4, gain: 2 } as const;
+
 /** Rows of a step for generative replay: half of the batch, or so many. */
 export const spareRowsMin = 6;
 

@@ -15,6 +15,7 @@ import {
 } from '@murmuration/parameters';
 import { handOver } from '@murmuration/parameters/internal';
 import type { Recipe } from '@murmuration/recipe';
+import { staleDelta } from './defaults.ts';
 import type { RunModel } from './graph/run-model.ts';
 import type { PoolTrainer, TrainProgress } from './local-trainer.ts';
 import type { OptimizerMemory } from './optimizers/optimizer.ts';
@@ -28,6 +29,7 @@ import type { Schedule } from './schedule/schedule.ts';
 import { TrainingQueue } from './schedule/training-queue.ts';
 import type { CommonMoments } from './steps/common-moments.ts';
 import { peerFactorOf, rateShareOf } from './steps/exposure.ts';
+import { Interpolation, interpolationShareOf, type Withholding } from './steps/interpolation.ts';
 import type { Learner, SharedVectors } from './steps/learner.ts';
 import { lossDivisorOf } from './steps/loss-divisor.ts';
 import type { Replay } from './steps/replay.ts';
@@ -66,7 +68,7 @@ export interface TrainerParts {
 }
 
 /** What changes while an engine lives, and what its checkpoint keeps. */
-export interface TrainingState {
+export interface TrainingState extends Withholding {
   readonly head: Head;
   readonly optimizer: OptimizerMemory;
   readonly counters: TrainingCounters;
@@ -86,6 +88,7 @@ export class ServedTrainer {
   readonly #source: SampleSource | undefined;
   #training: Training | undefined;
   readonly #probe: ProbeTrainer | undefined;
+  readonly #interpolation: Interpolation | undefined;
   readonly #firstPosition: number;
   /** Of the newest block. */
   #contributors = 1;
@@ -98,6 +101,10 @@ export class ServedTrainer {
     this.#state = state;
     this.#queue = new TrainingQueue(schedule);
     this.#firstPosition = position;
+    const { local } = state.head;
+    if (parts.recipe.merge.interpolation && learner && !trainer && local instanceof Float32Array)
+      this.#interpolation = new Interpolation(state, local, learner);
+    else state.withheld = undefined;
     this.#probe = probeTrainerOf(parts, state, { queue: this.#queue, reset: () => this.#reset(true) });
     if (this.#probe && protection) this.#startUnder(protection.terms);
     if (!learner && (!trainer || (this.#probe && protection))) return;
@@ -124,7 +131,10 @@ export class ServedTrainer {
     if (plan.absence?.isOffline) this.#contributors = 1;
     const allowed = this.#parts.protection?.stepsAfter(this.#state.counters.stepsSinceEncode) ?? plan.steps;
     const job = this.#training.plan({ ...plan, steps: Math.min(plan.steps, allowed) });
-    await this.#queue.run(job);
+    const share = plan.absence
+      ? interpolationShareOf(plan.absence, this.#parts.recipe.merge.interpolation)
+      : 1;
+    await this.#queue.run(this.#interpolation?.around(job, share) ?? job);
     return job.result();
   }
 
@@ -204,6 +214,10 @@ export class ServedTrainer {
         moments,
         kept: runModel.kept,
         k: from.k ?? run.delta.k,
+        gain:
+          this.#state.withheld && counters.stepsSinceEncode > staleDelta.roundsMin * steps
+            ? staleDelta.gain
+            : 1,
         pool: from.pool,
         probe,
         pay: protection && (summed ? () => protection.budget.spent : protection.pay),
@@ -232,11 +246,21 @@ export class ServedTrainer {
     const { head } = this.#state;
     const { init, protection } = this.#parts;
     this.#contributors = block?.moments.length || 1;
+    if (!block || (block.moments.length > 0 && block.moments.every(({ author }) => author !== init.self)))
+      this.#missedRound();
     // A private peer normalizes by the shared statistics. Others start from them, and again after a snapshot or an undo.
     if (protection || head.newest === undefined || !block) adoptStatistics(head, init.run);
     this.#parts.summed?.restore();
     this.vectors?.push('parameters');
     if (block && this.#state.moments?.hear(block.height, block.moments)) this.vectors?.push('moments');
+  }
+
+  /** Once others have trained on top of all our work, the way to our data begins anew. */
+  #missedRound(): void {
+    const { head, counters } = this.#state;
+    if (head.sent.length > 0 || counters.stepsSinceEncode > this.#parts.init.run.round.steps)
+      this.#interpolation?.skip();
+    else this.#interpolation?.forget();
   }
 
   #trainingOn(source: SampleSource): Training | undefined {
@@ -345,6 +369,7 @@ export class ServedTrainer {
   #reset(all: boolean, kept: RunModel['kept'] = []): void {
     const { head, optimizer } = this.#state;
     if (isTrainingHead(head)) giveUpTrained(head, all, kept);
+    this.#interpolation?.forget();
     this.vectors?.discard();
     optimizer.step = 0;
     for (const state of Object.values(optimizer.states)) state.fill(0);

@@ -162,7 +162,8 @@ function open(parts: Parts, genesis: Cid): Opened {
   const wasCharged = parts.protection?.budget.stepsLeft !== stepsLeft;
   if (!state.isSaved || wasCharged) saver.noteChange();
   if (wasCharged) saver.save();
-  return { ...state, trainer, saver, disowned, blobs: last?.blobs ?? [] };
+  // The trainer replaces `withheld`, so a copy of the state would not do.
+  return Object.assign(state, { trainer, saver, disowned, blobs: last?.blobs ?? [] });
 }
 
 function stateOf(

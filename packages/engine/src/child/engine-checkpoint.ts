@@ -1,6 +1,7 @@
 /**
  * An engine's whole state as a checkpoint's facts and arrays, and back. Arrays in order: the optimizer's states, the
- * sum of the step that is under way if there is one, those of the head, those of the common second moments.
+ * sum of the step that is under way if there is one, those of the head, what the peer withholds, those of the common
+ * second moments.
  */
 
 import { type Cid, EngineError } from '@murmuration/base';
@@ -33,6 +34,7 @@ interface SavedState {
   /** Absent where each peer keeps its own second moments. */
   readonly moments?: unknown;
   readonly disowned?: readonly Cid[];
+  readonly withholds?: boolean;
 }
 
 /** What a checkpoint keeps beside the training state. */
@@ -47,7 +49,7 @@ export function describeEngine(
   parts: TrainingState,
   { samplerPosition, disowned }: Bookmarks,
 ): CheckpointContents {
-  const { head, optimizer, counters } = parts;
+  const { head, optimizer, counters, withheld } = parts;
   const { step, states } = optimizer;
   // The sum of a lot that is under way has no noise yet.
   const collected = counters.terms ? 0 : optimizer.collected;
@@ -60,11 +62,18 @@ export function describeEngine(
     counters,
     ...(disowned.length > 0 && { disowned }),
     ...(moments && { moments: moments.state }),
+    ...(withheld && { withholds: true }),
   };
   const underWay: CheckpointArray[] = optimizer.sum && collected > 0 ? [optimizer.sum] : [];
   return {
     state,
-    arrays: [...Object.values(states), ...underWay, ...described.arrays, ...(moments?.arrays ?? [])],
+    arrays: [
+      ...Object.values(states),
+      ...underWay,
+      ...described.arrays,
+      ...(withheld ? [withheld] : []),
+      ...(moments?.arrays ?? []),
+    ],
   };
 }
 
@@ -90,6 +99,7 @@ export function restoreEngine(loaded: LoadedCheckpoint, parts: TrainingState): B
   // A step that was begun in parts and is made in one now begins anew.
   optimizer.collected = optimizer.sum && isSame ? saved.optimizer.collected : 0;
   restoreHead(head, saved.head, arrays);
+  if (saved.withholds) parts.withheld = new Float32Array(arrays.take());
   parts.moments?.restore(saved.moments, arrays);
   const bookmarks = restoreCounters(loaded, counters);
   if (optimizer.collected === 0) counters.stepLossSum = 0;

@@ -19,6 +19,7 @@ export function inheritCheckpoint(
   const { samplerPosition } = continues ? restoreEngine(loaded, state) : restoreCounters(loaded, counters);
   if (continues) toGenesis();
   head.applied = [];
+  state.withheld = undefined;
   if (!counters.terms) counters.stepsWithoutNoise += counters.stepsSinceEncode;
   Object.assign(counters, { stepsSinceEncode: 0, lossSum: 0, moreTokens: 0 });
   continueAfter({ counters, samplerPosition, blobs: [] }, state, runModel);

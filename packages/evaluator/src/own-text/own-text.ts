@@ -27,6 +27,8 @@ export interface OwnText {
       readonly examples?: number;
       readonly isBrief?: boolean;
       readonly parameters?: 'common' | 'local';
+      /** Adds what interpolation withholds: whoever has the deltas can extrapolate them as far. */
+      readonly withWithheld?: boolean;
     },
   ): Promise<Recitation | undefined>;
   /** Loads a second copy of the model. `undefined` without conversations, or if the copy exceeds the memory or `weightBytesMax`. */
@@ -45,6 +47,7 @@ interface OwnTextComponents extends Pick<Inference, 'guessWith'> {
   using<Result>(
     parameters: 'common' | 'local',
     use: (parameters: HeldParameters) => Promise<Result>,
+    withWithheld?: boolean,
   ): Promise<Result>;
 }
 
@@ -58,15 +61,18 @@ export function ownText(
       examples: least = reciting.passagesMin,
       isBrief = false,
       parameters = 'common',
+      withWithheld,
       ...text
-    }) =>
-      using(parameters, async (held) => {
+    }) => {
+      async function measure(held: HeldParameters): Promise<Recitation | undefined> {
         const examples = await examplesOf(text);
         if (!examples?.trained.length) return undefined;
         const passages = passagesOf(examples, tokenizer, Math.max(least, reciting.passagesMax));
         const models = { tuned: guessWith(() => held), base: guessWith(() => ({ values: initial() })) };
         return measureRecitation(passages, models, { least, isBrief });
-      }),
+      }
+      return using(parameters, measure, withWithheld);
+    },
 
     evaluateAnswers: ({ examples, tokensMax, weightBytesMax, ...text }) =>
       using('common', async (held) => {

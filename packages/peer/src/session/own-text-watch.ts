@@ -125,7 +125,9 @@ export class OwnTextWatch {
   /** A check that fails stays due. */
   async #check(round: number, isBrief: boolean, parameters: 'common' | 'local' = 'common'): Promise<void> {
     const { engine, onReciting } = this.#components;
-    const found = await engine.evaluateRecitation({ isBrief, parameters }).catch(() => undefined);
+    const found = await engine
+      .evaluateRecitation({ isBrief, parameters, withWithheld: isBrief })
+      .catch(() => undefined);
     if (!found) return;
     this.#save({
       samples: 0,

@@ -128,6 +128,8 @@ export const generalizing = {
   warmupSteps: 5,
   peerScaling: 0.5,
   momentsEvery: 8,
+  /** scripts/bench/retention/README.md has the measurements. */
+  interpolation: 0.5,
 } as const;
 
 /**

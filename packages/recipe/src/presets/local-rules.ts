@@ -14,6 +14,7 @@ export const presets = {
     schedule: { exposureMax: 2.5, exposureCeiling: 0 },
     loss: { goldfishEvery: 4, newWordEvery: 3, deduplicate: true, windowMax: 0 },
     tags: { maskPrompts: true },
+    merge: { interpolation: 0 },
   },
   memorize: { loss: { studyMaterial: true } },
   /** The first tokens of an answer decide which passage follows, and take longest to learn. */

@@ -22,6 +22,7 @@ export const rulesOf = (pace: Pace): Overrides => ({
   'schedule.exposureCeiling': pace.exposureCeiling,
   'loss.windowMax': pace.windowMax,
   'replay.every': pace.replayEvery,
+  'merge.interpolation': generalizing.interpolation,
   'stopping.validationStepsMax': generalizing.validationStepsMax,
   'stopping.epochsMax': pace.epochs,
   'stopping.exposureMin': 0,
