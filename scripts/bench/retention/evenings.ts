@@ -15,7 +15,14 @@ import { startStopwatch } from '../throughput/processor-time.ts';
 import { oneThread, type Version } from '../throughput/version.ts';
 
 /** Two for each friend. The second ends by SIGKILL, so the next two have no quorum. */
-const turns = { count: 6, killed: 1, overlapSeconds: 60, pollMs: 500, doneShare: 0.9 } as const;
+const turns = {
+  count: 6,
+  killed: 1,
+  overlapShare: 0.3,
+  overlapSecondsMax: 120,
+  pollMs: 500,
+  doneShare: 0.9,
+} as const;
 
 interface Turn {
   readonly seconds: number;
@@ -77,6 +84,9 @@ async function takeTurns(job: Job, setting: Setting, together: Played): Promise<
   const played: Turn[] = [];
   /** A killed peer's engine drops out of the stopwatch's count. */
   let killedSeconds = 0;
+  const share = together.processorSeconds / turns.count;
+  // A fixed time would make most of a turn an overlap on a fast machine.
+  const overlapSeconds = Math.min(turns.overlapSecondsMax, turns.overlapShare * share);
   const spent = (): number => stopwatch().processorSeconds + killedSeconds;
 
   async function end(turn: number, beganSeconds: number): Promise<void> {
@@ -90,21 +100,21 @@ async function takeTurns(job: Job, setting: Setting, together: Played): Promise<
   try {
     let beganSeconds = 0;
     for (const [turn, friend] of friends.entries()) {
+      // The link stands in for the rendezvous, by which a returning friend finds one whom it has never met.
       const link = (await friends[turn - 1]?.run(['link']))?.trim();
       const first = !link ? ['train', model, '--min-peers', '1', ...settings] : ['join', link];
       const command =
-        turn < files.length ? [...first, '--data', files[turn] as string, ...job.choice] : ['start'];
+        turn < files.length ? [...first, '--data', files[turn] as string, ...job.choice] : first;
       const began = stopwatch().wallSeconds;
       const listen = ['--listen', `/ip4/127.0.0.1/tcp/${ports[turn % files.length]}`, '--no-mdns'];
       friend.start([...command, '--no-until-end', '--json', ...oneThread, ...listen]);
       if (turn > 0) {
-        await sleep(1_000 * turns.overlapSeconds);
+        await sleep(1_000 * overlapSeconds);
         await end(turn - 1, beganSeconds);
       }
       beganSeconds = began;
       // The next overlap is part of this turn. A peer that idles loses its turn after twice the time.
-      const share = together.processorSeconds / turns.count;
-      const untilSeconds = (turn + 1) * share - (turn + 1 < turns.count ? turns.overlapSeconds : 0);
+      const untilSeconds = (turn + 1) * share - (turn + 1 < turns.count ? overlapSeconds : 0);
       while (spent() < untilSeconds && stopwatch().wallSeconds < began + 2 * share) await sleep(turns.pollMs);
     }
     await end(turns.count - 1, beganSeconds);
