@@ -144,6 +144,32 @@ test(
 );
 
 test(
+  'a peer trains alone if its friend leaves before it has caught up',
+  story(async (_world, founder, friend) => {
+    const link = await founder.start({ minPeers: 2 });
+    await friend.start({}, link);
+    await friend.contributes(1);
+    await friend.stop();
+    await founder.contributes(30);
+    const statuses = [];
+    function onEvent({ kind, round, status }) {
+      if (status) statuses.push(status);
+      if (kind === 'certified' && round === 20) founder.machine.crash();
+    }
+    await friend.start({ onEvent }, link);
+    await friend.until(() => statuses.length > 60);
+    const { phase, withoutQuorum } = statuses.at(-1);
+    assert.equal(phase, 'syncing');
+    assert.ok(withoutQuorum?.steps > 30, JSON.stringify(withoutQuorum));
+    await friend.stop();
+    await founder.start();
+    await friend.start({}, link);
+    await friend.contributes(2);
+    assert.ok(longestDelta(friend) >= withoutQuorum.steps);
+  }),
+);
+
+test(
   'steps without a quorum that make the model recite never leave, also after the data have changed',
   story(async (_world, founder, friend) => {
     friend.write(chatsOf(12, (draw) => ({ prompt: draw(2), completion: draw(24) })));

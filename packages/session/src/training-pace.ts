@@ -189,8 +189,8 @@ export class TrainingPace {
   #stepsToTrain(): number {
     const { phase, waiting, head } = this.#components.view();
     const { calls, steps: ordered } = this.#ordered;
-    if (phase !== 'running' || calls >= trainCallsMax || this.#isSpent || this.#components.rests?.())
-      return 0;
+    const mayTrain = phase === 'running' || (phase === 'syncing' && this.#components.offlineStepsMax?.());
+    if (!mayTrain || calls >= trainCallsMax || this.#isSpent || this.#components.rests?.()) return 0;
     if (this.#components.isIdle?.()) return 0;
     const { steps, overlapSteps, viewTimeoutMs } = this.#run.round;
     this.#warmupLeft ??= this.#needsWarmup && head.height > 0 ? newcomerWarmupRounds * steps : 0;

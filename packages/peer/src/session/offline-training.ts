@@ -10,7 +10,10 @@ import type { OwnTextWatch } from './own-text-watch.ts';
 import type { Stopping } from './planned-stopping.ts';
 
 interface OfflineTrainingComponents
-  extends Pick<EngineScope, 'run' | 'state' | 'clock' | 'view' | 'progress' | 'wake' | 'onEvent'> {
+  extends Pick<
+    EngineScope,
+    'run' | 'state' | 'clock' | 'view' | 'progress' | 'wake' | 'onEvent' | 'network'
+  > {
   readonly stopping: Stopping | undefined;
   readonly ownText: OwnTextWatch | undefined;
 }
@@ -50,9 +53,11 @@ export class OfflineTraining {
   }
 
   look(): void {
-    const { clock, view, wake } = this.#components;
+    const { clock, view, wake, network } = this.#components;
     const { lacksQuorum, peersMissing, phase }: RosterView = view();
-    if (!lacksQuorum || peersMissing || phase !== 'running') this.#quorumMs = clock.now();
+    // A friend may leave before this peer has caught up with it.
+    const mayTrain = phase === 'running' || (phase === 'syncing' && network.connected().length === 0);
+    if (!lacksQuorum || peersMissing || !mayTrain) this.#quorumMs = clock.now();
     const stepsMax = clock.now() - this.#quorumMs >= offline.afterMs ? this.#bound() : undefined;
     if (stepsMax === this.#stepsMax) return;
     this.#stepsMax = stepsMax;
