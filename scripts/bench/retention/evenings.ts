@@ -18,6 +18,7 @@ import { oneThread, type Version } from '../throughput/version.ts';
 const turns = {
   count: 6,
   killed: 1,
+  overlapSteps: 10,
   overlapShare: 0.3,
   overlapSecondsMax: 120,
   pollMs: 500,
@@ -69,6 +70,16 @@ function turnOf(output: string, seconds: number, onlineSteps: number): Turn {
   return { seconds, idleSeconds, doneSeconds, steps: (steps.at(-1) ?? 0) - (steps[0] ?? 0) };
 }
 
+/** Whether the friend who arrives has caught up, and made some steps since. A fixed time would favor fast processors. */
+function haveMet(leaving: Friend, arriving: Friend): boolean {
+  const statusesOf = ({ outputSoFar }: Friend) => eventsIn(outputSoFar, 'status').map(({ status }) => status);
+  const [left, all] = [statusesOf(leaving), statusesOf(arriving)];
+  const caughtUp = all.filter(
+    ({ head, step }, at) => step > 0 && head >= Number(left.at(at - all.length)?.head) - 1,
+  );
+  return Number(caughtUp.at(-1)?.step) - Number(caughtUp[0]?.step) >= turns.overlapSteps;
+}
+
 async function takeTurns(job: Job, setting: Setting, together: Played): Promise<Played> {
   const { model, directory, settings } = setting;
   const files = writeFiles(job, directory);
@@ -85,8 +96,6 @@ async function takeTurns(job: Job, setting: Setting, together: Played): Promise<
   /** A killed peer's engine drops out of the stopwatch's count. */
   let killedSeconds = 0;
   const share = together.processorSeconds / turns.count;
-  // A fixed time would make most of a turn an overlap on a fast machine.
-  const overlapSeconds = Math.min(turns.overlapSecondsMax, turns.overlapShare * share);
   const spent = (): number => stopwatch().processorSeconds + killedSeconds;
 
   async function end(turn: number, beganSeconds: number): Promise<void> {
@@ -109,12 +118,14 @@ async function takeTurns(job: Job, setting: Setting, together: Played): Promise<
       const listen = ['--listen', `/ip4/127.0.0.1/tcp/${ports[turn % files.length]}`, '--no-mdns'];
       friend.start([...command, '--no-until-end', '--json', ...oneThread, ...listen]);
       if (turn > 0) {
-        await sleep(1_000 * overlapSeconds);
+        const before = friends[turn - 1] as Friend;
+        while (!haveMet(before, friend) && stopwatch().wallSeconds < began + turns.overlapSecondsMax)
+          await sleep(turns.pollMs);
         await end(turn - 1, beganSeconds);
       }
       beganSeconds = began;
-      // The next overlap is part of this turn. A peer that idles loses its turn after twice the time.
-      const untilSeconds = (turn + 1) * share - (turn + 1 < turns.count ? overlapSeconds : 0);
+      // The next overlap, at its usual length, is part of this turn. A peer that idles loses its turn after twice the time.
+      const untilSeconds = (turn + 1 - (turn + 1 < turns.count ? turns.overlapShare : 0)) * share;
       while (spent() < untilSeconds && stopwatch().wallSeconds < began + 2 * share) await sleep(turns.pollMs);
     }
     await end(turns.count - 1, beganSeconds);
