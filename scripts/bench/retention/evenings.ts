@@ -57,7 +57,11 @@ interface Setting extends Omit<Version, 'murmur'> {
 /** A status is printed every second. `onlineSteps`: of a peer that stays online. */
 function turnOf(output: string, seconds: number, onlineSteps: number): Turn {
   const all = eventsIn(output, 'status').map(({ status }) => status);
-  const { trainingSeconds = 0, evaluationSeconds = 0, callsSeconds = 0 } = all.at(-1)?.time ?? {};
+  const times = all.flatMap(({ time }) => time ?? []);
+  // An engine that has rested counts from 0 again.
+  const busySeconds = times
+    .filter(({ wallSeconds }, at) => wallSeconds > (times[at + 1]?.wallSeconds ?? -1))
+    .reduce((sum, each) => sum + each.trainingSeconds + each.evaluationSeconds + each.callsSeconds, 0);
   const doneSeconds = all.filter(
     ({ trusted, withoutQuorum, step }) =>
       trusted?.converged ||
@@ -65,7 +69,7 @@ function turnOf(output: string, seconds: number, onlineSteps: number): Turn {
         withoutQuorum.steps >= withoutQuorum.stepsMax &&
         step >= turns.doneShare * onlineSteps),
   ).length;
-  const idleSeconds = Math.max(0, seconds - doneSeconds - trainingSeconds - evaluationSeconds - callsSeconds);
+  const idleSeconds = Math.max(0, seconds - doneSeconds - busySeconds);
   const steps = all.map(({ step }) => step).filter(Boolean);
   return { seconds, idleSeconds, doneSeconds, steps: (steps.at(-1) ?? 0) - (steps[0] ?? 0) };
 }
