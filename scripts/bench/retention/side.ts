@@ -94,7 +94,15 @@ export async function sideOf(
     const data = job.peers.map((peer) => peer.data);
     const turns = data.slice(1).map((_, at) => [at + 1]);
     const command = ['env', `MURMUR_GENERATIVE_REPLAY=${replay}`, murmur()];
-    writeFileSync(played, JSON.stringify(await play({ ...job, data, turns }, command, job.train, directory)));
+    const interpolates = job.options.includes('--no-memorize');
+    const options = [
+      ...job.options,
+      ...(replay === 'off' && interpolates ? ['--set', 'merge.interpolation=off'] : []),
+    ];
+    writeFileSync(
+      played,
+      JSON.stringify(await play({ ...job, options, data, turns }, command, job.train, directory)),
+    );
   }
   const side = await measure(job, directory);
   console.log(`  replay ${replay}: ${JSON.parse(readFileSync(played, 'utf8')).seconds.toFixed(0)} s`);
