@@ -12,11 +12,12 @@ import { type MeasuredLoss, measureLoss } from '../../packages/peer/src/session/
 import { type OwnTextWatch, watchOwnText } from '../../packages/peer/src/session/own-text-watch.ts';
 import { plannedStoppingOf, type Stopping } from '../../packages/peer/src/session/planned-stopping.ts';
 import { declaredSizeOf } from '../../packages/peer/src/session/testimony-notes.ts';
+import { noteImproving } from '../../packages/peer/src/session/unfinished-authors.ts';
 import { hasConverged } from '../../packages/protocol/src/ledger/convergence.ts';
 import { totalOf } from '../../packages/protocol/src/ledger/sample-counts.ts';
 import type { LedgerState } from '../../packages/protocol/src/state.ts';
 import { encode, type LabEngine } from './engine.ts';
-import { blockAt, type Offer } from './ledger.ts';
+import { blockAt, type Offer, peerOf } from './ledger.ts';
 
 type Settings = Pick<Store, 'identity' | 'getSetting' | 'putSetting' | 'lastHeight'>;
 
@@ -148,6 +149,11 @@ export class LabPeer {
   async #apply({ execution, offers, state }: Round): Promise<void> {
     [this.#ledger, this.#height] = [state, execution.height];
     const block = blockAt(execution.height);
+    noteImproving(
+      this.#store,
+      offers.map((offer) => ({ ...offer, author: peerOf(offer.trainee.index) })),
+      () => true,
+    );
     const blobs = new Map(offers.map(({ delta }) => [delta.blob, delta.bytes]));
     const own = offers.filter(({ trainee }) => trainee === this).map(({ delta }) => delta.blob);
     await this.#engine.apply(block, execution, blobs, own);

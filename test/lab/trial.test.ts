@@ -127,7 +127,7 @@ test('schedule.peerScaling changes the rate among peers, and not that of a lone 
   assert.equal(await rootOf('side=pooled'), await rootOf('side=pooled schedule.peerScaling=off'));
 });
 
-test('merge.interpolation keeps more of what an absent peer taught, and changes nothing while all are present', async (t) => {
+test('merge.interpolation keeps more of what an absent peer taught, and changes nothing while all are present or finished', async (t) => {
   const job = await birds(t);
   const both = async (words: string) => {
     const usual = `memorize=false replay.weight=0 tags.share=0 roundsMax=60 ${words}`;
@@ -136,8 +136,13 @@ test('merge.interpolation keeps more of what an absent peer taught, and changes 
   const [interpolated, plain] = await both('0.online=0-20 1.online=20-');
   const figures = JSON.stringify([interpolated, plain]);
   assert.ok(interpolated.figures['score.0'] < plain.figures['score.0'], figures);
-  const [present, again] = await both('roundsMax=4');
-  assert.deepEqual(present.stateRoots, again.stateRoots);
+  for (const words of [
+    'roundsMax=4',
+    'stopping.epochsMax=1 stopping.stepsMin=0 0.online=0-1000 1.online=1000-',
+  ]) {
+    const [one, other] = await both(words);
+    assert.deepEqual(one.stateRoots, other.stateRoots, words);
+  }
 });
 
 test('the recitation check stops a peer whose deltas could be extrapolated to a model that recites', async (t) => {

@@ -105,6 +105,7 @@ export async function settingOf(sequence: Sequence, folder: string): Promise<Set
       ...(has('privacy') && !has('mixed') && privacy),
       ...(has('plan') && { plan }),
       ...(has('turns') && { handsOver: true }),
+      ...(has('turns') && has('asked') && { set: { 'merge.interpolation': 0.5 } }),
       ...(has('trainer') && { trainer: ['random-trainer'] }),
       // The defaults: a peer that is confined to loopback declines rendezvous for that reason alone.
       ...(has('rendezvous') && { listen: undefined, mdns: undefined, mapPort: false }),

@@ -8,6 +8,7 @@ import { withdrawnPeers } from '../memorizing/stored-withdrawals.ts';
 import { allowsTag } from '../memorizing/tag-consent.ts';
 import { formerVolunteersOf } from '../pool/pool-ports.ts';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
+import { improvingAuthors } from './unfinished-authors.ts';
 
 /** A peer that began with 0.7.0 or earlier lacks it, and trains as it did. */
 const untaggedSetting = 'untagged-replay';
@@ -52,10 +53,17 @@ export function absenceOf(
     }),
   );
   const volunteers = formerVolunteers.map((each) => ({ ...each, isGone: true }));
+  const peers = [...inLedger, ...volunteers].filter(
+    (each) => each.tokens > 0 && each.peer !== store.identity.peer && !barred.has(each.peer),
+  );
+  const improving = improvingAuthors(store);
+  const awaitsReturn = peers.some(
+    ({ peer, isGone }) =>
+      trusted && (isGone || isOffline) && (!trusted.earlyStopping || improving.includes(peer)),
+  );
   return {
-    peers: [...inLedger, ...volunteers].filter(
-      (each) => each.tokens > 0 && each.peer !== store.identity.peer && !barred.has(each.peer),
-    ),
+    peers,
+    ...(awaitsReturn && { awaitsReturn }),
     ...(isOffline && { isOffline }),
     tokens: volunteers.reduce((sum, each) => sum + each.tokens, tokens),
     allowsTag: allowsTag(store),

@@ -109,8 +109,11 @@ export const studiedConversations = { epochs: 6, roundsMin: 24 } as const;
 export const generalizing = {
   /** Conversations resemble general prompts, and so displace their answers sooner than text: every step replays. */
   conversations: { stepTokens: 512, windowMax: 256, epochs: 3, exposureCeiling: 0, replayEvery: 1 },
-  /** Answers as short as a class's name displace less, and replay would be a third of their step. */
-  labels: { answerTokensMax: 12, replayEvery: 3 },
+  /**
+   * Answers as short as a class's name displace less, and replay would be a third of their step.
+   * They compete with the labels of absent friends: scripts/bench/retention/README.md measures interpolation, which harms text.
+   */
+  labels: { answerTokensMax: 12, replayEvery: 3, interpolation: 0.5 },
   /**
    * Text bears local steps, which save bytes. It overfits beyond two epochs. The ceiling is just above the founder's
    * exposure in those epochs, so it binds only a peer with less data.
@@ -128,8 +131,6 @@ export const generalizing = {
   warmupSteps: 5,
   peerScaling: 0.5,
   momentsEvery: 8,
-  /** scripts/bench/retention/README.md has the measurements. */
-  interpolation: 0.5,
 } as const;
 
 /**

@@ -15,6 +15,8 @@ export interface Absence {
   }[];
   /** Whether this peer trains without a quorum. */
   readonly isOffline?: boolean | undefined;
+  /** Whether an absent friend has not finished learning its data, so that the friends take turns. */
+  readonly awaitsReturn?: boolean | undefined;
   /** Of all contributors. */
   readonly tokens: number;
   /** Whether this peer's owner has made a choice that lets others replay it. */

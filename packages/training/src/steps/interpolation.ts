@@ -16,8 +16,12 @@ export interface Withholding {
   withheld?: Float32Array | undefined;
 }
 
-/** The share of the present peers, to a power. Nobody else's steps arrive without a quorum. */
-export function interpolationShareOf({ peers, isOffline }: Absence, power: number): number {
+/**
+ * The share of the present peers, to a power. Nobody else's steps arrive without a quorum. After peers that have finished, a
+ * newcomer would lose more than they keep.
+ */
+export function interpolationShareOf({ peers, isOffline, awaitsReturn }: Absence, power: number): number {
+  if (!awaitsReturn) return 1;
   const absent = peers.filter(({ isGone }) => isGone || isOffline).length;
   return Math.max(interpolationShareMin, (1 - absent / (peers.length + 1)) ** power);
 }

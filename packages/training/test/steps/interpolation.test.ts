@@ -29,10 +29,11 @@ const assertNear = (value, expected) => assert.ok(Math.abs(value - expected) < 1
 
 test('interpolationShareOf counts the present peers, and nobody else without a quorum', () => {
   const of = (gone, isOffline) =>
-    interpolationShareOf({ peers: gone.map((isGone) => ({ isGone })), isOffline }, 0.5);
+    interpolationShareOf({ peers: gone.map((isGone) => ({ isGone })), isOffline, awaitsReturn: true }, 0.5);
   assert.deepEqual([of([]), of([false, false]), of([], true)], [1, 1, 1]);
   assertNear(of([true, false]), Math.sqrt(2 / 3));
   assertNear(of([true, false], true), Math.sqrt(1 / 3));
+  assert.equal(interpolationShareOf({ peers: [{ isGone: true }] }, 0.5), 1);
   assert.equal(of(Array(50).fill(true)), 0.5);
 });
 

@@ -40,6 +40,7 @@ export interface Pace {
   readonly exposureCeiling: number;
   /** So many steps share one replay. */
   readonly replayEvery: number;
+  readonly interpolation?: number;
 }
 
 export interface PlanInit {

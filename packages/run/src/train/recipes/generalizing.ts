@@ -6,9 +6,9 @@ import type { DataSize, Pace } from './fine-tuning-plan.ts';
 export function paceOf(data: DataSize): Pace {
   const { conversations, conversationTokens, learnedTokens = conversationTokens, textTokens } = data;
   if (conversationTokens > textTokens) {
-    const { answerTokensMax, replayEvery } = generalizing.labels;
+    const { answerTokensMax, ...ofLabels } = generalizing.labels;
     const areLabels = learnedTokens + textTokens <= answerTokensMax * conversations;
-    return { ...generalizing.conversations, ...(areLabels && { replayEvery }) };
+    return { ...generalizing.conversations, ...(areLabels && ofLabels) };
   }
   const { lengths, longest, epochStepsMax } = generalizing.windows;
   const windowMax = lengths.find((length) => textTokens <= length * epochStepsMax) ?? longest;
@@ -22,7 +22,7 @@ export const rulesOf = (pace: Pace): Overrides => ({
   'schedule.exposureCeiling': pace.exposureCeiling,
   'loss.windowMax': pace.windowMax,
   'replay.every': pace.replayEvery,
-  'merge.interpolation': generalizing.interpolation,
+  ...(pace.interpolation && { 'merge.interpolation': pace.interpolation }),
   'stopping.validationStepsMax': generalizing.validationStepsMax,
   'stopping.epochsMax': pace.epochs,
   'stopping.exposureMin': 0,
