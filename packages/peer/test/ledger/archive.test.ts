@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { type Block, createAudit } from '@murmuration/protocol';
 import { hashBytes, openStore } from '@murmuration/store';
+import { until } from '../../../../test/until.ts';
 import {
   createPeer,
   type LedgerSource,
@@ -48,31 +49,36 @@ describe('createPeer', () => {
   const finished = async (config: Partial<PeerConfigInput>) => {
     const run = await createTinyRun({ rounds });
     runs.push(run);
-    const { onEvent, until } = collectEvents();
+    const events = collectEvents();
     const bytes: number[] = [];
     const peer = await createPeer(
       { config: { directory: run.store(0), data: [run.text], ...loopback, ...config } },
       {
         onEvent(event) {
-          onEvent(event);
+          events.onEvent(event);
           if (event.kind === 'certified') bytes.push(peer.status().blobs.bytes);
         },
       },
     );
     peers.push(peer);
-    await until('ended');
+    await events.until('ended');
     return { run, peer, bytes };
   };
 
   test(
     'that prunes stays within its budget, and serves the last two snapshots and recent deltas',
     bounded,
-    async () => {
+    async (t) => {
       const { run, peer, bytes } = await finished({ blobBytesMax: budget });
       assert.equal(bytes.length, rounds);
       assert.ok(Math.max(...bytes) <= bytesMax, `${Math.max(...bytes)} bytes`);
       assert.equal(peer.status().blobs.bytesMax, budget);
+      // A fast machine finishes before the peer's first check of its disk, and a snapshot that was downloaded stays.
+      const store = openStore({ directory: run.store(0), readOnly: true });
+      t.after(() => store.close());
+      await until('old snapshots are pruned', () => store.pastRounds?.().length === 2);
       const source = await openRemoteLedger({ runId: run.runId, peers: peer.addresses() });
+      t.after(() => source.close());
       const blocks = await blocksOf(source);
       const snapshots = blocks.filter(({ height }) => height % source.run.snapshotEvery === 0);
       for (const { height, tensors } of snapshots.slice(-2))
@@ -84,7 +90,6 @@ describe('createPeer', () => {
       for (const { blob } of blocks[0]?.contributions ?? []) assert.equal(await isKept(source, blob), false);
 
       const verdict = await verifyLedger(source);
-      await source.close();
       assert.deepEqual([verdict.fault, verdict.height], [undefined, rounds]);
       assert.equal(verdict.stateRoot, peer.status().stateRoot);
       const [first] = verdict.replayed;
