@@ -15,6 +15,8 @@ export interface OwnerMutant {
   readonly edits: readonly Edit[];
 }
 
+type Edited = Pick<OwnerMutant, 'name' | 'edits'>;
+
 const trainingData = 'peer/src/session/training-data.ts';
 const forgetsDataInSuccessor: Edit = [
   trainingData,
@@ -92,23 +94,21 @@ export const ownerMutants: readonly OwnerMutant[] = [
 ];
 
 /** By URL. Throws if an edit no longer fits the source. */
-export function editedSources({ name, edits }: OwnerMutant): ReadonlyMap<string, string> {
+export function editedSources({ name, edits }: Edited): ReadonlyMap<string, string> {
   const sources = new Map<string, string>();
   for (const [module, text, replacement] of edits) {
     // @reads packages/{network,peer,protocol,run,session}/src/**
     const url = new URL(`../../packages/${module}`, import.meta.url);
     const source = sources.get(url.href) ?? readFileSync(url, 'utf8');
     if (source.split(text).length !== 2)
-      throw new Error(
-        `The mutant "${name}" expects "${text}" once in ${module}. Update test/owners/mutants.ts.`,
-      );
+      throw new Error(`The mutant "${name}" expects "${text}" once in ${module}. Update its edits.`);
     sources.set(url.href, source.replace(text, replacement));
   }
   return sources;
 }
 
 /** Before the product is loaded. */
-export function breakBuild(mutant: OwnerMutant): void {
+export function breakBuild(mutant: Edited): void {
   const sources = editedSources(mutant);
   registerHooks({
     load(url, context, next) {

@@ -1,4 +1,5 @@
 /** What correct guesses prove of ε: Steinke, Nasr and Jagielski, "Privacy auditing with one (1) training run", 2305.08846. */
+import { audit } from './defaults.ts';
 
 export interface Guesses {
   /** Each is in the data with probability 1/2, independently. */
@@ -40,4 +41,31 @@ export function epsilonLowerBound(guesses: Guesses, delta: number, significance:
     else high = middle;
   }
   return low;
+}
+
+/** The guesses that prove most. */
+export interface Audit extends Guesses {
+  readonly lowerBound: number;
+}
+
+/** Guesses each share of the canaries with the highest of each score, with a Bonferroni correction. */
+export function bestGuesses(
+  scores: readonly Float64Array[],
+  isIncluded: readonly boolean[],
+  shares: readonly number[],
+): Audit {
+  const significance = audit.significance / (scores.length * shares.length);
+  const canaries = isIncluded.length;
+  return scores
+    .map((each) => [...each.keys()].sort((a, b) => (each[b] as number) - (each[a] as number)))
+    .flatMap((order) => shares.map((share) => order.slice(0, Math.round(share * canaries))))
+    .map((guessed): Audit => {
+      const made = {
+        canaries,
+        guesses: guessed.length,
+        correct: guessed.filter((at) => isIncluded[at]).length,
+      };
+      return { ...made, lowerBound: epsilonLowerBound(made, audit.delta, significance) };
+    })
+    .reduce((best, each) => (each.lowerBound > best.lowerBound ? each : best));
 }

@@ -1,7 +1,8 @@
 /** The audit of each promised ε, and its control. */
 import { join } from 'node:path';
 import { formatTable } from '../../../packages/cli/src/terminal/table.ts';
-import { type Audit, auditEngine } from './canaries.ts';
+import type { Audit } from './audit-bound.ts';
+import { auditEngine } from './canaries.ts';
 import { audit } from './defaults.ts';
 
 /** Lower bounds on ε at 95 % confidence. */

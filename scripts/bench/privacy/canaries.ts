@@ -8,14 +8,9 @@ import type { Guarantee } from '@murmuration/privacy';
 import { peerOf } from '../../lab/ledger.ts';
 import { firstState, type Observed, replay } from '../leaks/observed.ts';
 import { trainTogether } from '../leaks/train-together.ts';
-import { epsilonLowerBound, type Guesses } from './audit-bound.ts';
+import { type Audit, bestGuesses } from './audit-bound.ts';
 import { audit } from './defaults.ts';
 import { npy } from './npy.ts';
-
-/** The guesses that prove most. */
-export interface Audit extends Guesses {
-  readonly lowerBound: number;
-}
 
 /** A delta has at most every fourth coordinate, so only every fourth belongs to a canary. */
 const spread = 4;
@@ -71,15 +66,14 @@ function writeCanaries(folder: string, isIncluded: readonly boolean[]): string {
   return folder;
 }
 
-/** Canaries by how far all deltas together move their coordinates, the farthest first. */
-function ranked(observed: Observed, canaries: number): readonly number[] {
+/** How far all deltas together move each canary's coordinate. */
+function scoresOf(observed: Observed, canaries: number): Float64Array {
   const scores = new Float64Array(spread * canaries);
   for (const { sent } of replay(observed, firstState(observed.created)))
     for (const { change } of sent)
       for (const [at, index] of change.indices.entries())
         scores[index] = (scores[index] as number) + (change.values[at] as number);
-  const scoreOf = (canary: number): number => scores[spread * canary] as number;
-  return Array.from({ length: canaries }, (_, canary) => canary).sort((a, b) => scoreOf(b) - scoreOf(a));
+  return scores.filter((_, index) => index % spread === 0);
 }
 
 /** A lower bound on ε at `audit.delta`. Without an `epsilon` the engine has no `privacy`: that is the control. */
@@ -89,7 +83,7 @@ export async function auditEngine(init: {
   readonly epsilon?: number | undefined;
 }): Promise<Audit> {
   const { directory, canaries, epsilon } = init;
-  const { delta, rounds, guessShares, significance } = audit;
+  const { delta, rounds, guessShares } = audit;
   const random = createRandom('canaries');
   const isIncluded = Array.from({ length: canaries }, () => random.below(2) === 1);
   const guarantee: Guarantee | undefined =
@@ -105,13 +99,5 @@ export async function auditEngine(init: {
     throw new Error(
       `The audit is incomplete: the engine sent ${observed.rounds.length} of ${rounds} deltas.`,
     );
-  const order = ranked(observed, canaries);
-  return guessShares
-    .map((share): Audit => {
-      const guesses = Math.round(share * canaries);
-      const correct = order.slice(0, guesses).filter((canary) => isIncluded[canary]).length;
-      const made = { canaries, guesses, correct };
-      return { ...made, lowerBound: epsilonLowerBound(made, delta, significance / guessShares.length) };
-    })
-    .reduce((best, each) => (each.lowerBound > best.lowerBound ? each : best));
+  return bestGuesses([scoresOf(observed, canaries)], isIncluded, guessShares);
 }

@@ -54,3 +54,16 @@ export const audit = {
   /** A lot as a share of all canaries: a sampling rate of 0.28, at which 20 steps draw nearly every unit. */
   lotShare: 1 / 8,
 } as const;
+
+/** The audit of a language model. Its few canaries can prove an ε of 2.9 at most, so it tests a stronger guarantee. */
+export const languageAudit = {
+  epsilon: 2,
+  canaries: 400,
+  guessShares: [0.1, 0.25],
+  /** The fewest layers that get the recipe, wide enough for 8-bit weights. */
+  shape: { layers: 12, width: 128, weightMax: 0.08 },
+  context: 32,
+  rounds: 4,
+  /** Units of the lot whose sensitivity is measured. */
+  neighbours: 64,
+} as const;

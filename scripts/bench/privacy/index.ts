@@ -8,9 +8,10 @@ import { formatTable } from '../../../packages/cli/src/terminal/table.ts';
 import { shuffled } from '../leaks/records.ts';
 import { type AuditFigures, auditPromises } from './audit-promises.ts';
 import { baseModel } from './base-model.ts';
-import { epsilons, growth, sizes } from './defaults.ts';
+import { epsilons, growth, languageAudit, sizes } from './defaults.ts';
 import { readGlosses } from './glosses.ts';
 import { Laboratory } from './laboratory.ts';
+import { auditLanguageModel, checkLanguageAudit } from './language-model.ts';
 
 /** What a promise of one ε costs and hides; losses in bits per byte of records that nobody has. */
 interface PrivacyFigures extends AuditFigures {
@@ -52,6 +53,14 @@ function print(all: readonly PrivacyFigures[]): void {
   );
 }
 
+async function auditedLanguageModel(directory: string): Promise<object> {
+  const found = await auditLanguageModel(directory);
+  const { lowerBound, sensitivity } = found;
+  console.log(`language model: audited ε ${lowerBound.toFixed(2)}, sensitivity ${sensitivity.toFixed(3)}`);
+  checkLanguageAudit(found);
+  return { epsilon: languageAudit.epsilon, auditedEpsilon: lowerBound, sensitivity };
+}
+
 /** How the loss falls with more records and more peers. */
 async function grow(laboratory: Laboratory, promised: readonly number[]): Promise<Grown[]> {
   const grown: Grown[] = [];
@@ -91,7 +100,8 @@ export async function bench(options: readonly string[]): Promise<object> {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-privacy-'));
   try {
     const audits = values.growth ? [] : await auditPromises(join(directory, 'audit'), promised);
-    if (values.audit) return { ...audits.at(-1), all: audits };
+    const languageModel = values.growth ? undefined : await auditedLanguageModel(join(directory, 'language'));
+    if (values.audit) return { ...audits.at(-1), all: audits, languageModel };
     tell('the model that everybody has');
     const file = await baseModel(baseRounds);
     const glosses = shuffled(await readGlosses(), 'glosses');
@@ -114,7 +124,7 @@ export async function bench(options: readonly string[]): Promise<object> {
       });
     }
     print(all);
-    return { ...all.at(-1), all };
+    return { ...all.at(-1), all, languageModel };
   } finally {
     removeTree(directory);
   }

@@ -9,13 +9,15 @@ import { cutOf, loadLowerLayers } from '../graph/lower-layers.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
 import { loadPackedTraining } from '../graph/packed-program.ts';
 import { type Pass, passesOf } from '../graph/passes.ts';
+import type { ProgramInit } from '../graph/program.ts';
 import type { RunModel } from '../graph/run-model.ts';
+import type { TrainingGraphInit } from '../graph/training-graph.ts';
 import { clipFactor } from '../optimizers/clip-factor.ts';
+import type { Optimizer } from '../optimizers/optimizer.ts';
 import { addInRanges } from '../optimizers/ranges.ts';
 import { integerBytesOf } from '../steps/create-learner.ts';
 import { ActivationCache, type UnitSample } from './activation-cache.ts';
 import { loadPublicPrefix } from './public-prefix.ts';
-import type { UnitProgramInit } from './unit-program.ts';
 
 export interface SequenceGradients {
   /** For one row. */
@@ -33,7 +35,9 @@ export interface SequenceGradients {
   sum(samples: readonly UnitSample[]): Promise<number>;
 }
 
-interface SequenceGradientsInit extends UnitProgramInit {
+interface SequenceGradientsInit extends ProgramInit, TrainingGraphInit {
+  readonly optimizer: Pick<Optimizer, 'gradient'>;
+  readonly unitNorm: number;
   readonly packed: PackedModel;
   readonly trained: readonly CoordinateRange[];
   readonly tokenizer?: Tokenizer;
