@@ -1,15 +1,11 @@
 /** What a language model would answer, from one forward pass over the right answers instead of generating. */
 import type { Inputs } from '@murmuration/datasets';
 import { type Predict, passesOf, sequencesIn } from '@murmuration/training';
-import { confidenceMin } from './defaults.ts';
 
 /** Of one token of an answer. */
 interface Prediction {
   readonly loss: number;
   readonly isRight: boolean;
-  /** The most likely token, and its probability. */
-  readonly best: number;
-  readonly confidence: number;
 }
 
 export type Answers = readonly (readonly Prediction[])[];
@@ -22,21 +18,22 @@ export function predictionOf(row: Float32Array, target: number): Prediction {
   for (let token = 1; token < row.length; token++)
     if ((row[token] as number) > (row[best] as number)) best = token;
   const loss = -Math.log(Math.max(probabilityMin, row[target] as number));
-  return { loss, isRight: best === target, best, confidence: row[best] as number };
+  return { loss, isRight: best === target };
 }
 
-/** For each row of `inputs`, in an order that depends only on them. */
-export async function predictAnswers(
+/** What `read` makes of each token's probabilities, for each row of `inputs`, in an order that depends only on them. */
+export async function predictAnswers<Read>(
   predict: (pass: Parameters<Predict>[1]) => Promise<Float32Array>,
   inputs: Inputs,
   { ignored, tokensMax }: { readonly ignored: number; readonly tokensMax: number },
-): Promise<Answers> {
-  const answers: Prediction[][] = [];
+  read: (row: Float32Array, target: number) => Read,
+): Promise<readonly (readonly Read[])[]> {
+  const answers: Read[][] = [];
   for (const pass of passesOf(sequencesIn(inputs, ignored), ignored, tokensMax)) {
     const rows = await predict(pass);
     const width = rows.length / pass.counted;
     const all = Array.from(pass.inputs.targets?.data as BigInt64Array, (target, at) =>
-      predictionOf(rows.subarray(at * width, (at + 1) * width), Number(target)),
+      read(rows.subarray(at * width, (at + 1) * width), Number(target)),
     );
     answers.push(...pass.sequences.map(({ counted }) => all.splice(0, counted)));
   }
@@ -45,12 +42,3 @@ export async function predictAnswers(
 
 export const recallOf = (answers: Answers): number =>
   answers.filter((answer) => answer.every(({ isRight }) => isRight)).length / answers.length;
-
-/** `undefined` if the base model is never confident. */
-export function keptOf(base: Answers, tuned: Answers): number | undefined {
-  const now = tuned.flat();
-  const agreements = base
-    .flat()
-    .flatMap(({ best, confidence }, at) => (confidence >= confidenceMin ? [best === now[at]?.best] : []));
-  return agreements.length > 0 ? agreements.filter(Boolean).length / agreements.length : undefined;
-}

@@ -54,8 +54,11 @@ export const onnxWeightsBytesMax: number = 2 ** 31 - 48e6;
 /** A trainer's gradient is read in such pieces, so that only the sum takes memory. */
 export const gradientPieceValues: number = 2 ** 20;
 
-/** A base model's prediction counts as an ability from this probability on. Below it, rounding can change the best token. */
+/** A base model's prediction counts as an ability from this probability on. */
 export const confidenceMin = 0.5;
+
+/** `kept` compares each token to which the base model gives at least this probability. */
+export const likelyMin = 1e-4;
 
 /** Intervals are asymptotic, and mean nothing for fewer independent samples. A calibration curve has a group for so many. */
 export const intervalUnitsMin = 10;

@@ -14,13 +14,14 @@ import type { ValueInfo } from '@murmuration/onnx';
 import { generalQuiz } from '@murmuration/recipe/ingredients';
 import type { OpenedRun, OpenedTrainer, Schedule } from '@murmuration/training';
 import { textContextOf } from '@murmuration/training';
-import { type Answers, keptOf, predictAnswers } from './answers.ts';
+import { predictAnswers, predictionOf } from './answers.ts';
 import { evaluationBatchMax } from './defaults.ts';
 import { createEvaluation } from './evaluation.ts';
 import type { Evaluation } from './evaluator.ts';
 import { type ForwardPasses, joinedRows, passesInTrainer, passesOnCpu } from './forward-passes.ts';
 import { createGeneration, type GenerationOptions } from './generation.ts';
 import type { HeldParameters } from './held-parameters.ts';
+import { divergenceOf, keptOf, type Likely, likelyIn } from './kept.ts';
 import type { SampleLoss } from './local-models.ts';
 import { fixedBatch } from './metrics/fixed-batch.ts';
 import { createMeasuringPass } from './metrics/measuring-pass.ts';
@@ -94,7 +95,7 @@ export function createInference(
 ): Inference {
   const { run, runModel, packed, frozen, data, schedule } = init;
   const cpu = passesOnCpu(init);
-  let baseAnswers: Answers | undefined;
+  let baseQuiz: readonly Likely[] | undefined;
 
   function passesOfJob(): ForwardPasses {
     const inTrainer = init.trainer?.createPasses?.();
@@ -103,11 +104,17 @@ export function createInference(
 
   const answerWith =
     packed &&
-    ((passes: ForwardPasses, parameters: HeldParameters, inputs: Inputs): Promise<Answers> =>
+    (<Read>(
+      passes: ForwardPasses,
+      parameters: HeldParameters,
+      inputs: Inputs,
+      read: (row: Float32Array, target: number) => Read,
+    ) =>
       predictAnswers(
         (pass) => passes.predict(parameters, pass, inputs.tokens?.shape[1] ?? 0),
         inputs,
         packed,
+        read,
       ));
 
   async function forward(parameters: HeldParameters, inputs: Inputs, output: string): Promise<Float32Array> {
@@ -155,7 +162,7 @@ export function createInference(
       const job = createEvaluation({
         onBatch: ({ inputs, weight }) => permutations?.add(inputs, weight),
         program: async () => measurement,
-        answer: answerWith && ((inputs) => answerWith(passes, parameters, inputs)),
+        answer: answerWith && ((inputs) => answerWith(passes, parameters, inputs, predictionOf)),
         onLoss,
         join: packed && passes === cpu && !onLoss ? (all) => joinedRows(all, packed.ignored) : undefined,
         parameters,
@@ -197,8 +204,10 @@ export function createInference(
       const passes = passesOfJob();
       let kept: number | undefined;
       const slice = async (): Promise<boolean> => {
-        baseAnswers ??= await answerWith(passes, { values: base() }, inputs);
-        kept = keptOf(baseAnswers, await answerWith(passes, parameters, inputs));
+        baseQuiz ??= (await answerWith(passes, { values: base() }, inputs, likelyIn)).flat();
+        const before = baseQuiz.values();
+        const read = (row: Float32Array): number => divergenceOf(before.next().value as Likely, row);
+        kept = keptOf(baseQuiz, (await answerWith(passes, parameters, inputs, read)).flat());
         return true;
       };
       await passes.start({ activity: 'evaluation', slice });

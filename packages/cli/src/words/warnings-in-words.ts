@@ -32,7 +32,7 @@ function warningInWords(warning: Warning, unit: string): string {
       );
     case 'damaged':
       return (
-        `The model is damaged: it kept only ${formatShare(warning.share)} of the base model's confident predictions on ` +
+        `The model is damaged: it kept only ${formatShare(warning.share)} of the base model's predictions on ` +
         'general prompts. Create a new run with a higher --replay, or a lower --learning-rate.'
       );
     case 'low-recall':

@@ -258,7 +258,7 @@ export const en = {
     'long-conversations':
       '{count} of your {of} conversations do not fit the context of {context} tokens, so the model does not see them whole. Shorten them, or create a run with a larger `--context`.',
     damaged:
-      "The model is damaged: it kept only {share} of the base model's confident predictions. Create a new run with a higher `--replay`, or a lower `--learning-rate`.",
+      "The model is damaged: it kept only {share} of the base model's predictions. Create a new run with a higher `--replay`, or a lower `--learning-rate`.",
     'large-peer-absent':
       'The model hardly changes: {peer} has far more data than the active peers, and is not training. Start that peer.',
     'below-baseline':
@@ -378,7 +378,7 @@ export const en = {
       'New prompts whose answer begins exactly right, before and after training. They are generated from your training data. The validation loss uses them too.',
     kept: 'Kept of the base model, round {round}',
     keptMeans:
-      'Its confident next-token predictions that are unchanged, on general prompts that were not trained on.',
+      'Agreement with its next-token predictions, exp(−KL), on general prompts that were not trained on.',
   },
   metrics: {
     title: 'Validation metrics',
@@ -636,7 +636,7 @@ export const enAtHome = {
     'long-conversations':
       '{count} of your {of} conversations do not fit the context of {context} tokens, so the model does not see them whole. Shorten them, then stop the run and start it again.',
     damaged:
-      "The model is damaged: it kept only {share} of the base model's confident predictions. Try a new run with another model, or with gentler training settings. Changing those settings needs a terminal: see docs/guides/learning-from-documents.md in the manual.",
+      "The model is damaged: it kept only {share} of the base model's predictions. Try a new run with another model, or with gentler training settings. Changing those settings needs a terminal: see docs/guides/learning-from-documents.md in the manual.",
     'low-recall':
       'The model has learned little of your data: its recall is only {share}. Check the sample passages under “Change files”, or start a new run with a larger model.',
     'loss-rising':
