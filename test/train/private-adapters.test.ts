@@ -31,7 +31,7 @@ test('a private founder gets adapters on the late MLPs, unless it has settings o
     ];
   }
   const late = [6, 7, 8, 9].map((layer) => `.${layer}.mlp.down_proj.weight`);
-  assert.deepEqual(await chosenFor({ privacy }), [true, late, 56]);
+  assert.deepEqual(await chosenFor({ privacy }), [true, late, 40]);
   assert.deepEqual(await chosenFor({ askPrivacy: { asked: privacy }, rounds: 60 }), [true, late, 60]);
   for (const own of [{ learningRate: 1e-3 }, { train: { kind: 'lora', rank: 4 } }, { strangers: true }])
     assert.deepEqual(await chosenFor({ privacy, ...own }), [false, undefined, 100]);

@@ -67,15 +67,17 @@ export const privateAdapters = {
 /**
  * Replaces those for a model that the founder can run: up to `weightsMax` weights. A is whitened and frozen, and B adapts the MLPs'
  * output projections at these shares of the depth. Deltas are dense, since compression would drop signal and noise alike.
+ * Noise causes nearly all damage, which grows with the square of the rate. Momentum overshoots in so few steps.
  */
 export const whitenedAdapters = {
   weightsMax: 1e9,
   depths: [0.54, 0.87],
   rank: 128,
-  rate: 1.4e-4,
-  lot: { batch: 8, accumulate: 24 },
-  rounds: 56,
-  decayShare: 0.5,
+  rate: 8e-5,
+  beta1: 0.3,
+  lot: { batch: 8, accumulate: 48 },
+  rounds: 40,
+  decayShare: 0.25,
   deltas: { k: 4_096, bits: 4 },
   rules: { 'schedule.warmupSteps': 3, 'schedule.peerScaling': 0.5, 'replay.samples': 6 },
 } as const;

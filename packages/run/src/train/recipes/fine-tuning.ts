@@ -162,10 +162,10 @@ export async function fineTuningRecipe(
     request;
   return {
     recipe: {
+      adamw,
       ...privateAdapters,
       ...plan.settings,
       ...thinking,
-      adamw,
       delta: {
         ...errorFeedback,
         outerStep: 1 + round.outerGain * (period - 1),

@@ -5,7 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { countOf } from '@murmuration/onnx';
-import { learningRate, privateAdapters, whitenedAdapters } from '@murmuration/recipe/presets';
+import { adamw, learningRate, privateAdapters, whitenedAdapters } from '@murmuration/recipe/presets';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { flagOf, type TaskSettings } from '../../create/settings.ts';
@@ -27,7 +27,7 @@ function randomAdaptersOf(model: ModelSize): Adapters {
 
 /** Whitening scales A to the model, so alpha and the learning rate are the same for all. */
 function whitenedAdaptersOf({ mlps = [] }: ModelSize): Adapters {
-  const { depths, rank, lot, rate, rounds, decayShare, deltas, rules } = whitenedAdapters;
+  const { depths, rank, lot, rate, beta1, rounds, decayShare, deltas, rules } = whitenedAdapters;
   const layers = mlps.slice(...depths.map((depth) => Math.floor(depth * mlps.length)));
   const targets = layers.flatMap((names) => names.slice(-1));
   return {
@@ -35,6 +35,7 @@ function whitenedAdaptersOf({ mlps = [] }: ModelSize): Adapters {
     ...deltas,
     train: { kind: 'lora', rank, alpha: rank, targets },
     learningRate: rate,
+    adamw: { ...adamw, beta1 },
     weightDecay: 0,
     rounds,
     decayShare,
