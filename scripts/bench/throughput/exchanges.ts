@@ -14,7 +14,7 @@ export interface Data {
   readonly examples: number;
   /** A file whose prompts no peer has. */
   readonly heldOut: string;
-  /** The first peer's conversations. A token that is not learned has 2³¹ added. */
+  /** The peers' conversations. A token that is not learned has 2³¹ added. */
   readonly samples: readonly (readonly number[])[];
   readonly prompts: readonly string[];
 }
@@ -80,7 +80,7 @@ export function writeExchanges(
     examples,
     heldOut: write('held-out', heldOut),
     samples: trained
-      .slice(0, examples)
+      .slice(0, 3 * examples)
       .map((each) => [...(encodeConversation(turnsOf(each), { tokenizer, learnsAll: false })?.tokens ?? [])]),
     prompts: [...asked],
   };

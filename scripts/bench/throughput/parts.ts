@@ -5,14 +5,7 @@ import type { Data } from './exchanges.ts';
 import { peakOf } from './peak.ts';
 import type { Times } from './processor-time.ts';
 import { chatSides, firstRound } from './startup.ts';
-import {
-  equalRounds,
-  opacusSteps,
-  type PlainJob,
-  type PrivateSteps,
-  plainJob,
-  privateSteps,
-} from './training.ts';
+import { equalRounds, opacusSteps, type PlainJob, plainJob, privateSteps } from './training.ts';
 import { planOf, type Version } from './version.ts';
 
 export interface Setting {
@@ -27,7 +20,7 @@ export interface Setting {
   readonly llamaCpp: string | undefined;
   python(): string;
   /** Our measurements that two parts share. */
-  readonly measured: { plain?: PlainJob; private?: PrivateSteps };
+  readonly measured: { plain?: PlainJob };
 }
 
 type Side = () => Times | Promise<Times>;
@@ -64,9 +57,6 @@ async function compare(
 const bothVersions = ({ ours, before }: Setting, measure: (version: Version) => Promise<Times>) =>
   [() => measure(ours), before && (() => measure(before))] as const;
 
-const ourPrivate = async ({ measured, ours, data, steps }: Setting): Promise<PrivateSteps> =>
-  (measured.private ??= await privateSteps(ours, data, steps));
-
 export const parts: Readonly<Record<string, (setting: Setting) => Promise<object>>> = {
   async plain({ ours, before, data, measured, isQuick }) {
     const plans = (before ? [ours, before] : [ours]).map((version) =>
@@ -88,21 +78,29 @@ export const parts: Readonly<Record<string, (setting: Setting) => Promise<object
       },
     );
   },
-  private(setting) {
-    const { before, data } = setting;
-    const theirs = before && (async () => (await privateSteps(before, data, 1)).all);
-    return compare('private', [async () => (await ourPrivate(setting)).all, theirs], {
+  private({ ours, before, data, steps }) {
+    const first = { ...data, files: data.files.slice(0, 1) };
+    // With a rate, both versions put adapters on all layers.
+    const timed =
+      (version: Version, count: number): Side =>
+      async () =>
+        (await privateSteps(version, first, count, ['--learning-rate', '0.002'])).all;
+    return compare('private', [timed(ours, steps), before && timed(before, 1)], {
       privateRatio: 'processorSeconds',
       privateWallRatio: 'wallSeconds',
       privateMemoryRatio: 'peakGB',
     });
   },
   async opacus(setting) {
-    const ours = (await ourPrivate(setting)).warm;
-    return compare('opacus', [() => ours, () => opacusSteps(setting.python(), setting.data, ours)], {
-      opacusRatio: 'processorSeconds',
-      opacusWallRatio: 'wallSeconds',
-    });
+    const { adapters, ...ours } = (await privateSteps(setting.ours, setting.data, setting.steps, [])).warm;
+    return compare(
+      'opacus',
+      [() => ours, () => opacusSteps(setting.python(), setting.data, { ...ours, adapters })],
+      {
+        opacusRatio: 'processorSeconds',
+        opacusWallRatio: 'wallSeconds',
+      },
+    );
   },
   batched(setting) {
     const sides = bothVersions(setting, (version) => concurrentAnswers(version, setting.data.prompts));

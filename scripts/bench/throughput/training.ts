@@ -25,7 +25,8 @@ export interface PlainJob extends Times {
   readonly peakGB: number;
 }
 
-interface WarmSteps extends Times, Pick<Plan['train'], 'rank' | 'alpha'> {
+interface WarmSteps extends Times {
+  readonly adapters: Plan['train'];
   readonly steps: number;
   /** Expected examples of a step. */
   readonly lot: number;
@@ -91,31 +92,38 @@ export function plainJob(
   });
 }
 
-/** With a rate, both versions put adapters on all layers, as Opacus does. */
-const privateOptions = ['--privacy', 'epsilon=8', '--learning-rate', '0.002'];
-
-/** From the loaded model until the peer has contributed `stepsMin` steps. */
+/** One peer with all `files`, from the loaded model until it has contributed `stepsMin` steps. */
 export const privateSteps = (
   version: Version,
   { files, examples }: Data,
   stepsMin: number,
+  options: readonly string[],
 ): Promise<PrivateSteps> =>
-  withPeers(version, files.slice(0, 1), privateOptions, async ({ founder, plan, peakGB }) => {
-    await until(() => eventsIn(founder.outputSoFar, 'opened').find(({ isReading }) => !isReading));
-    const contributed = (wanted: number): Promise<number> =>
-      until(() => {
-        const done = sum(eventsIn(founder.outputSoFar, 'contributed').map(({ steps }) => steps));
-        return done >= wanted ? done : undefined;
-      });
-    const stopwatch = startStopwatch();
-    const warmUp = await contributed(Math.floor(stepsMin / 2));
-    const warmStopwatch = startStopwatch();
-    const steps = await contributed(stepsMin);
-    const lot = Math.min(examples, plan.batch * plan.accumulate);
-    const { rank, alpha } = plan.train;
-    const warm = { ...warmStopwatch((steps - warmUp) * lot), steps: steps - warmUp, lot, rank, alpha };
-    return { all: { ...stopwatch(steps * lot), steps, peakGB: peakGB() }, warm };
-  });
+  withPeers(
+    version,
+    files.slice(0, 1),
+    ['--privacy', 'epsilon=8', ...options, ...files.slice(1).flatMap((file) => ['--data', file])],
+    async ({ founder, plan, peakGB }) => {
+      await until(() => eventsIn(founder.outputSoFar, 'opened').find(({ isReading }) => !isReading));
+      const contributed = (wanted: number): Promise<number> =>
+        until(() => {
+          const done = sum(eventsIn(founder.outputSoFar, 'contributed').map(({ steps }) => steps));
+          return done >= wanted ? done : undefined;
+        });
+      const stopwatch = startStopwatch();
+      const warmUp = await contributed(Math.floor(stepsMin / 2));
+      const warmStopwatch = startStopwatch();
+      const steps = await contributed(stepsMin);
+      const lot = Math.min(files.length * examples, plan.batch * plan.accumulate);
+      const warm = {
+        ...warmStopwatch((steps - warmUp) * lot),
+        steps: steps - warmUp,
+        lot,
+        adapters: plan.train,
+      };
+      return { all: { ...stopwatch(steps * lot), steps, peakGB: peakGB() }, warm };
+    },
+  );
 
 /** The same steps by Opacus and PEFT. */
 export const opacusSteps = (python: string, { samples }: Data, ours: WarmSteps): Times =>

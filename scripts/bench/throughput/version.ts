@@ -17,7 +17,7 @@ export interface Plan {
   readonly batch: number;
   readonly accumulate: number;
   readonly steps: number;
-  readonly train: { readonly rank: number; readonly alpha: number };
+  readonly train: { readonly rank: number; readonly alpha: number; readonly targets?: readonly string[] };
 }
 
 interface Run {
