@@ -39,14 +39,14 @@ test('a private founder gets adapters on the late MLPs, unless it has settings o
   const warnings = [];
   await chosenFor({ privacy, optimizer: 'sgd', onProgress: ({ message }) => warnings.push(message) });
   assert.match(warnings.join(), /--optimizer replaces the whole recipe.*--set/);
-  for (const count of [499, 500]) {
+  for (const count of [999, 1_000]) {
     const chats = Array.from({ length: count }, (_, at) =>
       JSON.stringify({ prompt: `wren ${at}`, completion: 'heron' }),
     );
     writeFileSync('chats.jsonl', chats.join('\n'));
     const notices = [];
     await chosenFor({ privacy, data: ['chats.jsonl'], onProgress: ({ message }) => notices.push(message) });
-    assert.equal(/so few examples/.test(notices.join()), count < 500);
+    assert.equal(/14 % accuracy with 300 records/.test(notices.join()), count < 1_000);
   }
 });
 

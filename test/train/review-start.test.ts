@@ -69,12 +69,13 @@ test('the review takes the guarantee that a run requires', async (t) => {
     Array.from({ length: 200 }, (_, at) => JSON.stringify({ prompt: `${at}`, completion: text })).join('\n'),
   );
   const link = await linkOf(t, { model: 'model', askPrivacy: { asked: { epsilon: 3, delta: 1e-6 } } });
-  const { privacy, requiresPrivacy } = await review({
+  const { privacy, requiresPrivacy, warnings } = await review({
     link,
     data: [resolve('chats.jsonl')],
     choice: 'facts',
   });
   assert.deepEqual([privacy, requiresPrivacy], [{ epsilon: 3, delta: 1e-6, unit: 'document' }, true]);
+  assert.match(`${warnings}`, /14 % accuracy with 300 records/);
 });
 
 test('the review refuses a run on tables', async (t) => {

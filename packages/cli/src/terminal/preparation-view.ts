@@ -53,9 +53,15 @@ export function createPreparationView(stopping: AbortController = new AbortContr
     withoutShown(event) {
       if (event.kind === 'samples-skipped' && notices.values().some((notice) => notice.includes(event.first)))
         return undefined;
+      const isNew = (warning: string): boolean => !notices.has(`Warning: ${warning}`);
+      if (event.kind === 'documents' && event.training) {
+        const warnings = event.training.warnings.filter(isNew);
+        notices.clear();
+        return { ...event, training: { ...event.training, warnings } };
+      }
       if (event.kind !== 'samples') return event;
       const { warnings: all = [], ...report } = event;
-      const warnings = all.filter((warning) => !notices.has(`Warning: ${warning}`));
+      const warnings = all.filter(isNew);
       // Data that are read again get all their warnings.
       notices.clear();
       return warnings.length > 0 ? { ...report, warnings } : report;

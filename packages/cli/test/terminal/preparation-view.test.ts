@@ -14,3 +14,12 @@ test('withoutShown drops a warning that was a notice, until the data are read ag
   assert.deepEqual(withoutShown(event), event);
   assert.equal(withoutShown(skipped), skipped);
 });
+
+test('withoutShown does the same for texts', (t) => {
+  t.mock.method(console, 'error', () => undefined);
+  const { following, withoutShown } = createPreparationView();
+  following.onProgress({ kind: 'notice', message: 'Warning: shown' });
+  const event = { kind: 'documents', training: { warnings: ['shown', 'new'] } };
+  assert.deepEqual(withoutShown(event).training.warnings, ['new']);
+  assert.deepEqual(withoutShown(event), event);
+});

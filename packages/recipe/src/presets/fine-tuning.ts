@@ -82,8 +82,17 @@ export const whitenedAdapters = {
   rules: { 'schedule.warmupSteps': 3, 'schedule.peerScaling': 0.5, 'replay.samples': 6 },
 } as const;
 
-/** Fewer draw a warning. The recipe was tuned for about 1,600 at each peer. */
+/** The home screen advises against privacy for fewer. */
 export const privateExamplesMin = 500;
+
+/** scripts/bench/confidential/README.md has the method of these figures. */
+export const fewPrivacyUnits: { readonly below: number; readonly warning: string } = {
+  below: 1_000,
+  warning:
+    'With fewer than 1,000 privacy units, --privacy teaches a language model little, and its noise does the same damage. ' +
+    'In a simulation of three peers at ε = 8, a task reached 14 % accuracy with 300 records each, 46 % with 1,000, ' +
+    'and 61 % with 2,000. If you can, add records before the budget is spent.',
+};
 
 /** A delta of this size crosses a home uplink in a second. A value in it takes about so many bits with its index. */
 export const delta = { bytes: MiB, bitsPerValue: 5, kMin: 64, kMax: 1_024 } as const;

@@ -2,6 +2,7 @@
 
 import { EngineError } from '@murmuration/base';
 import { type MaskedStream, type Masks, maskedStream } from '@murmuration/recipe/ingredients';
+import { fewPrivacyUnits } from '@murmuration/recipe/presets';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { type ConversationFit, planSamples, type SamplePlan } from '../../sampling/sample-plan.ts';
 import { createSampler } from '../../sampling/sampler.ts';
@@ -81,7 +82,10 @@ export interface PlannedText {
 
 /** Throws `EngineError` `too-little-text` where there is no sample to train on. */
 export function planText(
-  { lostReasoning, ...corpus }: Pick<TextCorpus, 'training' | 'heldOut' | 'report' | 'lostReasoning'>,
+  {
+    lostReasoning,
+    ...corpus
+  }: Pick<TextCorpus, 'training' | 'heldOut' | 'report' | 'lostReasoning' | 'unitCount'>,
   options: {
     readonly paths: readonly string[];
     readonly context: number;
@@ -117,6 +121,8 @@ export function planText(
   warnings.push(...(corpus.report?.warnings ?? []), ...tokenizerWarnings(training, options.tokenizer));
   const hasValidation = !isEmpty(validation);
   if (!hasValidation) warnings.push(noValidation);
+  if (corpus.unitCount && corpus.unitCount.units < fewPrivacyUnits.below)
+    warnings.push(fewPrivacyUnits.warning);
   if (lostReasoning) warnings.push(reasoningLost(lostReasoning));
   const [span] = training.spans?.() ?? [];
   if (span && ignored === undefined) warnings.push(noLossMask);

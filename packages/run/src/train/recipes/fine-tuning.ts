@@ -16,9 +16,9 @@ import {
   adamw,
   context,
   errorFeedback,
+  fewPrivacyUnits,
   generalizing,
   passages,
-  privateExamplesMin,
   privateLot,
   replayWeight,
   round,
@@ -148,12 +148,8 @@ export async function fineTuningRecipe(
       request,
       "Note: without --data, the settings suit long plain text. For documents or conversations, add --data with a public example of one peer's size; an observer does not train on it.",
     );
-  if (privateAdapters && data && data.textTokens === 0 && data.conversations < privateExamplesMin)
-    notify(
-      request,
-      'Warning: with so few examples, the noise of --privacy may harm the model more than they teach it. ' +
-        `Use ${privateExamplesMin} or more.`,
-    );
+  if (privateAdapters && data && data.textTokens === 0 && data.conversations < fewPrivacyUnits.below)
+    notify(request, `Warning: ${fewPrivacyUnits.warning}`);
   const { train, frozenBits, steps } = plan.settings;
   // The layers below the first adapter are cached.
   const computedShare = privateAdapters?.isWhitened ? 1 - whitenedAdapters.depths[0] : 1;
