@@ -1,6 +1,7 @@
 """What the trainer keeps in its folder: a new life goes on with the same optimizer, where the text was.
 
-The file is a line of JSON, then float32 values. It takes the place of the last one when it is whole.
+`optimizer` is a line of JSON, then float32 values, and is written within a budget. `position` is a line of JSON, and
+is written for every order. Each file takes the place of the last one when it is whole.
 """
 
 from __future__ import annotations
@@ -11,10 +12,10 @@ import sys
 from collections.abc import Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import asdict, dataclass, replace
 from hashlib import sha256
 from pathlib import Path
-from time import monotonic
+from time import monotonic, time
 
 from torch import Tensor
 
@@ -38,6 +39,15 @@ TIME_SHARE_MAX = 0.004
 DAY_SECONDS = 86_400
 
 
+@dataclass(frozen=True)
+class Position:
+    """Where the text stands."""
+
+    seed: str
+    """Of the order of its windows. It outlasts the run's seed, which an amendment changes."""
+    windows: int
+
+
 def _identity(run: Run) -> str:
     """Another run or model has another one."""
     tensors = [(slot.name, slot.shape) for slot in run.parameters.tensors]
@@ -54,15 +64,20 @@ def _layout(optimizer: Optimizer) -> tuple[list[tuple[TensorSlot, Tensor]], int]
 
 
 class KeptState:
-    """The file of one run. All processes call the same methods in the same order."""
+    """The files of one run. All processes call the same methods in the same order."""
 
     def __init__(self, run: Run, ranks: Ranks) -> None:
         self._file = run.directory / "optimizer"
         self._unfinished = self._file.with_suffix(".unfinished")
+        self._position_file = run.directory / "position"
+        self._run = run
         self._identity = _identity(run)
         self._ranks = ranks
-        self._daily_writes = run.daily_writes
-        self._next = monotonic() + self._pause(2 * run.parameters.length, 0)
+        self._next = monotonic() + EVERY_SECONDS
+        with suppress(OSError):
+            last = self._file.stat()
+            age = max(0, time() - last.st_mtime)
+            self._next = monotonic() + self._pause(last.st_size // VALUE_BYTES, 0) - age
         self._thread = ThreadPoolExecutor(1)
         self._finishing: Future[None] | None = None
 
@@ -70,6 +85,17 @@ class KeptState:
     def is_due(self) -> bool:
         """Whether it was written long ago."""
         return monotonic() >= self._next
+
+    def keep_position(self, position: Position) -> None:
+        """Does not wait for the disk: the file survives the process, though perhaps not a power failure."""
+        if not self._ranks.is_first:
+            return
+        unfinished = self._position_file.with_suffix(".unfinished")
+        try:
+            unfinished.write_text(json.dumps(asdict(position)))
+            unfinished.replace(self._position_file)
+        except OSError as error:
+            print(f"Cannot save the data position: {error}", file=sys.stderr, flush=True)
 
     def keep(self, optimizer: Optimizer, position: int) -> None:
         """Writes the optimizer's states and where the text stands; a full disk costs a word, nothing else."""
@@ -92,30 +118,41 @@ class KeptState:
             self._finishing = self._thread.submit(_finish, self._unfinished, self._file)
         self._next = monotonic() + self._pause(length, monotonic() - begun)
 
+    def wait(self) -> None:
+        """Until the last write has reached the disk."""
+        if self._finishing:
+            self._finishing.exception()
+
     def _pause(self, length: int, seconds: float) -> float:
         """Until the next write, after one of so many values that took so long."""
-        by_bytes = DAY_SECONDS * length * VALUE_BYTES / self._daily_writes
+        by_bytes = DAY_SECONDS * length * VALUE_BYTES / self._run.daily_writes
         return max(EVERY_SECONDS, by_bytes, seconds / TIME_SHARE_MAX)
 
-    def restore(self, optimizer: Optimizer) -> int:
-        """Gives the optimizer what was kept, if there is something, and the text's position."""
+    def restore(self, optimizer: Optimizer) -> Position:
+        """Gives the optimizer what was kept, if there is something, and returns the text's position."""
         facts = self._ranks.share(self._read_facts() if self._ranks.is_first else None)
-        if not facts:
-            return 0
-        optimizer.steps = facts["steps"]
-        placed, length = _layout(optimizer)
+        if facts:
+            optimizer.steps = facts["steps"]
+            placed, length = _layout(optimizer)
+            try:
+                read_tensors(self._file, length, self._ranks, placed)
+            except TrainerError as error:
+                self._report_damage(error)
+                optimizer.forget()
+        position = self._ranks.share([self._read_position()] if self._ranks.is_first else None)[0]
+        return position or Position(self._run.seed, facts.get("position", 0))
+
+    def _read_position(self) -> Position | None:
+        """Version 0.8.0 has the position only in the optimizer's file."""
         try:
-            read_tensors(self._file, length, self._ranks, placed)
-        except TrainerError as error:
-            self._report_damage(error)
-            optimizer.forget()
-            return 0
-        return facts["position"]
+            kept = json.loads(self._position_file.read_bytes())
+            return Position(str(kept["seed"]), int(kept["windows"]))
+        except (OSError, ValueError, KeyError, TypeError):
+            return None
 
     def _create(self, facts: Mapping[str, object], length: int) -> str | None:
         """Creates the file that the ranks fill; returns why that failed."""
-        if self._finishing:
-            self._finishing.exception()
+        self.wait()
         try:
             with self._unfinished.open("wb") as file:
                 file.write(json.dumps(facts).ljust(LINE_BYTES - 1).encode() + b"\n")

@@ -112,5 +112,5 @@ def serve(run: Run, options: Options, ranks: Ranks, connection: Connection | Non
         elif isinstance(order, Evaluate):
             talk.say("evaluated", id=order.id, lengths=trainer.evaluator.evaluate(order))
         elif isinstance(order, Close):
-            trainer.keep()
+            trainer.close()
             return

@@ -123,7 +123,10 @@ class Trainer:
         self._position = self._kept.restore(self._optimizer)
         self._distributor = Distributor(replace(run, inputs=self._learner.inputs), ranks, micro_batch)
         text = _own_text(run)
-        reader = TextReader(run, text, samples, self._position) if text and ranks.is_first else None
+        seed, windows = self._position.seed, self._position.windows
+        reader = (
+            TextReader(replace(run, seed=seed), text, samples, windows) if text and ranks.is_first else None
+        )
         self._text = Feed(self._distributor, reader) if text else None
         self._has_new_moments = False
         self._answer_seconds = 0.0
@@ -160,6 +163,8 @@ class Trainer:
             )
             if self._ranks.is_first:
                 order.scores.write_bytes(b"".join(scores))
+        if self._text:
+            self._kept.keep_position(self._position)
         self._answer_seconds = monotonic() - begun
         return progress
 
@@ -182,7 +187,12 @@ class Trainer:
     def keep(self, *, if_due: bool = False) -> None:
         """Keeps what a new life of the program goes on with."""
         if not if_due or self._ranks.agree(self._kept.is_due):
-            self._kept.keep(self._optimizer, self._position)
+            self._kept.keep(self._optimizer, self._position.windows)
+
+    def close(self) -> None:
+        """Keeps the state, and waits for the disk: a launcher may kill all ranks when the first one exits."""
+        self.keep()
+        self._kept.wait()
 
     def _begin(self, order: Train) -> None:
         if order.changed:
@@ -215,7 +225,7 @@ class Trainer:
             progress.skip()
         self._learner.forget_gradients()
         self._read_moments()
-        self._position = step.position
+        self._position = replace(self._position, windows=step.position)
 
     def _read_parameters(self) -> None:
         """The peer's instead of ours."""
