@@ -49,6 +49,8 @@ export interface RunMessage {
   readonly graph: string;
   readonly checkpoint?: string;
   readonly run: unknown;
+  /** The settings of an amended run name its predecessor's in `follows.run`. */
+  readonly runId?: string;
   readonly seed: string;
   readonly dailyWrites?: number;
   readonly parameters: TensorFile<ParameterPlace>;

@@ -54,6 +54,12 @@ def _identity(run: Run) -> str:
     return sha256(json.dumps([run.settings, tensors], sort_keys=True).encode()).hexdigest()
 
 
+def _lineage(run: Run, run_id: str | None) -> str:
+    """What an amendment that keeps the optimizer (R606) has in common with the run `run_id` before it."""
+    tensors = [(slot.name, slot.shape, slot.hidden, slot.decays) for slot in run.parameters.tensors]
+    return sha256(json.dumps([run_id, type(run.optimizer).__name__, tensors]).encode()).hexdigest()
+
+
 def _layout(optimizer: Optimizer) -> tuple[list[tuple[TensorSlot, Tensor]], int]:
     """The optimizer's states with their places in the file, and the file's length in values."""
     placed, at = [], LINE_BYTES // VALUE_BYTES
@@ -100,7 +106,13 @@ class KeptState:
     def keep(self, optimizer: Optimizer, position: int) -> None:
         """Writes the optimizer's states and where the text stands; a full disk costs a word, nothing else."""
         begun = monotonic()
-        facts = {"version": VERSION, "run": self._identity, "steps": optimizer.steps, "position": position}
+        facts = {
+            "version": VERSION,
+            "run": self._identity,
+            "lineage": _lineage(self._run, self._run.id),
+            "steps": optimizer.steps,
+            "position": position,
+        }
         placed, length = _layout(optimizer)
         problem = self._ranks.share(self._create(facts, length) if self._ranks.is_first else None)
         try:
@@ -167,10 +179,12 @@ class KeptState:
         try:
             with self._file.open("rb") as file:
                 facts = json.loads(file.read(LINE_BYTES))
-            if facts["version"] != VERSION or facts["run"] != self._identity:
+            amended = self._run.continues
+            is_inherited = amended and facts.get("lineage") == _lineage(self._run, amended)
+            if facts["version"] != VERSION or not (facts["run"] == self._identity or is_inherited):
                 return {}
             return {"steps": int(facts["steps"]), "position": int(facts["position"])}
-        except (OSError, ValueError, KeyError, TypeError) as error:
+        except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
             self._report_damage(error)
             return {}
 

@@ -184,6 +184,9 @@ class Run:
     warmup_steps: int = 10
     """Over which a fresh optimizer reaches the learning rate. The default is the protocol's."""
     has_token_weights: bool = False
+    id: str | None = None
+    continues: str | None = None
+    """The id of the run that this one amends, unless that was a roll-back."""
 
     @property
     def normalizes_batches(self) -> bool:
@@ -281,6 +284,7 @@ def parse_run(message: object) -> Run:
     ignored = private.integer("ignored") if private and private.has("ignored") else None
     replay = fields.object("replay") if fields.has("replay") else None
     padding = fields.object("padding") if fields.has("padding") else None
+    follows = settings.object("follows") if settings.has("follows") else None
     return Run(
         directory=_path(fields, "directory"),
         graph=_path(fields, "graph"),
@@ -311,4 +315,6 @@ def parse_run(message: object) -> Run:
         label_smoothing=fields.number("labelSmoothing") if fields.has("labelSmoothing") else 0.0,
         warmup_steps=fields.integer("warmupSteps") if fields.has("warmupSteps") else Run.warmup_steps,
         has_token_weights=fields.flag("tokenWeights"),
+        id=fields.text("runId") if fields.has("runId") else None,
+        continues=follows.text("run") if follows and not follows.has("back") else None,
     )

@@ -71,3 +71,32 @@ def test_the_state_of_version_0_8_0_is_restored(peer: Peer, twelve_steps: Floats
     copy(Path(__file__).with_name("optimizer-0.8.0.bin"), file)
     train(peer, started(peer), 7)
     np.testing.assert_allclose(peer.trained, twelve_steps, atol=1e-6)
+
+
+def amend(peer: Peer, **follows: object) -> None:
+    peer.run["run"]["follows"] = {"run": "first", **follows}
+    peer.run.update(runId="second", seed="another seed")
+
+
+def test_r606_an_amendment_keeps_the_optimizer_and_the_order(peer: Peer, twelve_steps: Floats) -> None:
+    peer.run["runId"] = "first"
+    saved_after(peer, 5)
+    amend(peer)
+    train(peer, started(peer), 7)
+    np.testing.assert_allclose(peer.trained, twelve_steps, atol=1e-6)
+
+
+@pytest.mark.parametrize("change", ["roll-back", "missed amendment", "optimizer", "layout"])
+def test_r606_other_changes_reset_only_the_optimizer(
+    peer: Peer, change: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    peer.run["runId"] = "earlier" if change == "missed amendment" else "first"
+    saved_after(peer, 5)
+    amend(peer, back=0 if change == "roll-back" else None)
+    if change == "optimizer":
+        peer.run["run"]["inner"]["optimizer"] = {"kind": "sgd", "momentum": 0.9, "nesterov": False}
+    if change == "layout":
+        peer.run["parameters"]["tensors"].reverse()
+    facts = facts_in(saved_after(peer, 2))
+    assert (facts["steps"], facts["position"]) == (2, 7 * 8)
+    assert "damaged" not in capsys.readouterr().err

@@ -211,6 +211,7 @@ async function openIn(
   const message: RunMessage = {
     ...model,
     run,
+    runId: init.runId,
     seed: peerSeedsOf(init).steps,
     dailyWrites: Math.ceil(writeShares.trainer * (init.dailyWrites ?? computeDefaults.dailyWrites)),
     parameters: parametersIn(files.parameters, runModel),
