@@ -4,8 +4,9 @@
  * an earlier life has left that was killed.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
-import { endMs, goneEveryMs, lastWordsMs } from './defaults.ts';
+import { accessSync, constants, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+import { endMs, goneEveryMs, lastWordsMs, trainerLimits } from './defaults.ts';
 import { TrainerError } from './errors.ts';
 import type { OutputLog } from './output-log.ts';
 
@@ -84,13 +85,34 @@ function started(child: ChildProcess, program: string): Promise<void> {
   });
 }
 
+const isExecutable = (program: string): boolean =>
+  (program.includes('/') ? [''] : (process.env.PATH ?? '').split(delimiter)).some((folder) => {
+    try {
+      accessSync(resolve(folder, program), constants.X_OK);
+      return true;
+    } catch {
+      return false;
+    }
+  });
+
+/**
+ * `torchrun` dies of SIGUSR1 unless it inherits that the signal is ignored, which Node cannot pass on. Debian's `sh` would
+ * drop exported functions, such as a cluster's `module`.
+ */
+const ignoringSigusr1 = (command: readonly string[]): string[] => [
+  existsSync('/bin/bash') ? '/bin/bash' : '/bin/sh',
+  ...['-c', 'trap "" USR1; exec "$@"', 'sh', ...command],
+];
+
 /** Throws `TrainerError` `not-started`. */
 export async function startProgram(init: ProgramInit): Promise<Program> {
   const { command, environment, socket, log } = init;
-  const [program = '', ...words] = command;
+  const [program = ''] = command;
   if (program === '')
     throw new TrainerError('The trainer command is empty. Specify a program.', { code: 'not-started' });
-  const child = spawn(program, words, {
+  const isBundled = command.includes('murmuration_trainer');
+  const [file = '', ...words] = isBundled && isExecutable(program) ? ignoringSigusr1(command) : command;
+  const child = spawn(file, words, {
     env: { ...process.env, ...environment, [socketVariable]: socket },
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -99,13 +121,21 @@ export async function startProgram(init: ProgramInit): Promise<Program> {
   const failure = started(child, program);
   let isOver = false;
   const killGroup = (): void => signalTo(-(child.pid as number), 'SIGKILL');
+  const whileRunning = async (ms: number, isRunning = (): boolean => false): Promise<void> => {
+    const endsMs = performance.now() + ms;
+    while (performance.now() < endsMs && (isRunning() || processesWith(socket).length > 0))
+      await wait(goneEveryMs);
+  };
   const ended = new Promise<string>((resolve) => {
-    child.once('exit', (exitCode, signal) => {
+    const closed = new Promise((close) => child.once('close', close));
+    child.once('exit', async (exitCode, signal) => {
+      // At a job's end, a launcher script dies of the signal at which its ranks begin to save.
+      if (isBundled && signal === 'SIGTERM') await whileRunning(trainerLimits.closeMs);
       killGroup();
       isOver = true;
       const end = (): void => resolve(signal ?? `exit code ${exitCode}`);
       // Its last words may still be on their way, and one of its children may hold the line for ever.
-      child.once('close', end);
+      void closed.then(end);
       setTimeout(end, lastWordsMs).unref();
     });
   });
@@ -121,10 +151,7 @@ export async function startProgram(init: ProgramInit): Promise<Program> {
     kill,
     async end() {
       if (!isOver) signalTo(child.pid as number, 'SIGTERM');
-      for (let waited = 0; waited < endMs; waited += goneEveryMs) {
-        if (isOver && processesWith(socket).length === 0) break;
-        await wait(goneEveryMs);
-      }
+      await whileRunning(endMs, () => !isOver);
       kill();
       process.off('exit', kill);
     },

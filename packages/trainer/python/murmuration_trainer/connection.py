@@ -57,6 +57,11 @@ class Connection:
         except Empty:
             return None
 
+    def interrupt(self, kind: str) -> None:
+        """As if the peer had sent `stop`, and then a message of this kind. Safe in a signal handler."""
+        self._stopped_order = self._newest_order
+        self._messages.put({"kind": kind})
+
     def is_stopped(self, order: int) -> bool:
         """Whether an order is to end after the present step."""
         return self._is_closing or self._stopped_order == order

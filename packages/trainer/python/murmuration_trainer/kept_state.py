@@ -103,8 +103,8 @@ class KeptState:
         except OSError as error:
             print(f"Cannot save the data position: {error}", file=sys.stderr, flush=True)
 
-    def keep(self, optimizer: Optimizer, position: int) -> None:
-        """Writes the optimizer's states and where the text stands; a full disk costs a word, nothing else."""
+    def keep(self, optimizer: Optimizer, position: int) -> bool:
+        """Writes the optimizer's states and where the text stands. On a full disk, logs and returns false."""
         begun = monotonic()
         facts = {
             "version": VERSION,
@@ -129,6 +129,7 @@ class KeptState:
         elif self._ranks.is_first:
             self._finishing = self._thread.submit(_finish, self._unfinished, self._file)
         self._next = monotonic() + self._pause(length, monotonic() - begun)
+        return not problem
 
     def wait(self) -> None:
         """Until the last write has reached the disk."""

@@ -92,11 +92,16 @@ class Evaluate:
 
 
 @dataclass(frozen=True)
+class Save:
+    """The trainer's state, whatever the write budget."""
+
+
+@dataclass(frozen=True)
 class Close:
     """The end."""
 
 
-Order = Train | Gradient | Clip | Evaluate | Close
+Order = Train | Gradient | Clip | Evaluate | Save | Close
 
 
 def _samples(fields: Fields) -> GivenSamples:
@@ -133,6 +138,8 @@ def parse_order(message: object) -> Order | None:
     kind = fields.text("kind")
     if kind == "close":
         return Close()
+    if kind == "save":
+        return Save()
     if kind == "gradient":
         return Gradient(fields.integer("id"), fields.flag("changed"), _samples(fields.object("samples")))
     if kind == "clip":

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 from dataclasses import replace
 from time import monotonic
 
@@ -10,7 +11,7 @@ import torch
 from .connection import Connection
 from .errors import TrainerError
 from .options import Options
-from .orders import Clip, Close, Evaluate, Gradient, Order, Train, parse_order
+from .orders import Clip, Close, Evaluate, Gradient, Order, Save, Train, parse_order
 from .private_trainer import PrivateTrainer
 from .ranks import Ranks
 from .run import Run
@@ -37,6 +38,14 @@ class _Talk:
         self._connection = connection
         self._ranks = ranks
         self._told_at = monotonic()
+
+    def hear_signals(self) -> None:
+        """SIGTERM acts as `close`, and SIGUSR1 as `save`. Rank 0 passes them on, so all ranks save the same step."""
+        if connection := self._connection:
+            signal.signal(signal.SIGTERM, lambda *_: connection.interrupt("close"))
+            signal.signal(signal.SIGUSR1, lambda *_: connection.interrupt("save"))
+        else:
+            signal.signal(signal.SIGTERM, signal.SIG_IGN)
 
     def hear_order(self) -> Order | None:
         """What to do next; none for now."""
@@ -91,6 +100,7 @@ def serve(run: Run, options: Options, ranks: Ranks, connection: Connection | Non
     trainer = Trainer(run, options, ranks)
     samples = "own" if trainer.has_own_samples else "given"
     tested = {"selfTest": self_test(ranks, is_bf16=trainer.is_bf16)} if run.is_self_test else {}
+    talk.hear_signals()
     talk.say(
         "ready",
         name=_name(ranks),
@@ -100,6 +110,7 @@ def serve(run: Run, options: Options, ranks: Ranks, connection: Connection | Non
         replays=trainer.replays,
         weighs=trainer.weighs,
         warmsUp=True,
+        saves=True,
         **tested,
     )
     while True:
@@ -111,6 +122,8 @@ def serve(run: Run, options: Options, ranks: Ranks, connection: Connection | Non
             talk.say("gradient", id=order.id, loss=trainer.gradient(order))
         elif isinstance(order, Evaluate):
             talk.say("evaluated", id=order.id, lengths=trainer.evaluator.evaluate(order))
+        elif isinstance(order, Save):
+            trainer.keep()
         elif isinstance(order, Close):
             trainer.close()
             return

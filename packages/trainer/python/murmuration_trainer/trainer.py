@@ -130,6 +130,7 @@ class Trainer:
         self._text = Feed(self._distributor, reader) if text else None
         self._has_new_moments = False
         self._answer_seconds = 0.0
+        self._is_kept = False
 
     @property
     def has_own_samples(self) -> bool:
@@ -186,8 +187,8 @@ class Trainer:
 
     def keep(self, *, if_due: bool = False) -> None:
         """Keeps what a new life of the program goes on with."""
-        if not if_due or self._ranks.agree(self._kept.is_due):
-            self._kept.keep(self._optimizer, self._position.windows)
+        if not self._is_kept and (not if_due or self._ranks.agree(self._kept.is_due)):
+            self._is_kept = self._kept.keep(self._optimizer, self._position.windows)
 
     def close(self) -> None:
         """Keeps the state, and waits for the disk: a launcher may kill all ranks when the first one exits."""
@@ -195,6 +196,7 @@ class Trainer:
         self._kept.wait()
 
     def _begin(self, order: Train) -> None:
+        self._is_kept = False
         if order.changed:
             self._read_parameters()
         if order.fresh:

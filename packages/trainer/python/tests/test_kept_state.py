@@ -2,9 +2,10 @@
 
 import json
 import os
+import signal
 from pathlib import Path
 from shutil import copy
-from time import time
+from time import sleep, time
 from typing import Any
 
 import numpy as np
@@ -16,7 +17,7 @@ from murmuration_trainer.ranks import Ranks
 from murmuration_trainer.run import parse_run
 from murmuration_trainer.trainer import Trainer
 
-from .peer import MODEL, Floats, Peer
+from .peer import MODEL, PATIENCE_SECONDS, Floats, Machine, Peer
 
 
 def started(peer: Peer) -> Trainer:
@@ -100,3 +101,38 @@ def test_r606_other_changes_reset_only_the_optimizer(
     facts = facts_in(saved_after(peer, 2))
     assert (facts["steps"], facts["position"]) == (2, 7 * 8)
     assert "damaged" not in capsys.readouterr().err
+
+
+def signal_all_in_an_order(peer: Peer, number: signal.Signals) -> int:
+    """Returns the steps of the order."""
+    peer.order(steps=100_000, seconds=PATIENCE_SECONDS)
+    assert peer.hear()["kind"] == "progress"
+    for rank in (*peer.others, peer.program):
+        assert rank.pid
+        os.kill(rank.pid, number)
+    steps: int = peer.answer()["steps"]
+    return steps
+
+
+@pytest.mark.slow
+def test_sigusr1_saves_and_sigterm_saves_and_exits(peer: Peer) -> None:
+    file = peer.folder / "own" / "optimizer"
+    peer.start_machines("--parallel=fsdp", machines=[Machine(), Machine()])
+    steps = signal_all_in_an_order(peer, signal.SIGUSR1)
+    for _ in range(300):
+        sleep(0 if file.exists() else 0.1)
+    assert facts_in(file)["steps"] == steps
+
+    steps += signal_all_in_an_order(peer, signal.SIGTERM)
+    assert [rank.wait(PATIENCE_SECONDS) for rank in (peer.program, *peer.others)] == [0, 0]
+    assert (facts_in(file)["steps"], facts_in(file)["position"]) == (steps, 8 * steps)
+
+
+def test_a_state_is_written_once(peer: Peer) -> None:
+    """A signal reaches the trainer both directly and through the peer."""
+    trainer = started(peer)
+    train(peer, trainer, 1)
+    trainer.close()
+    (file := peer.folder / "own" / "optimizer").unlink()
+    trainer.close()
+    assert not file.exists()

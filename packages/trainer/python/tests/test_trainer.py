@@ -26,6 +26,7 @@ def test_it_learns_and_does_what_orders_say(peer: Peer) -> None:
         "replays": False,
         "weighs": False,
         "warmsUp": True,
+        "saves": True,
     }
     first = peer.train()
     assert (first["steps"], first["tokens"], first["skipped"]) == (5, 5 * 8 * CONTEXT, 0)
