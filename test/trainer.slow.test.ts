@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -8,6 +8,7 @@ import { murmur } from '../packages/cli/test/murmur-process.ts';
 import { createRun, freshNonce, type PeerEvent, storeRun, textModel } from '../packages/peer/src/index.ts';
 import { formatRunLink } from '../packages/run/src/index.ts';
 import { openStore } from '../packages/store/src/index.ts';
+import { descendantsOf } from './descendants.ts';
 import { torchPython } from './torch-python.ts';
 
 const names = ['laptop', 'desktop', 'data-center'] as const;
@@ -20,23 +21,6 @@ const textOf = (name: string): string =>
     { length: 600 },
     (_, line) => `${name} says that line ${line} comes after line ${line - 1}, as lines do.`,
   ).join('\n');
-
-/** Processes that a process has started, and those that they have. */
-function descendantsOf(pid: number): number[] {
-  const parents = readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .flatMap((name): [number, number][] => {
-      try {
-        const stat = readFileSync(`/proc/${name}/stat`, 'utf8');
-        return [[Number(name), Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[1])]];
-      } catch {
-        return [];
-      }
-    });
-  const childrenOf = (parent: number): number[] =>
-    parents.flatMap(([child, of]) => (of === parent ? [child, ...childrenOf(child)] : []));
-  return childrenOf(pid);
-}
 
 /** The processes of PyTorch that `torchrun` has started, by rank. */
 const ranksOf = (pid: number): number[] =>

@@ -21,7 +21,9 @@ export const signals: string = `## Signals
 
 SIGINT (Ctrl-C), Ctrl-Break, SIGHUP and SIGTERM stop a peer cleanly. It [hands its vote over](../guides/membership.md#taking-turns) within 15 seconds.
 It saves a checkpoint for as long as that makes progress, and gives up after 5 minutes without any. All other work has 2 seconds, or 25 after SIGTERM. A second signal, or the end of that
-time, exits immediately.`;
+time, exits immediately.
+
+SIGUSR1 makes a peer save its checkpoint and the PyTorch trainer's state. Training continues.`;
 
 export const environmentVariables: string = `## Environment variables
 

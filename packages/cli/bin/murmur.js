@@ -6,6 +6,9 @@ import { createRequire } from 'node:module';
 const needed = [22, 13];
 const parts = process.versions.node.split('.').map(Number);
 
+// A job scheduler's warning. Without a listener, Node opens its inspector.
+process.on('SIGUSR1', () => undefined);
+
 if (parts[0] < needed[0] || (parts[0] === needed[0] && parts[1] < needed[1])) runWithOwnNode();
 else run();
 
@@ -32,7 +35,7 @@ function runWithOwnNode() {
     for (const name of passedOn) process.removeAllListeners(name);
     process.kill(process.pid, signal);
   });
-  const passedOn = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+  const passedOn = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1'];
   // A terminal sends Ctrl-C to both processes.
   const isFromTerminal = (name) => name === 'SIGINT' && process.stdin.isTTY;
   for (const name of passedOn) process.on(name, () => isFromTerminal(name) || child.kill(name));

@@ -106,4 +106,7 @@ export type FullEngine = Omit<Engine, keyof PoolTrainer> &
   OwnText &
   LocalModels &
   SiteAnswers &
-  SiteTrainer;
+  SiteTrainer & {
+    /** Writes a checkpoint whatever the write budget, and asks an external trainer to save its state. */
+    save(): Promise<void>;
+  };

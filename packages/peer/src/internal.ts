@@ -63,6 +63,7 @@ export { ledgerOf, protectedAmong } from './privacy/protected-data.ts';
 export { protectionWarnings, whyDataAreProtected } from './privacy/why-protected.ts';
 export { bestReplay } from './releases/best-replay.ts';
 export { checkCombination } from './running/check-entry.ts';
+export { savePeer } from './running-peer.ts';
 export { recordSumsWithdrawal } from './session/probe-watch.ts';
 export { checkOwnSites, readSites } from './sums/check-sites.ts';
 export { checkRunPlan } from './sums/plan-approval.ts';

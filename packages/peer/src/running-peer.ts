@@ -202,6 +202,14 @@ export class RunningPeer implements Peer {
     this.#scope.session()?.leave();
   }
 
+  /** A failed write is reported like that of any checkpoint. An engine that is starting or stopping has nothing to add. */
+  save(): void {
+    this.#scope
+      .session()
+      ?.scope.engine.save()
+      .catch(() => undefined);
+  }
+
   get isSaving(): boolean {
     return this.#stopping !== undefined && this.#run?.sessions.isClosed === false;
   }
@@ -338,4 +346,9 @@ export class RunningPeer implements Peer {
     for (const each of this.#scope.attachments()) each.look?.();
     await this.#run?.sessions.look().catch(this.#run.scope.life.fail);
   }
+}
+
+/** Saves the checkpoint and an external trainer's state while training continues. */
+export function savePeer(peer: Peer): void {
+  if (peer instanceof RunningPeer) peer.save();
 }

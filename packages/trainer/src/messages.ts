@@ -163,6 +163,7 @@ export type Told =
   | ({ readonly kind: 'clip'; readonly id: number } & ClipOrder)
   | ({ readonly kind: 'evaluate'; readonly id: number } & EvaluateOrder)
   | { readonly kind: 'stop' }
+  | { readonly kind: 'save' }
   | { readonly kind: 'close' };
 
 const count = z.int().min(0);
@@ -205,6 +206,7 @@ const saidSchema = z.discriminatedUnion('kind', [
     replays: z.boolean().optional(),
     weighs: z.boolean().optional(),
     warmsUp: z.boolean().optional(),
+    saves: z.boolean().optional(),
     selfTest: selfTestSchema.optional(),
   }),
   z.object({ kind: z.literal('failed'), message: words }),

@@ -299,6 +299,10 @@ class TrainerLife {
     this.#expectWithin(Math.min(lateMs, stepMs), 'did not stop');
   }
 
+  save(): void {
+    this.#tell({ kind: 'save' });
+  }
+
   async close(onSaving?: (bytes: number) => void): Promise<void> {
     const { program } = this.#init;
     this.#isClosing = true;
@@ -359,6 +363,7 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
   const {
     kind: _,
     evaluates,
+    saves,
     ...abilities
   } = await life.ready.finally(() => {
     signal?.removeEventListener('abort', abort);
@@ -370,6 +375,7 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
     gradient: (order) => life.gradient(order),
     clip: (order) => life.clip(order),
     ...(evaluates && { evaluate: (order: EvaluateOrder) => life.evaluate(order) }),
+    ...(saves && { save: () => life.save() }),
     stop: (keepsDeadline) => life.stop(keepsDeadline),
     close: (onSaving) => life.close(onSaving),
   };

@@ -85,6 +85,8 @@ export interface Trainer {
   evaluate?(order: EvaluateOrder): Promise<readonly number[] | undefined>;
   /** Ends the order under way after the present step. Unless `keepsDeadline`, a slow step ends the trainer. */
   stop(keepsDeadline?: boolean): void;
+  /** Present if it saves its state on request. Call it between two orders. */
+  save?(): void;
   /** Lets the program keep what it needs, and ends it with all that it has started. */
   close(onSaving?: (bytes: number) => void): Promise<void>;
 }

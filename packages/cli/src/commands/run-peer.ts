@@ -1,5 +1,6 @@
 import type { Page } from '@murmuration/page';
 import type { Peer, PeerEvent, PeerStatus } from '@murmuration/peer';
+import { savePeer } from '@murmuration/peer/internal';
 import {
   currentLink,
   formatRunWord,
@@ -87,6 +88,11 @@ export async function runPeer(options: PeerOptions, start: PeerStart): Promise<v
     preparation,
   );
   running = peer;
+  const save = (): void => {
+    view?.tell('SIGUSR1: saving a checkpoint');
+    savePeer(peer);
+  };
+  process.on('SIGUSR1', save);
   const closeTensorboard = openTensorboard(peer, options, view);
   const excess = excessInWords(limitsChangeOf(options));
   if (excess) view?.tell(excess, 'warning');
@@ -100,6 +106,7 @@ export async function runPeer(options: PeerOptions, start: PeerStart): Promise<v
     await peer.finished;
     if (view && status) await tellStopped(status, view, options.store);
   } finally {
+    process.off('SIGUSR1', save);
     await closeTensorboard?.();
     await page?.close();
     signals?.dispose();

@@ -37,6 +37,7 @@ type Work = EngineCall | 'saveIfDue';
 /** What a call needs of the vectors of a step on the host, where a device has newer ones. */
 const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
   saveIfDue: 'all',
+  save: 'all',
   encode: 'all',
   discardUnsent: 'all',
   install: 'all',
@@ -286,6 +287,10 @@ export function serveEngine(parts: Parts): ServedEngine {
       required().saver.save();
     },
     memory: () => process.memoryUsage.rss(),
+    save() {
+      void parts.trainer?.kept.save();
+      return required().saver.saveInBackground();
+    },
     async close() {
       isClosing = true;
       if (orders > 0) opened?.saver.noteChange();

@@ -68,6 +68,7 @@ const callNames: { readonly [Call in EngineCall]: true } = {
   generate: true,
   exportOnnx: true,
   memory: true,
+  save: true,
   close: true,
 };
 

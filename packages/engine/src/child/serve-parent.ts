@@ -90,8 +90,8 @@ export function serveParent(process: NodeJS.Process): void {
   }
 
   process.on('disconnect', () => process.exit(0));
-  // Ctrl-C, a terminal that closes, or a job scheduler reaches the whole group; the parent decides when its engine ends.
-  for (const signal of ['SIGINT', 'SIGBREAK', 'SIGHUP', 'SIGTERM'] as const)
+  // Ctrl-C, a terminal that closes, or a job scheduler reaches the whole group; the parent decides when its engine saves and ends.
+  for (const signal of ['SIGINT', 'SIGBREAK', 'SIGHUP', 'SIGTERM', 'SIGUSR1'] as const)
     process.on(signal, () => undefined);
   process.on('message', (request: Request) => {
     if (request.kind === 'init') void start(request.init);

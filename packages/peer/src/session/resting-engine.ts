@@ -11,7 +11,12 @@ export interface RestingEngine {
 type Call = keyof FullEngine;
 
 /** Answers while it rests: none of these is worth a process. */
-const answersAtRest: Partial<Record<Call, unknown>> = { memory: 0, pause: undefined, close: undefined };
+const answersAtRest: Partial<Record<Call, unknown>> = {
+  memory: 0,
+  pause: undefined,
+  save: undefined,
+  close: undefined,
+};
 
 /** `begin` makes another engine that stands where the first one was closed. */
 export function createRestingEngine(

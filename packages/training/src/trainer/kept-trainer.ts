@@ -111,6 +111,14 @@ export class KeptTrainer {
     }
   }
 
+  /** Has a program that can do so save its state, after the present step. */
+  async save(): Promise<void> {
+    if (!this.#init.first.save) return;
+    const turn = await this.turnIfRunning(true);
+    turn?.trainer.save?.();
+    turn?.end();
+  }
+
   /** Lets the program keep what it needs, and ends it. */
   async close(onSaving?: (bytes: number) => void): Promise<void> {
     this.#closing.abort();
