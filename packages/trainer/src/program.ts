@@ -13,6 +13,9 @@ import type { OutputLog } from './output-log.ts';
 /** The variable that says where the peer listens. */
 const socketVariable = 'MURMURATION_TRAINER';
 
+/** A peer may itself be one task of `srun`. The other tasks are not ranks of its trainer. */
+const outsideSlurmStep = { SLURM_STEP_NUM_TASKS: undefined };
+
 /** Processes that were started with this socket; only Linux tells. */
 function processesWith(socket: string): number[] {
   let ids: number[];
@@ -113,7 +116,7 @@ export async function startProgram(init: ProgramInit): Promise<Program> {
   const isBundled = command.includes('murmuration_trainer');
   const [file = '', ...words] = isBundled && isExecutable(program) ? ignoringSigusr1(command) : command;
   const child = spawn(file, words, {
-    env: { ...process.env, ...environment, [socketVariable]: socket },
+    env: { ...process.env, ...(isBundled && outsideSlurmStep), ...environment, [socketVariable]: socket },
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import os
+import re
 from contextlib import nullcontext
 from datetime import timedelta
 
@@ -21,13 +22,34 @@ START_TIMEOUT = timedelta(minutes=10)
 SELF_TEST_TIMEOUT = timedelta(seconds=60)
 """The same for a user who waits at a terminal, and the limit of the first collective."""
 
+SLURM_PORTS = range(20_000, 30_000)
+"""Below Linux's ephemeral ports. Jobs that share a node take different ones."""
+
 DEVICE_REMEDY = (
     "Set NCCL_DEBUG=INFO for details. Check NCCL_SOCKET_IFNAME, and the size of /dev/shm in containers."
 )
 
 
+def _adopt_slurm() -> None:
+    """Gives a task of `srun` the variables of `torchrun`. A batch script has SLURM_PROCID too, but is no step."""
+    environment = os.environ
+    if "RANK" in environment or "SLURM_STEP_NUM_TASKS" not in environment:
+        return
+    environment.update(
+        RANK=environment["SLURM_PROCID"],
+        LOCAL_RANK=environment["SLURM_LOCALID"],
+        WORLD_SIZE=environment["SLURM_STEP_NUM_TASKS"],
+        LOCAL_WORLD_SIZE=re.split(r"\D", environment["SLURM_STEP_TASKS_PER_NODE"])[0],
+    )
+    environment.setdefault("MASTER_ADDR", environment["SLURM_LAUNCH_NODE_IPADDR"])
+    environment.setdefault(
+        "MASTER_PORT", str(SLURM_PORTS[int(environment["SLURM_JOB_ID"]) % len(SLURM_PORTS)])
+    )
+
+
 def start(options: Options) -> None:
     """Trains until the peer closes the trainer. Any failure ends the process, with a report."""
+    _adopt_slurm()
     # Custom models and FSDP take frozen weights as float32.
     reads_quantized = options.model in ("auto", "graph") and options.parallel != "fsdp"
     connection = Connection(reads_quantized=reads_quantized) if os.environ.get("RANK", "0") == "0" else None

@@ -136,6 +136,22 @@ class Peer:
         )
         return self._greet()
 
+    def start_tasks(self, count: int) -> Message:
+        """As `srun` does, with the variables of Slurm 22.05."""
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            step = {
+                "MASTER_PORT": str(free.getsockname()[1]),
+                "SLURM_JOB_ID": "7",
+                "SLURM_LAUNCH_NODE_IPADDR": "127.0.0.1",
+                "SLURM_STEP_NUM_TASKS": str(count),
+                "SLURM_STEP_TASKS_PER_NODE": str(count),
+            }
+        self.program, *self.others = (
+            self._run([f"--model={MODEL}"], {**step, "SLURM_PROCID": str(task), "SLURM_LOCALID": str(task)})
+            for task in range(count)
+        )
+        return self._greet()
+
     def adopt(self, message: Message) -> None:
         """Takes another run, with this peer's directory and a file for results."""
         np.zeros(message["parameters"]["length"], np.float32).tofile(self.folder / "trained")

@@ -28,6 +28,12 @@ def test_uneven_shards_of_two_machines_reach_the_files(peer: Peer, twelve_steps:
     np.testing.assert_allclose(peer.trained, twelve_steps, atol=1e-5)
 
 
+def test_the_tasks_of_srun_are_ranks(peer: Peer, twelve_steps: Floats) -> None:
+    assert peer.start_tasks(2)["name"].endswith("2 × CPU")
+    peer.train(steps=12)
+    np.testing.assert_allclose(peer.trained, twelve_steps, atol=1e-5)
+
+
 def given(peer: Peer, known: EngineRun) -> Message:
     return peer.give({name: values[None, None].numpy() for name, values in known.batch.items()})
 
