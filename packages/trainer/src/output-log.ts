@@ -23,6 +23,10 @@ const launcherPattern = /torch\/distributed\/elastic\/multiprocessing/;
 /** As it tells of processes that did not end by themselves: last of the first one, since it ended the others. */
 const killedPattern = /Signal \d+ \((SIG\w+)\) received by PID/g;
 
+/** As `srun` logs that a task has ended, and that it ends the others. Its lines on a time limit or on memory do explain. */
+const taskEndPattern =
+  /^(srun|slurmstepd)\S*: .*(tasks? [\d,-]+: (Exited|Terminated)|Terminat(ing|ed) StepId|CANCELLED AT \S+ \*)/;
+
 /** What a signal often means that nobody in the program has sent; nothing where it means much. */
 export const meaningOf = (signal: string): string =>
   signal === 'SIGKILL'
@@ -57,7 +61,10 @@ export function openOutputLog(path: string): OutputLog {
       }
     },
     lastLine() {
-      const lines = tail.split('\n').map(onOneLine).filter(hasWord);
+      const lines = tail
+        .split('\n')
+        .map(onOneLine)
+        .filter((line) => hasWord(line) && !taskEndPattern.test(line));
       const end = lines.findIndex((line) => launcherPattern.test(line));
       const own = end > 0 ? lines.slice(0, end) : lines;
       // The launcher's own errors, such as a port in use, end a traceback that passes through its files.

@@ -53,3 +53,19 @@ test('OutputLog takes the last words of a program that names no error', (t) => {
   assert.equal(lastLineOf(t, 'no more of this', '', '-----'), 'no more of this');
   assert.equal(lastLineOf(t), '');
 });
+
+test('OutputLog skips the ends of tasks that srun lists, but not its explanations', (t) => {
+  const ends = [
+    'srun: error: node1: task 0: Exited with exit code 1',
+    'srun: launch/slurm: _step_signal: Terminating StepId=1.0',
+    'slurmstepd: error: *** STEP 1.0 ON node1 CANCELLED AT 2027-01-05T03:31:33 ***',
+    'srun: error: node2: tasks 1-3: Terminated',
+    'srun: Force Terminated StepId=1.0',
+  ];
+  for (const cause of [
+    'murmuration_trainer: torch is not installed.',
+    'srun: error: node1: task 0: Out Of Memory',
+    'slurmstepd: error: *** STEP 1.0 ON node1 CANCELLED AT 2027-01-05T03:31:33 DUE TO TIME LIMIT ***',
+  ])
+    assert.equal(lastLineOf(t, 'loading', cause, ...ends), cause);
+});
