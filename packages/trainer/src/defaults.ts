@@ -18,6 +18,12 @@ export const trainerLimits: TrainerLimits = {
   closeMs: 30 * second,
 };
 
+/**
+ * Added to the deadline of each answer, for moving parameters and second moments between nodes: 8 bytes at 100 MB/s. A relay
+ * at 1 GB/s then also has the time to read them, and to save its optimizer first.
+ */
+export const transferMsPerParameter: number = 8 / 100_000;
+
 /** A `clip` order has no deadline as a whole, but each sign of life has: a micro-batch on a CPU can take minutes. */
 export const clipSilenceSeconds = 600;
 

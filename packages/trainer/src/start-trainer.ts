@@ -16,6 +16,7 @@ import {
   savingPollMs,
   type TrainerLimits,
   trainerLimits,
+  transferMsPerParameter,
 } from './defaults.ts';
 import { diskError, TrainerError } from './errors.ts';
 import { makeSocketFolder, readsQuantized, socketPathOf } from './exchange-folder.ts';
@@ -185,6 +186,10 @@ class TrainerLife {
     order.answer.resolve(answer);
   }
 
+  #expectAnswer(ms: number, otherwise = 'did not respond'): void {
+    this.#expectWithin(ms + transferMsPerParameter * this.#init.run.parameters.length, otherwise);
+  }
+
   #expectWithin(ms: number, otherwise: string): void {
     if (this.#over || this.#hasHungUp) return;
     this.#timer?.stop();
@@ -235,7 +240,7 @@ class TrainerLife {
     const id = this.#nextId++;
     const answer = Promise.withResolvers<Answer>();
     this.#order = { ...order, id, answer };
-    this.#expectWithin(seconds * 1_000 + this.#limits.lateMs, 'did not respond');
+    this.#expectAnswer(seconds * 1_000 + this.#limits.lateMs);
     const told = toldAs(id);
     // The time of a forward pass is no measure for that of a step.
     if (told.kind !== 'evaluate') this.#silence.begin();
@@ -264,8 +269,7 @@ class TrainerLife {
 
   async clip(order: ClipOrder): Promise<number> {
     const onProgress = (): void => {
-      if (!this.#isClosing)
-        this.#expectWithin(clipSilenceSeconds * 1_000 + this.#limits.lateMs, 'did not respond');
+      if (!this.#isClosing) this.#expectAnswer(clipSilenceSeconds * 1_000 + this.#limits.lateMs);
     };
     const toldAs = (id: number): Told => ({ kind: 'clip', id, ...order });
     const answer = await this.#give({ stepsMax: 0, onProgress }, clipSilenceSeconds, toldAs);
@@ -296,7 +300,7 @@ class TrainerLife {
     if (keepsDeadline) return;
     const { lateMs, closeMs } = this.#limits;
     const stepMs = Math.max(closeMs, this.#silence.suspiciousMs ?? lateMs);
-    this.#expectWithin(Math.min(lateMs, stepMs), 'did not stop');
+    this.#expectAnswer(Math.min(lateMs, stepMs), 'did not stop');
   }
 
   save(): void {

@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { stopClockAndTimers } from '../../../test/clock.ts';
 import { until } from '../../../test/until.ts';
@@ -14,6 +15,7 @@ import {
   type Trainer,
   type TrainerInit,
   type TrainOrder,
+  trainerCommand,
   type Waiting,
   writeArrays,
 } from '../src/index.ts';
@@ -175,6 +177,31 @@ test('a trainer that falls silent is told of long before its time is over, and d
   assert.match((await told.promise).output, /output\.log$/);
   trainer.stop();
   await assert.rejects(answer, { code: 'silent', message: /did not stop within \d\d? s: .* may be hung/ });
+});
+
+test('a trainer of a large model has more time to answer, also after a stop', async (t) => {
+  const { order, run, directory } = setting(t);
+  const large = { ...run, parameters: { ...run.parameters, length: 8e9 } };
+  const trainer = await start(t, { directory, run: large, limits: { lateMs: 50 } }, '--hangs-at', '1');
+  const answer = trainer.train({ ...order, seconds: 0.1 }).catch(({ code }) => code);
+  assert.equal(await Promise.race([answer, sleep(400, 'awaited')]), 'awaited');
+  trainer.stop();
+  assert.equal(await Promise.race([answer, sleep(400, 'awaited')]), 'awaited');
+});
+
+test('the PyTorch trainer is not told of a Slurm step that runs the peer', async (t) => {
+  const { order: _, ...init } = setting(t);
+  process.env.SLURM_STEP_NUM_TASKS = '2';
+  t.after(() => delete process.env.SLURM_STEP_NUM_TASKS);
+  const starting = (...launch: string[]): Promise<Trainer> =>
+    startTrainer({ ...init, ...trainerCommand({ program: ['torch'], launch }) });
+  await assert.rejects(starting('sh', '-c', 'echo "tasks: [$SLURM_STEP_NUM_TASKS]"; exit 1'), {
+    message: /tasks: \[\]$/,
+  });
+  await assert.rejects(starting('no-such-launcher'), {
+    code: 'not-started',
+    message: /no-such-launcher.*Install/,
+  });
 });
 
 test('startTrainer says why a program does not start', async (t) => {
