@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import socket
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -24,6 +25,8 @@ class DeviceFacts:
     memory: int
     """Bytes. Ranks on a CPU divide their machine's memory."""
     has_bf16: bool
+    gpu: str | None = None
+    """Tells apart the GPUs of a host, whichever of them a rank sees."""
 
 
 def find_gpus() -> tuple[str, int]:
@@ -44,11 +47,15 @@ def choose_device(wish: str, gpus: tuple[str, int], *, local_rank: int, ranks: i
         )
     if found == "mps" and ranks > 1:
         raise TrainerError("--device mps supports a single process. Omit --launch, or pass --device cpu.")
+    if found == "cuda" and count == 1:
+        return torch.device(found, 0)  # As under `srun --gpus-per-task 1`. `check_alike` finds a shared GPU.
     if local_rank >= count:
-        raise TrainerError(
-            f"{socket.gethostname()} has more ranks than GPUs. Pass --nproc-per-node {count} to torchrun there."
-        )
+        raise _too_many_ranks(socket.gethostname(), count)
     return torch.device(found, local_rank)
+
+
+def _too_many_ranks(host: str, gpus: int) -> TrainerError:
+    return TrainerError(f"{host} has more ranks than GPUs. Pass --nproc-per-node {gpus} to torchrun there.")
 
 
 def facts_of(device: torch.device) -> DeviceFacts:
@@ -57,14 +64,14 @@ def facts_of(device: torch.device) -> DeviceFacts:
     if device.type == "cuda":
         gpu = torch.cuda.get_device_properties(device)
         has_bf16 = torch.cuda.is_bf16_supported(including_emulation=False)
-        return DeviceFacts(host, device.type, gpu.name, gpu.total_memory, has_bf16)
+        return DeviceFacts(host, device.type, gpu.name, gpu.total_memory, has_bf16, str(gpu.uuid))
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
     name = APPLE_GPU if device.type == "mps" else device.type.upper()
     return DeviceFacts(host, device.type, name, memory // int(os.environ.get("LOCAL_WORLD_SIZE", "1")), False)
 
 
 def check_alike(devices: Sequence[DeviceFacts]) -> None:
-    """Raises `TrainerError` unless all ranks have the same type of device."""
+    """Raises `TrainerError` unless all ranks have the same type of device, and no two share a GPU."""
     first = devices[0]
     for each in devices:
         if each.type != first.type:
@@ -72,6 +79,10 @@ def check_alike(devices: Sequence[DeviceFacts]) -> None:
                 f"{first.host} would train on {first.name}, but {each.host} on {each.name}. "
                 "Check the driver and the build of PyTorch on both."
             )
+    gpus = Counter((each.host, each.gpu) for each in devices if each.gpu)
+    for (host, _), ranks in gpus.items():
+        if ranks > 1:
+            raise _too_many_ranks(host, sum(other == host for other, _ in gpus))
 
 
 def uses_bf16(precision: str, devices: Sequence[DeviceFacts]) -> bool:

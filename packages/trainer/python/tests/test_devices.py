@@ -44,10 +44,18 @@ def test_a_node_without_a_gpu_is_named() -> None:
         check_alike([H100, replace(T4, type="cpu", name="CPU")])
 
 
+def test_ranks_may_not_share_a_gpu() -> None:
+    first, second = replace(H100, gpu="first"), replace(H100, gpu="second")
+    check_alike([first, second])
+    with pytest.raises(TrainerError, match=r"one has more ranks than GPUs\. Pass --nproc-per-node 2"):
+        check_alike([first, second, second])
+
+
 @pytest.mark.parametrize(
     ("wish", "gpus", "ranks", "device"),
     [
         ("auto", ("cuda", 2), 2, "cuda:1"),
+        ("auto", ("cuda", 1), 2, "cuda:0"),
         ("cpu", ("cuda", 2), 2, "cpu"),
         ("auto", ("mps", 1), 1, "mps:0"),
         ("auto", ("mps", 1), 2, "cpu"),
