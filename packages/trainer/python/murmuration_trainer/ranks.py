@@ -24,6 +24,9 @@ SILENCE = timedelta(minutes=30)
 DEVICE_SILENCE = timedelta(minutes=10)
 """The same for NCCL, in which ranks wait only for each other's compilation and steps."""
 
+BACKENDS = {"cuda": "nccl", "xpu": "xccl"}
+"""Of the collectives between GPUs, by their type."""
+
 
 class Ranks:
     """The processes, seen from one of them."""
@@ -36,8 +39,8 @@ class Ranks:
         self.device = choose_device(
             self.share(device), find_gpus(), local_rank=self.local_rank, ranks=self.count
         )
-        if self.device.type == "cuda":
-            torch.cuda.set_device(self.device)
+        if self.device.type in BACKENDS:
+            torch.get_device_module(self.device).set_device(self.device)
         self.devices = self.gather(facts_of(self.device))
         """Of all ranks."""
         check_alike(self.devices)
@@ -47,7 +50,8 @@ class Ranks:
     def connect_devices(self) -> None:
         """Creates the group of the devices, and runs its first collective."""
         if self.count > 1:
-            backend, timeout = ("nccl", DEVICE_SILENCE) if self.device.type == "cuda" else ("gloo", SILENCE)
+            backend = BACKENDS.get(self.device.type, "gloo")
+            timeout = SILENCE if backend == "gloo" else DEVICE_SILENCE
             self.device_group = dist.new_group(backend=backend, timeout=timeout)
             ones = torch.ones(1, device=self.device)
             self.add(ones)
