@@ -106,6 +106,21 @@ def test_attention_never_combines_a_mask_with_grouped_heads() -> None:
     torch.testing.assert_close(masked, causal)
 
 
+@pytest.mark.parametrize("mode", ["nearest", "linear"])
+def test_resize_puts_no_float64_on_the_device(mode: str) -> None:
+    class LikeMps(TorchFunctionMode):
+        def __torch_function__(
+            self, function: Callable[..., Any], types: object, given: Any = (), named: Any = None
+        ) -> Any:
+            result = function(*given, **named or {})
+            assert not (isinstance(result, torch.Tensor) and result.is_meta and result.dtype == torch.float64)
+            return result
+
+    with LikeMps():
+        resized = operators["Resize"].compute(torch.ones(3, 4, device="meta"), sizes=[6, 2], mode=mode)
+    assert resized.shape == (6, 2)
+
+
 def test_a_gradient_keeps_to_the_micro_batch(peer: Peer) -> None:
     values = np.arange(4 * CONTEXT).reshape(1, 1, 4, CONTEXT)
     samples = peer.give({"tokens": values, "targets": values})

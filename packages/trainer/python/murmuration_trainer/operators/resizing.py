@@ -94,15 +94,16 @@ def resize(
         scale = count / size if sizes else (scales or [])[at]
         if count == size and scale == 1:
             continue
-        places = _places(count, size, scale, coordinate_transformation_mode, x.device)
+        exact = x.device if x.is_cuda else torch.device("cpu")  # Apple's GPUs lack float64.
+        places = _places(count, size, scale, coordinate_transformation_mode, exact)
         if mode == "nearest":
             chosen = _roundings[nearest_mode](places).long().clamp(0, size - 1)
-            x = x.index_select(axis, chosen)
+            x = x.index_select(axis, chosen.to(x.device))
         else:
             matrix = _matrix(
                 places, size, mode, cubic_coeff_a, exclude_outside, min(scale, 1) if antialias else 1
             ).to(x.dtype)
-            x = torch.matmul(x.movedim(axis, -1), matrix.t()).movedim(-1, axis)
+            x = torch.matmul(x.movedim(axis, -1), matrix.to(x.device).t()).movedim(-1, axis)
     return x
 
 
