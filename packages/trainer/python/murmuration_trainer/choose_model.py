@@ -22,6 +22,7 @@ from .options import Options
 from .place import place
 from .ranks import Ranks
 from .run import Run
+from .separate_heads import SeparateHeads
 from .sharding import is_sharded, shard
 
 SAME = 1e-3
@@ -90,7 +91,7 @@ def _trial_losses(
     else:
         place(loss, ranks.device)
     losses = []
-    with torch.no_grad():
+    with torch.no_grad(), SeparateHeads():
         for slot, weight in placed_parameters(model, loss.module, run):
             dense = weight.contiguous()
             fill_made_up(slot, *local_values(slot, dense, ranks))

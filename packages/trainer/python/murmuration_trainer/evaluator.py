@@ -16,6 +16,7 @@ from .orders import Evaluate
 from .ranks import Ranks
 from .run import Run, TensorSlot
 from .samples import read_given, samples_in, split, weight_of
+from .separate_heads import SeparateHeads
 
 
 class Evaluator:
@@ -84,7 +85,8 @@ class Evaluator:
     def _output(self, inputs: Mapping[str, Tensor], name: str) -> Tensor:
         """In float32 like the peer's, except that FSDP gathers weights in the precision of training."""
         if not isinstance(self._loss, FSDPModule):
-            return self._loss.output(inputs, name)
+            with SeparateHeads():
+                return self._loss.output(inputs, name)
         values: Tensor = self._loss(inputs, name)
         self._loss.reshard()
         return values

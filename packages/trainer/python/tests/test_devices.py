@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import replace
+from shutil import copy
 from typing import Any
 
 import numpy as np
@@ -9,17 +10,19 @@ import pytest
 import torch
 from torch.overrides import TorchFunctionMode
 
+from murmuration_trainer.choose_model import choose_model
 from murmuration_trainer.devices import DeviceFacts, check_alike, choose_device, uses_bf16
 from murmuration_trainer.errors import TrainerError
 from murmuration_trainer.operators import operators
 from murmuration_trainer.operators.attention import attend
 from murmuration_trainer.options import parse_options
-from murmuration_trainer.orders import Gradient, parse_order
+from murmuration_trainer.orders import Evaluate, Gradient, parse_order
 from murmuration_trainer.ranks import Ranks
 from murmuration_trainer.run import TensorSlot, parse_run
 from murmuration_trainer.sharding import is_sharded
 from murmuration_trainer.trainer import Trainer
 
+from .engine_runs import engine_run
 from .peer import CONTEXT, MODEL, Peer
 
 H100 = DeviceFacts("one", "cuda", "H100", 80 * 2**30, has_bf16=True)
@@ -104,6 +107,24 @@ def test_attention_never_combines_a_mask_with_grouped_heads() -> None:
         causal = attend(query, key, key, causal=True)
     assert [named["enable_gqa"] for _, named in calls.seen] == [False, True]
     torch.testing.assert_close(masked, causal)
+
+
+def test_float32_passes_use_no_grouped_heads(peer: Peer) -> None:
+    known = engine_run("qwen3")
+    peer.adopt(known.message)
+    peer.run["text"] = {**peer.run["text"], "samples": "given"}
+    run, options = parse_run(peer.run), parse_options(["--model=transformers"])
+    trainer = Trainer(run, options, Ranks())
+    copy(run.parameters.file, run.trained)
+    samples = peer.give({name: values[None, None].numpy() for name, values in known.batch.items()})
+    fields = {"id": 1, "changed": True, "samples": samples, "results": str(peer.folder / "results")}
+    order = parse_order({"kind": "evaluate", "outputs": ["loss"], **fields})
+    assert isinstance(order, Evaluate)
+    with Calls("scaled_dot_product_attention") as calls:
+        assert choose_model(run, options, Ranks()) == "transformers"
+        trainer.evaluator.evaluate(order)
+    assert {named["enable_gqa"] for (query, *_), named in calls.seen if not query.is_meta} == {False}
+    assert np.fromfile(order.results, np.float32) == pytest.approx([known.loss], rel=1e-4)
 
 
 @pytest.mark.parametrize("mode", ["nearest", "linear"])
