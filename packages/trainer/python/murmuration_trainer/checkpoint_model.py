@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+import torch
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor, nn
+from torch.utils.checkpoint import checkpoint
 
 from .errors import TrainerError
 from .place import parameters_on_meta
@@ -19,6 +21,9 @@ _ignored = -100
 
 class CheckpointModel(nn.Module):
     """The mean loss of a batch, in nats per predicted token."""
+
+    logits_max = 2**28
+    """In float32 at once: 1 GiB. With more, the backward pass computes each piece's softmax again."""
 
     def __init__(self, decoder: nn.Module, ignored: int, smoothing: float = 0.0) -> None:
         super().__init__()
@@ -34,15 +39,25 @@ class CheckpointModel(nn.Module):
 
     def forward(self, tokens: Tensor, targets: Tensor) -> Tensor:
         """`targets` are the next tokens; those that are ignored do not count."""
-        logits = self.decoder(input_ids=tokens, use_cache=False).logits.flatten(0, 1).float()
-        total = F.cross_entropy(
-            logits,
-            targets.flatten(),
+        logits = self.decoder(input_ids=tokens, use_cache=False).logits.flatten(0, 1)
+        rows = max(1, self.logits_max // logits.shape[1])
+        if len(logits) <= rows:
+            total = self._summed(logits, targets.flatten())
+        else:
+            pieces = zip(torch.split(logits, rows), torch.split(targets.flatten(), rows), strict=True)
+            total = torch.stack(
+                [checkpoint(self._summed, *each, use_reentrant=False) for each in pieces]
+            ).sum()
+        return total / (targets != self.ignored).sum().clamp(min=1)
+
+    def _summed(self, logits: Tensor, targets: Tensor) -> Tensor:
+        return F.cross_entropy(
+            logits.float(),
+            targets,
             ignore_index=self.ignored,
             reduction="sum",
             label_smoothing=self.smoothing,
         )
-        return total / (targets != self.ignored).sum().clamp(min=1)
 
 
 def build(run: Run) -> nn.Module:
