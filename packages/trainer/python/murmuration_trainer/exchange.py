@@ -32,7 +32,7 @@ PIECE_VALUES = 2**22
 
 def shard_range(slot: TensorSlot, rank: int, count: int) -> range:
     """The values of a tensor that FSDP gives to a rank: whole rows, as `torch.chunk` splits them."""
-    rows = slot.shape[0]
+    rows = slot.shape[0] if slot.shape else 1
     size = ceil(rows / count) * (slot.length // rows)
     return range(min(rank * size, slot.length), min((rank + 1) * size, slot.length))
 

@@ -85,7 +85,7 @@ def placed_parameters(model: Model, module: nn.Module, run: Run) -> Iterator[tup
     weights = model.parameters(module)
     for slot in run.parameters.tensors:
         weight = weights.get(slot.name)
-        if weight is None or tuple(weight.shape) != slot.shape:
+        if weight is None or tuple(weight.shape) not in (slot.shape, slot.shape or (1,)):
             got = "none" if weight is None else f"{list(weight.shape)}"
             raise TrainerError(f"The run needs {slot.name} of shape {list(slot.shape)}, the model has {got}.")
         yield slot, weight

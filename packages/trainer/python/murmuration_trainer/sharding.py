@@ -38,6 +38,8 @@ def shard(loss: LossModule, ranks: Ranks) -> None:
     Frozen weights of float32 are views of a mapped file, of which a rank reads only its rows.
     """
     weights = dict(loss.named_parameters())
+    for weight in weights.values():
+        weight.data = weight.data.reshape(weight.shape or (1,))  # `fully_shard` rejects scalars.
     frozen = {name: each.data for name, each in weights.items() if not (each.requires_grad or each.is_meta)}
     for weight in weights.values():
         reallocate(weight, META)

@@ -7,6 +7,7 @@ from shutil import copy, copytree
 from typing import Any
 
 import numpy as np
+import onnx
 import pytest
 
 from .engine_runs import EngineRun, engine_run
@@ -32,6 +33,27 @@ def test_the_tasks_of_srun_are_ranks(peer: Peer, twelve_steps: Floats) -> None:
     assert peer.start_tasks(2)["name"].endswith("2 × CPU")
     peer.train(steps=12)
     np.testing.assert_allclose(peer.trained, twelve_steps, atol=1e-5)
+
+
+def test_a_scalar_parameter_is_sharded(peer: Peer) -> None:
+    parameters = peer.run["parameters"]
+    parameters["tensors"].append({"name": "scale", "shape": [], "offset": parameters["length"]})
+    parameters["length"] += 1
+    for name in ("parameters", "trained", "moments"):
+        np.append(peer.initial, np.float32(1)).tofile(peer.folder / name)
+    graph = onnx.load(peer.run["graph"])
+    graph.graph.node[-1].input[0] = "scaled"
+    graph.graph.node.insert(-1, onnx.helper.make_node("Mul", ["logits", "scale"], ["scaled"]))
+    onnx.save(graph, peer.run["graph"])
+    results = []
+    for machines in (TWO[:1], TWO):
+        assert peer.start_machines("--parallel=fsdp", machines=machines, model="graph")["kind"] == "ready"
+        peer.train(changed=True)
+        results.append(peer.trained)
+        peer.end()
+        (peer.folder / "own" / "position").unlink()
+    assert results[0][-1] != 1
+    np.testing.assert_allclose(*results, atol=1e-5)
 
 
 def given(peer: Peer, known: EngineRun) -> Message:
