@@ -7,7 +7,7 @@ const torchOptions = {
   '--micro-batch N': 'samples per GPU at a time; fewer use less memory',
   '--device cpu|cuda|mps': 'default: the GPU that PyTorch finds',
   '--precision float32|bf16': 'compute precision; parameters stay in float32',
-  '--parallel ddp|fsdp': 'replicate (ddp) or shard (fsdp) the model',
+  '--parallel ddp|fsdp|hsdp': 'replicate the model, shard it, or shard it per node',
   '--checkpoint-activations': 'activation checkpointing: less memory, slower',
   '--compile': 'torch.compile: slower start, faster steps',
   '--model FILE.py': 'your own model code; or auto, graph, transformers',

@@ -87,7 +87,7 @@ def _trial_losses(
     if _any_problem(name, problem, ranks) or loss is None:
         return []
     if sharded:
-        shard(loss, ranks)
+        shard(loss, ranks, options.parallel)
     else:
         place(loss, ranks.device)
     losses = []

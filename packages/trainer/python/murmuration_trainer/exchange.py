@@ -30,8 +30,14 @@ PIECE_VALUES = 2**22
 """The most values in transit at once, to a GPU or to another machine: 16 MiB."""
 
 
+def _shards_of(tensor: Tensor) -> int:
+    """So many ranks hold the whole tensor. Later ranks hold replicas."""
+    return tensor.device_mesh.shape[-1] if isinstance(tensor, DTensor) else 1
+
+
 def shard_range(slot: TensorSlot, rank: int, count: int) -> range:
-    """The values of a tensor that FSDP gives to a rank: whole rows, as `torch.chunk` splits them."""
+    """The values that FSDP gives to a rank, in `count` shards: whole rows, as `torch.chunk` splits them."""
+    rank %= count
     rows = slot.shape[0] if slot.shape else 1
     size = ceil(rows / count) * (slot.length // rows)
     return range(min(rank * size, slot.length), min((rank + 1) * size, slot.length))
@@ -42,7 +48,7 @@ def local_values(slot: TensorSlot, tensor: Tensor, ranks: Ranks) -> tuple[int, T
     tensor = tensor.detach()
     if not isinstance(tensor, DTensor):
         return 0, tensor.view(-1)
-    own, values = shard_range(slot, ranks.rank, ranks.count), tensor.to_local().view(-1)
+    own, values = shard_range(slot, ranks.rank, _shards_of(tensor)), tensor.to_local().view(-1)
     assert len(values) == len(own), f"{slot.name}: expected a shard of {len(own)} values, got {len(values)}"
     return own.start, values
 
@@ -77,7 +83,7 @@ class ValueFile:
         dense = tensor.detach().contiguous()
         start, values = local_values(slot, dense, ranks)
         if is_sharded:
-            for rank, at, piece in self._relayed_pieces(slot):
+            for rank, at, piece in self._relayed_pieces(slot, _shards_of(tensor), ranks.count):
                 self._transfer(at, piece, writes=False)
                 ranks.send(piece, rank)
         if is_sharded or ranks.is_first:
@@ -96,8 +102,8 @@ class ValueFile:
 
     def write(self, slot: TensorSlot, tensor: Tensor) -> None:
         """Writes a tensor to its place in the file."""
-        ranks, is_sharded = self._ranks, isinstance(tensor, DTensor)
-        if not is_sharded and not ranks.is_first:
+        ranks, shards = self._ranks, _shards_of(tensor)
+        if ranks.rank >= shards:
             return
         start, values = local_values(slot, tensor.contiguous(), ranks)
         for at, piece in pieces_of(slot.offset + start, values):
@@ -105,15 +111,14 @@ class ValueFile:
                 self._transfer(at, piece.cpu(), writes=True)
             else:
                 ranks.send(piece.cpu(), 0)
-        if is_sharded:
-            for rank, at, piece in self._relayed_pieces(slot):
-                ranks.receive(piece, rank)
-                self._transfer(at, piece, writes=True)
+        for rank, at, piece in self._relayed_pieces(slot, shards, shards):
+            ranks.receive(piece, rank)
+            self._transfer(at, piece, writes=True)
 
-    def _relayed_pieces(self, slot: TensorSlot) -> Iterator[tuple[int, int, Tensor]]:
-        """In rank 0: for each piece of a rank without the file, that rank, the place in the file, and a buffer."""
+    def _relayed_pieces(self, slot: TensorSlot, shards: int, end: int) -> Iterator[tuple[int, int, Tensor]]:
+        """In rank 0: for each piece of a rank below `end` without the file, that rank, its place, and a buffer."""
         for rank in self._relayed if self._ranks.is_first else ():
-            own = shard_range(slot, rank, self._ranks.count)
+            own = shard_range(slot, rank, shards) if rank < end else range(0)
             for at in own[::PIECE_VALUES]:
                 yield rank, slot.offset + at, torch.empty(min(PIECE_VALUES, own.stop - at))
 

@@ -52,7 +52,7 @@ class Learner:
         if self.is_sharded:
             for block in blocks if options.compile else ():
                 block.compile()
-            shard(loss, ranks)
+            shard(loss, ranks, options.parallel)
         else:
             place(loss, ranks.device)
         ranks.wait()  # Reading weights may take longer than NCCL waits.

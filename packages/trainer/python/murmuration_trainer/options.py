@@ -49,8 +49,9 @@ def parse_options(arguments: Sequence[str] | None = None) -> Options:
     parser.add_argument(
         "--parallel",
         default="auto",
-        choices=["auto", "ddp", "fsdp"],
-        help="replicate the model on each GPU (ddp) or shard it (fsdp) (default: ddp if the model fits)",
+        choices=["auto", "ddp", "fsdp", "hsdp"],
+        help="replicate the model on each GPU (ddp), shard it over all (fsdp) or within each node (hsdp) "
+        "(default: ddp if the model fits, otherwise fsdp)",
     )
     parser.add_argument(
         "--precision",

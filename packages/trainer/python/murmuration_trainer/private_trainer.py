@@ -38,8 +38,8 @@ BYTES_FOR_GRADIENTS = 2**29
 def _check(options: Options) -> None:
     refused = {
         "--samples": (options.samples, "the peer draws the samples of each step"),
-        "--parallel fsdp": (
-            options.parallel == "fsdp",
+        f"--parallel {options.parallel}": (
+            options.parallel in ("fsdp", "hsdp"),
             "per-sample gradients need the whole model on each GPU",
         ),
         "--compile": (options.compile, "per-sample gradients are not compiled"),

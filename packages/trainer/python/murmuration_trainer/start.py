@@ -51,7 +51,7 @@ def start(options: Options) -> None:
     """Trains until the peer closes the trainer. Any failure ends the process, with a report."""
     _adopt_slurm()
     # Custom models and FSDP take frozen weights as float32.
-    reads_quantized = options.model in ("auto", "graph") and options.parallel != "fsdp"
+    reads_quantized = options.model in ("auto", "graph") and options.parallel in ("auto", "ddp")
     connection = Connection(reads_quantized=reads_quantized) if os.environ.get("RANK", "0") == "0" else None
     failures = Failures(connection)
     try:

@@ -29,6 +29,24 @@ def test_uneven_shards_of_two_machines_reach_the_files(peer: Peer, twelve_steps:
     np.testing.assert_allclose(peer.trained, twelve_steps, atol=1e-5)
 
 
+def test_hsdp_has_a_replica_on_each_machine(peer: Peer, twelve_steps: Floats) -> None:
+    """Both replicas read the parameters, and the state that they save fits one process."""
+    peer.start_machines("--parallel=hsdp", machines=[Machine(2), Machine(2)])
+    peer.train(steps=2)
+    peer.trained.tofile(peer.folder / "parameters")
+    peer.train(steps=3, changed=True)
+    peer.close()
+    peer.trained.tofile(peer.folder / "parameters")
+    peer.start()
+    peer.train(steps=7, changed=True)
+    np.testing.assert_allclose(peer.trained, twelve_steps, atol=1e-5)
+
+
+def test_hsdp_refuses_uneven_machines(peer: Peer) -> None:
+    failed = peer.start_machines("--parallel=hsdp", machines=[Machine(2), Machine()])
+    assert "the nodes have different numbers of ranks" in failed["message"]
+
+
 def test_the_tasks_of_srun_are_ranks(peer: Peer, twelve_steps: Floats) -> None:
     assert peer.start_tasks(2)["name"].endswith("2 × CPU")
     peer.train(steps=12)
