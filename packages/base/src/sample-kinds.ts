@@ -106,6 +106,8 @@ const kindSchemas = [
       .refine(({ times, horizon }) => times.includes(horizon), 'expected the horizon among the times')
       .exactOptional(),
   }),
+  /** Whatever attached jobs read. The run's graph only names its weights. */
+  z.strictObject({ kind: z.literal('own') }),
 ] as const;
 
 /** What samples are made of, as a run's settings say it. */
@@ -148,6 +150,7 @@ export const sampleKinds: { readonly [Kind in SampleKind]: SampleWords<SettingsO
       throw new TypeError('The settings of a table come from its schema.');
     },
   },
+  own: { files: 'shared folder', unit: 'samples', unitsPerSample: () => 1, choose: () => ({ kind: 'own' }) },
 };
 
 /** The kinds that a model file can be trained on. A table gets a model that is built for its schema. */

@@ -13,7 +13,8 @@ export type TaskKind =
   | 'table-classifier'
   | 'table-regression'
   | 'survival'
-  | 'array-model';
+  | 'array-model'
+  | 'model-without-graph';
 
 /** What differs between kinds of task. */
 export interface TaskTraits {
@@ -73,6 +74,7 @@ const taskTraits: Readonly<Record<TaskKind, TaskTraits>> = {
     exports: [],
     exportsRawColumns: false,
   },
+  'model-without-graph': { ...encoderTraits, metrics: 'none' },
 };
 
 /** The task of a run, from its `data`. A new kind of samples or of label does not compile until it is assigned one. */
@@ -82,6 +84,8 @@ export function taskKindOf(data: SampleSettings): TaskKind {
       return 'language-model';
     case 'arrays':
       return data.resize ? 'image-classifier' : 'array-model';
+    case 'own':
+      return 'model-without-graph';
     case 'table':
       if (textColumnOf(data)) return 'text-classifier';
       if (data.survival) return 'survival';

@@ -32,3 +32,6 @@ export const headDeviation = 0.02;
  * `<|im_end|>`: 0.014 in SmolLM2-135M, and 0.136 in its Instruct model.
  */
 export const untrainedDistanceMax = 0.05;
+
+/** The settings and tokenizer of a model without a graph. Gemma's take 38 MiB; peers download a graph of up to 64. */
+export const carriedBytesMax: number = 48 * MiB;

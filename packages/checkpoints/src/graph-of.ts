@@ -28,7 +28,7 @@ export function architectureOf(config: Config): Architecture {
     'config.json: ' +
       `${type === undefined ? 'model_type is missing' : `model_type ${JSON.stringify(type)} is not supported`} ` +
       `(supported: ${Object.keys(architectures).join(', ')}). Choose another text generation model.`,
-    { code: 'unknown-architecture', type, known: Object.keys(architectures) },
+    { code: 'unknown-architecture', type, known: Object.keys(architectures), isUnknownType: true },
   );
 }
 
@@ -47,7 +47,7 @@ export function contextOf({ config }: Pick<Checkpoint, 'config'>): number {
 
 /** The same of a graph that was made of a decoder's checkpoint; absent for any other. */
 export function contextIn(model: Model): number | undefined {
-  const remembered = rememberedIn(model);
+  const remembered = model.graph.nodes.length > 0 ? rememberedIn(model) : undefined;
   return remembered && !isEncoder(remembered.config) && !isImageModel(remembered.config)
     ? contextOf(remembered)
     : undefined;

@@ -84,7 +84,7 @@ export const licenceOf = (model: Model): string | undefined => originIn(model)?.
 /** The `model_type` of the checkpoint that `checkpointIn` makes of a graph, if it makes one. Throws like `checkpointIn`. */
 export function modelTypeOf(model: Model): string | undefined {
   const remembered = rememberedIn(model);
-  if (remembered) return String(remembered.config.model_type);
+  if (remembered) return remembered.config.model_type?.toString();
   return model.graph.name === 'gpt' ? 'gpt2' : undefined;
 }
 

@@ -25,8 +25,9 @@ export function profileOf(config: RunConfig, isClosed: boolean): RunProfile {
   const { data, fineTuning, sites } = config;
   const asked = config.privacy?.asked;
   const isChat = data.kind === 'text' && tokenizerFileOf(data)?.chat !== undefined;
+  const kind = data.kind === 'own' ? 'arrays' : data.kind;
   return {
-    task: isStatisticsOnly(config) ? 'statistics' : isChat ? 'chat' : data.kind,
+    task: isStatisticsOnly(config) ? 'statistics' : isChat ? 'chat' : kind,
     hasSites: sites !== undefined,
     quotes: isChat && fineTuning !== undefined && !asked,
     ...(asked && { privacy: isClosed ? { epsilon: asked.epsilon, delta: asked.delta } : asked }),

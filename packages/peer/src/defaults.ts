@@ -60,6 +60,8 @@ export const seenLatelyMs: number = 7 * 24 * hour;
 export const runConfigBytesMax: number = 256 * KiB;
 /** A forward graph without weights; GPT-2's is about 300 kB. */
 export const graphBytesMax: number = 16 * MiB;
+/** A model without a graph also carries its tokenizer. */
+export const graphlessBytesMax: number = 64 * MiB;
 /** The largest common `tokenizer.json` files have about 35 MB. */
 export const tokenizerBytesMax: number = 64 * MiB;
 /** Up to so many rounds a ledger is read from its first entry. */

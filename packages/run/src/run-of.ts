@@ -21,3 +21,12 @@ export async function runOf(store: Store): Promise<{ readonly run: RunConfig; re
 export async function settingsOf(directory: string): Promise<RunConfig> {
   return readStore(directory, async (store) => (await runOf(store)).run);
 }
+
+/** Throws `RunError` `not-text` for a model that only attached jobs can compute. */
+export function checkHasGraph({ data }: Pick<RunConfig, 'data'>): void {
+  if (data.kind === 'own')
+    throw new RunError(
+      'This run has no graph, so the peer cannot run its model. Run `murmur export FOLDER`, and load that in PyTorch.',
+      { code: 'not-text' },
+    );
+}

@@ -77,6 +77,19 @@ export async function saveClassifier(
   await writeWeights(folder, tensors, options);
 }
 
+/** The same for a model without a graph: the files that it carries, and the weights under their own names. */
+export async function saveGraphless(
+  folder: string,
+  files: Readonly<Record<string, Uint8Array>>,
+  tensors: Checkpoint['tensors'],
+  options: SaveFolderOptions,
+): Promise<void> {
+  await writeFiles(folder, files);
+  if (!files['adapter_config.json']) return writeWeights(folder, tensors, options);
+  const encoding = encodings[options.storage ?? 'float32'];
+  await writeSafetensors(join(folder, 'adapter_model.safetensors'), { ...options, tensors, encoding });
+}
+
 async function writeWeights(
   folder: string,
   tensors: Checkpoint['tensors'],

@@ -48,6 +48,7 @@ Examples:
   murmur init --model HuggingFaceTB/SmolLM2-135M-Instruct --train lora
   murmur init --model gpt2/model.onnx --samples text --tokenizer gpt2 \\
     --loss cross-entropy --train lora:r=8,targets=c_attn
+  murmur init --model ./Qwen3-30B-A3B   # for attached PyTorch jobs
   murmur init --model resnet18.onnx --loss cross-entropy --classes cat,dog
   murmur init --vocabulary 8192 --texts texts/fr --texts texts/hi
   murmur init --earned-after 0          # membership by invitation only
@@ -149,7 +150,7 @@ function print(
         ? 'closed       the link contains the secret of the run: share it only with those who may join\n'
         : '') +
       `\n` +
-      `Next: ${commandLine(['start', '--store', store, ...privacyWords(run), '--data'])} <${sampleKindOf(run.data).files}>` +
+      `Next: ${commandLine(['start', '--store', store, ...privacyWords(run)])} ${run.data.kind === 'own' ? '--trainer attach:' : '--data '}<${sampleKindOf(run.data).files}>` +
       (address.length === 0
         ? '\nShare the link that `murmur start` prints: the link above has no address.'
         : ''),

@@ -13,7 +13,7 @@ import type { PoolNetwork } from '@murmuration/network/internal';
 import { DownloadMeter, type DownloadReport, retryDelayMs } from '@murmuration/session';
 import { diskOf, type Store, StoreError, verifyBlob } from '@murmuration/store';
 import { sleep } from '../clock.ts';
-import { graphBytesMax, runConfigBytesMax, tokenizerBytesMax } from '../defaults.ts';
+import { graphBytesMax, graphlessBytesMax, runConfigBytesMax, tokenizerBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { RunPart } from '../events/peer-event.ts';
 import { gigabytes } from '../limits/machine-fit.ts';
@@ -184,12 +184,15 @@ export async function fetchTokenizer(
   await havePart(file, components, signal);
 }
 
+const checkGraphSize = ({ model, data }: Pick<RunConfig, 'model' | 'data'>): void =>
+  checkSize('model graph', model.bytes, data.kind === 'own' ? graphlessBytesMax : graphBytesMax);
+
 export function fetchGraph(
-  { model }: RunConfig,
+  { model, data }: RunConfig,
   components: FetchComponents,
   signal: AbortSignal,
 ): Promise<Uint8Array> {
-  checkSize('model graph', model.bytes, graphBytesMax);
+  checkGraphSize({ model, data });
   return readPart({ part: 'model graph', cid: model.graph, bytes: model.bytes }, components, signal);
 }
 
@@ -203,7 +206,7 @@ export async function fetchRun(
   signal: AbortSignal,
 ): Promise<{ run: RunConfig; graph: Uint8Array }> {
   const run = await fetchSettings(runId, components, signal);
-  checkSize('model graph', run.model.bytes, graphBytesMax);
+  checkGraphSize(run);
   const files = filesOf(run);
   for (const { part, bytes, bytesMax } of files) checkSize(part, bytes, bytesMax);
   components.onSettings?.(run);

@@ -36,3 +36,16 @@ export const adapterOptimizer = { kind: 'adamw', beta1: 0.9, beta2: 0.99, epsilo
  * volunteers' languages ended 40 % worse (benchmark `convergence`).
  */
 export const pooledBeta1 = 0.5;
+
+/**
+ * Of a run without a graph. Its jobs have their own optimizers and schedules, so no moments are shared, and error feedback
+ * follows no learning rate. A center whose job is queued contributes nothing, and must not retire for that.
+ */
+export const attachedOptions = {
+  steps: 10,
+  k: 1_024,
+  delta: { feedback: 1, ahead: 1, momentsEvery: 0 },
+  schedule: 'constant',
+  warmupRounds: 0,
+  silentAfter: 0,
+} as const;

@@ -48,7 +48,7 @@ export async function foundOptions(
   for (const founder of options.founder ?? []) publicKeyOf(founder);
   await checkExcludedSets(chosen);
   const sets = options.evaluation && (await setsToFoundWith(options.evaluation));
-  await checkMachine(sizes, options);
+  await checkMachine(sizes, options, model.data.kind === 'own' ? 'external-trainer' : 'training');
   // `found` takes the groups `round` and `delta` flat.
   const { round, delta, aggregation, inner, pools = {}, ...stored } = withStored({} as Stored, options);
   const { rule, ...defence } = aggregation;

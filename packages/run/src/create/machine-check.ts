@@ -12,13 +12,20 @@ export function roleIn({ data, role, trainer }: Request): Role | undefined {
 }
 
 /** Throws `RunError` `model-too-large`. A run that only other machines can train is founded, with a warning. */
-export async function checkMachine(sizes: RunSizes, options: Request): Promise<void> {
+export async function checkMachine(
+  sizes: RunSizes,
+  options: Request,
+  likely: Role = 'training',
+): Promise<void> {
   const { machineRoom, misfitInWords } = await import('@murmuration/peer');
   const room = machineRoom(options.directory);
   const role = roleIn(options);
   const misfit = misfitInWords(sizes, role, room);
   if (misfit) throw tooLargeError('The model', sizes.parameters + sizes.frozenValues, misfit);
-  const warning = role ? undefined : misfitInWords(sizes, 'training', room);
+  const warning = role ? undefined : misfitInWords(sizes, likely, room);
   if (warning)
-    notify(options, `Warning: \`murmur start --data\` will refuse this run on this machine: ${warning}`);
+    notify(
+      options,
+      `Warning: \`murmur start ${likely === 'training' ? '--data' : '--trainer'}\` will refuse this run on this machine: ${warning}`,
+    );
 }

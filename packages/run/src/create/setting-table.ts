@@ -151,9 +151,9 @@ const modelFile = {
       'GGUF file of at most 4 bits; 32 for ONNX)',
   },
   samples: {
-    schema: z.enum(sampleKindNames).optional(),
+    schema: z.enum([...sampleKindNames, 'own']).optional(),
     argument: ['<kind>'],
-    help: 'kind of training data (default: text for a Hugging Face or GGUF model, otherwise arrays)',
+    help: 'kind of training data; own: attached jobs read their own, and --model is any folder of safetensors (default: text for a Hugging Face or GGUF model, own for an unsupported architecture, otherwise arrays)',
   },
   loss: {
     schema: objectWith<LossSettings>('kind').optional(),

@@ -55,6 +55,8 @@ export function trainingRequest(options: TrainingOptions): TrainingRequest {
     targets,
     tying = true,
   } = options;
+  if (samples === 'own')
+    throw badOption('--samples own is for attached jobs. Create such a run with `murmur init`.');
   const ofText = (['tokens', 'targets', 'tokenizer'] as const).find(
     (option) => options[option] !== undefined,
   );

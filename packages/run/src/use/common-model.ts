@@ -14,7 +14,7 @@ import { hashBytes, openStore, type Store } from '@murmuration/store';
 import type { Tokenizer, TokenizerSource } from '@murmuration/tokenizer';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';
-import { runOf } from '../run-of.ts';
+import { checkHasGraph, runOf } from '../run-of.ts';
 import { CertifiedStates } from './certified-states.ts';
 
 /** The model as it was after a certified round. */
@@ -98,6 +98,7 @@ export async function readCommonModel(
     let { run, runId } = (await runOrTrunkOf(store)) ?? (await runOf(store));
     const graph = await store.getBlob(run.model.graph);
     if (!graph || lacksGenesis(store, run)) throw noModel(directory);
+    if (!takesClassifier) checkHasGraph(run);
     const task = taskTraitsOf(run.data);
     if (!task.generates && !(takesClassifier && task.exports.length > 0))
       throw new RunError(`This needs a text model, but the run trains on ${run.data.kind}.`, {

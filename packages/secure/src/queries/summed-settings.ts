@@ -13,7 +13,8 @@ export function summedDataOf({
   data,
   study,
 }: Pick<RunConfig, 'study' | 'sites' | 'privacy' | 'data'>): SummedSettings | undefined {
-  if (!sites || privacy || data.kind === 'text' || isMultiLabel(data)) return undefined;
+  if (!sites || privacy || data.kind === 'text' || data.kind === 'own' || isMultiLabel(data))
+    return undefined;
   if (data.kind === 'table') return { ...data, study };
   return data.classes && data.classes.length <= classesMax ? data : undefined;
 }

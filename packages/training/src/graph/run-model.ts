@@ -61,7 +61,8 @@ function readParts(graph: Uint8Array, run: RunConfig, bad: Bad): RunModel {
   const frozen = createLayout(still);
   const fed = new Set([...layout.slots, ...frozen.slots].map(({ name }) => name));
   const inputs = model.graph.inputs.filter(({ name }) => !fed.has(name));
-  if (!model.graph.outputs.some(({ name }) => name === 'loss')) throw bad('it has no output named loss');
+  if (run.data.kind !== 'own' && !model.graph.outputs.some(({ name }) => name === 'loss'))
+    throw bad('it has no output named loss');
   const problem = readerOf(run.data).problemOf?.(inputs);
   if (problem) throw bad(problem);
   if (layout.length !== run.initial.parameters)

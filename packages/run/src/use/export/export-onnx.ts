@@ -97,9 +97,10 @@ export async function exportModel({
   const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
   await checkMayExport(directory, file, { best, personal, allowUnprotected });
   const { checkOnnxFileFits } = await import('./export-room.ts');
-  const { settingsOf } = await import('../../run-of.ts');
+  const { checkHasGraph, settingsOf } = await import('../../run-of.ts');
   // Opening the engine has the better message for a folder without a run.
   const run = await settingsOf(directory).catch(() => undefined);
+  if (run) checkHasGraph(run);
   if (run) await checkLocalPartMayLeave(directory);
   if (run) checkOnnxFileFits(file, run, options.merge === true);
   const startedMs = Date.now();

@@ -65,6 +65,8 @@ async function checkpointOf(
   kind: SaveModelOptions['kind'],
 ): Promise<Checkpoint> {
   const { byteTokenizerSource, hasPart, withSpecialTokens } = await import('@murmuration/checkpoints');
+  if (run.data.kind === 'own' && kind !== 'transformers')
+    throw refused('Cannot export this format: the run has no graph. Export a folder, without options.');
   if (!taskTraitsOf(run.data).exports.includes(kind))
     throw refused(
       `Cannot export a ${taskKindOf(run.data).replaceAll('-', ' ')} in this format. Export a folder for ` +
@@ -100,6 +102,8 @@ type Saving = Pick<SaveModelOptions, 'path' | 'storage' | 'signal'> & {
   readonly facts: RunFacts;
   /** Of a text classifier: the tokens at which texts are truncated. */
   readonly context: number | undefined;
+  /** Of a run without a graph: the other files of the founder's folder. */
+  readonly files: Readonly<Record<string, Uint8Array>> | undefined;
 };
 
 function ggufOptionsOf({ storage, signal, facts }: Saving): SaveGgufOptions {
@@ -118,24 +122,31 @@ async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
     checkpoint,
     facts,
     context,
+    files,
   } = saving;
   const { saveAdapters, saveClassifier, saveFolder, saveOllama, saveOnnx } = await import(
     '@murmuration/checkpoints'
   );
+  const { saveGraphless } = await import('@murmuration/checkpoints/internal');
   const { name, runId: run, round, stateRoot } = facts;
   await writeWholeFolder(path, { name, run, round, stateRoot }, async (folder) => {
     const { origin, preprocessor } = checkpoint;
     const classifies = preprocessor ? 'image' : context === undefined ? undefined : 'text';
     const options = { storage: storage as FolderStorage, signal };
-    if (kind === 'ollama') await saveOllama(folder, checkpoint, ggufOptionsOf(saving));
+    if (files) await saveGraphless(folder, files, checkpoint.tensors, options);
+    else if (kind === 'ollama') await saveOllama(folder, checkpoint, ggufOptionsOf(saving));
     else if (kind === 'peft')
       await saveAdapters(folder, checkpoint, { ...options, base: origin?.repository });
     else if (kind === 'onnx') await saveOnnx(folder, checkpoint, { signal });
     else if (classifies) await saveClassifier(folder, checkpoint, { ...options, context });
     else await saveFolder(folder, checkpoint, options);
-    await writeFile(join(folder, 'README.md'), modelCard({ kind, facts, origin, storage, classifies }), {
-      flush: true,
-    });
+    await writeFile(
+      join(folder, 'README.md'),
+      modelCard({ kind: files?.['adapter_config.json'] ? 'peft' : kind, facts, origin, storage, classifies }),
+      {
+        flush: true,
+      },
+    );
   });
 }
 
@@ -184,7 +195,9 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
     if (usual) checkWeightsFit(path, checkpoint, kind === 'onnx' ? usual : (storage ?? usual), smaller);
     const ofRun = await runFactsOf(directory, common, state);
     const facts = options.personal ? personalFacts(ofRun) : { ...ofRun, ...measured };
-    const saving = { ...options, checkpoint, facts, context: textColumnOf(common.run.data)?.context };
+    const { carriedFilesOf } = await import('@murmuration/checkpoints/internal');
+    const files = common.run.data.kind === 'own' ? carriedFilesOf(common.stored.model) : undefined;
+    const saving = { ...options, checkpoint, facts, files, context: textColumnOf(common.run.data)?.context };
     if (isFile(kind)) await saveToFile(kind, saving);
     else await saveToFolder(kind, saving);
     noteFile(directory, 'export', { path, round: facts.round });

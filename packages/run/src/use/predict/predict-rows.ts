@@ -9,7 +9,7 @@ import { type OfflineRun, runFiles, savedConfig } from '@murmuration/peer';
 import { type RunModel, readRunModel } from '@murmuration/training';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { badOption, RunError } from '../../errors.ts';
-import { settingsOf } from '../../run-of.ts';
+import { checkHasGraph, settingsOf } from '../../run-of.ts';
 import { withOffline } from '../use-model.ts';
 import { predictionColumnsFor } from './prediction-columns.ts';
 
@@ -91,7 +91,9 @@ async function stream(
 export async function predictRows(options: PredictOptions, onRows: RowsListener): Promise<PredictionSummary> {
   const { directory, best, round: chosen, personal, threads = 1 } = options;
   settledDataPaths(options.data);
-  const columnsOf = predictionColumnsFor((await settingsOf(directory)).data);
+  const { data } = await settingsOf(directory);
+  checkHasGraph({ data });
+  const columnsOf = predictionColumnsFor(data);
   if (!columnsOf)
     throw badOption(
       `Cannot predict: ${directory} has a language model. Use \`murmur generate\` or \`murmur chat\`.`,

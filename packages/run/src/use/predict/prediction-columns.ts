@@ -65,6 +65,7 @@ const survival: ColumnsOf = (data) => {
 
 const byTask: Readonly<Record<TaskKind, ColumnsOf | undefined>> = {
   'language-model': undefined,
+  'model-without-graph': undefined,
   'text-classifier': classes,
   'image-classifier': classes,
   'table-classifier': classes,
