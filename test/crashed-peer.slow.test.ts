@@ -1,6 +1,6 @@
 /** A run's only peer that never writes a checkpoint, and has room for only a few deltas. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createPeer, openOffline } from '@murmuration/peer';
@@ -8,17 +8,11 @@ import { readLedgerEntry } from '@murmuration/protocol';
 import { openCommonModel } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { collectEvents, createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
+import { enginePid } from './engine-pid.ts';
 import { until } from './until.ts';
 
 const rounds = 50;
 const skip = process.platform !== 'linux' && 'finds the engine in /proc';
-
-function enginePid(): number {
-  const children = readFileSync(`/proc/${process.pid}/task/${process.pid}/children`, 'utf8')
-    .trim()
-    .split(' ');
-  return Number(children.find((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('child')));
-}
 
 for (const [from, snapshotEvery] of [
   ['its snapshot and the deltas since', 16],

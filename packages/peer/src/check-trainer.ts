@@ -1,6 +1,7 @@
 import { EngineError } from '@murmuration/base';
+import { checkJobOptions } from './check-jobs.ts';
 import { PeerError } from './errors.ts';
-import { type PeerConfig, trainsWith } from './peer-config.ts';
+import { type PeerConfig, takesJobs, trainsWith } from './peer-config.ts';
 
 function problemOf({ trainer, launch }: PeerConfig, platform: NodeJS.Platform): string | undefined {
   if (trainer === null)
@@ -14,6 +15,7 @@ function problemOf({ trainer, launch }: PeerConfig, platform: NodeJS.Platform): 
 
 /** Throws `PeerError` `bad-settings` where a program cannot train for this peer. */
 export function checkTrainer(config: PeerConfig, platform: NodeJS.Platform = process.platform): void {
+  if (takesJobs(config)) checkJobOptions(config);
   const problem = trainsWith(config) ? problemOf(config, platform) : undefined;
   if (problem) throw new PeerError(problem, { code: 'bad-settings' });
 }

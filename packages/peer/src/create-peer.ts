@@ -25,6 +25,7 @@ import {
   parsePeerConfig,
   saveConfig,
   savedConfig,
+  takesJobs,
   trainsWith,
 } from './peer-config.ts';
 import { checkHostData } from './pool/check-pool.ts';
@@ -67,7 +68,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       { code: 'no-run', directory },
     );
   checkHostData(config);
-  if (config.data.length === 0 && config.role !== 'observer')
+  if (!trainsWith(config) && config.role !== 'observer')
     throw new PeerError(
       'This peer has no training data. Pass --data, or --observer to follow the run without training.',
       { code: 'bad-settings' },
@@ -81,7 +82,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   checkMemorize({ ...config, memorize: init.config.memorize });
   runDigest(runId);
   // Before others hear of a peer that could do nothing.
-  if (trainsWith(config)) await loadRuntime();
+  if (trainsWith(config) && !takesJobs(config)) await loadRuntime();
   const opened = openStore({
     directory,
     blobBytesMax: config.archive ? Number.POSITIVE_INFINITY : config.blobBytesMax,

@@ -1,6 +1,7 @@
 import { computeSettings, dataSettings, describeIssues, problemOfNickname } from '@murmuration/base';
 import { overridesIn, overridesSchema } from '@murmuration/recipe';
 import type { Store } from '@murmuration/store';
+import { jobFolderOf } from '@murmuration/trainer/internal';
 import * as z from 'zod';
 import { defaults, evaluationSetsMax } from './defaults.ts';
 import { PeerError } from './errors.ts';
@@ -63,8 +64,8 @@ const peerConfigSchema = z.strictObject({
   ...computeSettings,
   threads: computeSettings.threads.default(defaults.threads),
   /**
-   * The external trainer's command as an argument list: `torch` and its options, or another program. `null`: the
-   * built-in engine trains.
+   * The external trainer's command as an argument list: `torch` and its options, or another program. With
+   * `attach:FOLDER`, batch jobs attach through that shared folder. `null`: the built-in engine trains.
    */
   trainer: z.array(z.string()).min(1).nullable().default(null),
   /** The trainer's launcher as an argument list; it replaces `python3`, or precedes a custom program. */
@@ -118,6 +119,11 @@ export function parsePeerConfig(value: unknown): PeerConfig {
   });
 }
 
+type TrainingChoice = Pick<PeerConfig, 'data' | 'role'> & Pick<PeerConfigInput, 'trainer'>;
+
+export const takesJobs = ({ trainer, role }: TrainingChoice): boolean =>
+  jobFolderOf(trainer) !== undefined && role !== 'observer';
+
 /** Whether a peer with these settings trains; as a member it votes all the same. */
-export const trainsWith = ({ data, role }: Pick<PeerConfig, 'data' | 'role'>): boolean =>
-  data.length > 0 && role !== 'observer';
+export const trainsWith = (config: TrainingChoice): boolean =>
+  (config.data.length > 0 && config.role !== 'observer') || takesJobs(config);

@@ -77,3 +77,12 @@ export const memoryLeftShare: number = 1 / 8;
 
 /** For one forward pass, which may have to load all parameters and trace the graph first. */
 export const forwardSeconds = 600;
+
+/** A job's heartbeat comes each second. One that seemed silent for so long is not lost: it counts again with its next. */
+export const jobSilenceMs: number = 30 * second;
+
+/** A box takes some 40 bytes, and a large mixture of experts has 50,000 tensors. */
+export const changeHeaderBytesMax: number = 64 * MiB;
+
+/** A change is read in pieces that stay in the processor's cache. */
+export const changePieceValues: number = 2 ** 18;

@@ -34,3 +34,9 @@ export function trainerCommand({ program, launch }: TrainerChoice): TrainerComma
     environment: pythonEnvironment(),
   };
 }
+
+export const attachPrefix = 'attach:';
+
+/** The shared folder of the trainer `attach:FOLDER`, for which the peer starts no program. */
+export const jobFolderOf = (program: readonly string[] | null | undefined): string | undefined =>
+  program?.[0]?.startsWith(attachPrefix) ? program[0].slice(attachPrefix.length) : undefined;

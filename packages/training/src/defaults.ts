@@ -233,3 +233,9 @@ export const probeTuning = {
   layerChecks: { epochs: 1, stepsMin: 24 },
   rateFloor: 0.1,
 } as const;
+
+/** How often the folder of attached jobs is listed. */
+export const jobPollMs = 100;
+
+/** Without a quorum a job's progress is taken so often, so that a kill loses no more. */
+export const jobChangeMaxMs: number = 10 * minute;

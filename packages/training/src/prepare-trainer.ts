@@ -2,7 +2,7 @@ import { EngineError, MiB } from '@murmuration/base';
 import { peerSeedsOf } from '@murmuration/base/internal';
 import { sizeInputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
-import type { Head, ShardRunner } from '@murmuration/parameters';
+import type { Head, ShardRunner, Vector } from '@murmuration/parameters';
 import { recipeWarnings } from '@murmuration/recipe';
 import { spareRowsMin } from './defaults.ts';
 import { rememberDevice, rememberedDevice } from './device/remembered-device.ts';
@@ -24,6 +24,7 @@ import { createHostLearner } from './steps/learner.ts';
 import { createReplay } from './steps/replay.ts';
 import { partedRun, type StepParts, waysToStep } from './steps/step-parts.ts';
 import { SummedSteps } from './steps/summed-steps.ts';
+import { openJobFolder } from './trainer/attached-training.ts';
 import { openTrainer } from './trainer/open-trainer.ts';
 import { unitsByTrainer } from './trainer/trainer-unit-program.ts';
 import type { TrainingInit } from './training-init.ts';
@@ -33,7 +34,16 @@ import type { TrainingTrouble } from './trouble.ts';
 export interface PreparedTrainer
   extends Pick<
     TrainerParts,
-    'recipe' | 'learner' | 'summed' | 'replay' | 'trainer' | 'stepParts' | 'lots' | 'protection' | 'records'
+    | 'recipe'
+    | 'learner'
+    | 'summed'
+    | 'replay'
+    | 'trainer'
+    | 'stepParts'
+    | 'lots'
+    | 'protection'
+    | 'records'
+    | 'jobs'
   > {
   readonly device: DeviceChoice;
   /** An engine that does not train gets θ_local and optimizer state only to keep those of its checkpoint. */
@@ -113,7 +123,8 @@ export async function prepareTrainer(
     tokenizer,
     runner,
     hasSpareRows,
-  }: OpenedRun & { readonly runner: ShardRunner; readonly hasSpareRows?: boolean },
+    allocate,
+  }: OpenedRun & { readonly runner: ShardRunner; allocate?(): Vector; readonly hasSpareRows?: boolean },
   tell: (trouble: TrainingTrouble) => void,
   randomness?: PrivateRandomness,
 ): Promise<PreparedTrainer> {
@@ -131,6 +142,7 @@ export async function prepareTrainer(
     init.trainer &&
     sampleShapes &&
     (await openTrainer(init.trainer, { init, runModel, packed, frozen, data, tokenizer, runner, tell }));
+  const jobs = init.jobFolder ? openJobFolder(init.jobFolder, init.self, runModel) : undefined;
   const stepsElsewhere = privacy ? undefined : trainer;
   let protection: Protection | undefined;
   try {
@@ -231,15 +243,18 @@ export async function prepareTrainer(
     device: placed.device ?? init.device,
     protection,
     records,
+    jobs,
     memoryFor(hasState) {
       const full =
         optimizer ??
-        (hasState ? createOptimizer({ declarations, layout, inner: run.inner, threads }) : undefined);
+        (hasState && !jobs
+          ? createOptimizer({ declarations, layout, inner: run.inner, threads })
+          : undefined);
       // Shared second moments are collected also before the first step, and written only after it.
       const kept = stepsElsewhere?.moments ?? full ?? { step: 0, states: { second: new Float32Array() } };
       return {
         optimizer: full ?? withoutState(),
-        local: stepsElsewhere?.local.vector ?? full?.parameters,
+        local: stepsElsewhere?.local.vector ?? (jobs ? allocate?.() : full?.parameters),
         borrower: stepsElsewhere?.local,
         moments: createCommonMoments(run, kept, runModel.moments),
       };

@@ -15,6 +15,7 @@ import {
 } from '@murmuration/parameters';
 import { handOver } from '@murmuration/parameters/internal';
 import type { Recipe } from '@murmuration/recipe';
+import type { JobFolder } from '@murmuration/trainer/internal';
 import { staleDelta } from './defaults.ts';
 import type { RunModel } from './graph/run-model.ts';
 import type { PoolTrainer, TrainProgress } from './local-trainer.ts';
@@ -37,6 +38,7 @@ import { partedRun, partedSource, type StepParts } from './steps/step-parts.ts';
 import type { SiteGradient, SummedGradient, SummedSteps } from './steps/summed-steps.ts';
 import { createTraining, type Training } from './steps/training.ts';
 import { type TrainingContext, type TrainingCounters, unchargedStepsOf } from './steps/training-context.ts';
+import { AttachedTraining } from './trainer/attached-training.ts';
 import type { OpenedTrainer } from './trainer/open-trainer.ts';
 import { createOrderedTraining } from './trainer/ordered-training.ts';
 import type { TrainingInit } from './training-init.ts';
@@ -54,6 +56,8 @@ export interface TrainerParts {
   readonly replay?: Replay | undefined;
   /** The program that makes the steps in its place, or computes the gradients of its private steps. */
   readonly trainer?: OpenedTrainer | undefined;
+  /** Where attached jobs make them. */
+  readonly jobs?: JobFolder | undefined;
   /** How steps are made; absent as the learner. */
   readonly stepParts?: StepParts | undefined;
   /** Where the samples of private steps come from, and what steps and deltas cost; absent without privacy. */
@@ -107,6 +111,11 @@ export class ServedTrainer {
     else state.withheld = undefined;
     this.#probe = probeTrainerOf(parts, state, { queue: this.#queue, reset: () => this.#reset(true) });
     if (this.#probe && protection) this.#startUnder(protection.terms);
+    if (parts.jobs) {
+      const reset = (all: boolean): void => this.#reset(all);
+      this.#training = new AttachedTraining({ ...parts, ...state, run: init.run, folder: parts.jobs, reset });
+      this.#startUnder();
+    }
     if (!learner && (!trainer || (this.#probe && protection))) return;
     assert(!init.run.sites || parts.summed, 'a site steps only by sums');
     // The steps of an output layer read no files.
@@ -181,6 +190,10 @@ export class ServedTrainer {
     return this.#queue.stop();
   }
 
+  close(): void {
+    if (this.#training instanceof AttachedTraining) this.#training.close();
+  }
+
   encode(from: Parameters<PoolTrainer['encode']>[0]): EncodedDelta {
     const { head, counters, moments } = this.#state;
     if (!isTrainingHead(head))
@@ -251,6 +264,7 @@ export class ServedTrainer {
     // A private peer normalizes by the shared statistics. Others start from them, and again after a snapshot or an undo.
     if (protection || head.newest === undefined || !block) adoptStatistics(head, init.run);
     this.#parts.summed?.restore();
+    this.#parts.jobs?.noteMoved();
     this.vectors?.push('parameters');
     if (block && this.#state.moments?.hear(block.height, block.moments)) this.vectors?.push('moments');
   }
@@ -371,6 +385,7 @@ export class ServedTrainer {
     if (isTrainingHead(head)) giveUpTrained(head, all, kept);
     this.#interpolation?.forget();
     this.vectors?.discard();
+    this.#parts.jobs?.noteMoved();
     optimizer.step = 0;
     for (const state of Object.values(optimizer.states)) state.fill(0);
     this.vectors?.push('all');

@@ -55,6 +55,8 @@ export interface TrainingInit extends DataSettings, Omit<ComputeSettings, 'devic
    * `@murmuration/trainer`. With `privacy` it computes only clipped gradients, and the engine adds the noise and steps.
    */
   readonly trainer?: Pick<TrainerInit, 'command' | 'environment' | 'limits'> | undefined;
+  /** The shared folder through which batch jobs attach. They do the inner steps, on data of their own. */
+  readonly jobFolder?: string | undefined;
   /**
    * What is promised to those in the data: inner steps then draw units, clip their gradients and add noise. `ledger` is
    * the folder in which all peers of this machine count what was given away. Sampling rate and noise follow from

@@ -39,6 +39,10 @@ export type TrainingTrouble =
     }
   /** Samples of `count` absent peers are drawn from the model and trained on. With `problem`, no more can be drawn. */
   | { readonly kind: 'generative-replay'; readonly count: number; readonly problem?: string }
+  /** The `count`-th job, `name`, has attached. Without `name`, none is attached. */
+  | { readonly kind: 'job'; readonly count: number; readonly name?: string }
+  /** The folder of attached jobs cannot be used, or a job has written something invalid. */
+  | { readonly kind: 'job-failed'; readonly count: number; readonly problem: string }
   /** The trainer is training again after `count` stops. */
   | { readonly kind: 'trainer-restarted'; readonly count: number }
   /**

@@ -337,7 +337,7 @@ const withEngineOptions = (command: Command): Command =>
     .option('--checkpoint-activations', 'activation checkpointing: less memory, slower steps', false)
     .option(
       '--trainer <program>',
-      'train with an external trainer: torch (PyTorch) with its options, or your own program (see ' +
+      'train with an external trainer: torch (PyTorch) with its options, attach:FOLDER for your own training job, or your own program (see ' +
         '`murmur trainer --help`)',
       programFromWords,
     )

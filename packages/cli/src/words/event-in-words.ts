@@ -190,6 +190,10 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `the model may forget its general knowledge: the trainer (${event.trainer}) does no replay. Use --trainer torch or --no-trainer. A --model file needs a function logits, and another program the replay of PROTOCOL.md`;
     case 'trainer-lacks-recipe':
       return `training departs from the recipe: the trainer (${event.trainer}) does not support ${event.keys.join(', ')}. Use --no-trainer, or see docs/guides/gpus-and-clusters.md`;
+    case 'job':
+      return event.name && `a job has attached: ${event.name}`;
+    case 'job-failed':
+      return `cannot exchange parameters with the attached job (this peer keeps voting): ${event.problem}`;
     case 'trainer-restarted':
       return 'the trainer has restarted and is training';
     case 'trainer-awaited':

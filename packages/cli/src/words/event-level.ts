@@ -68,6 +68,7 @@ export function levelOf(event: PeerEvent): Level {
     case 'recipe-warning':
     case 'local-part-reset':
     case 'steps-skipped':
+    case 'job-failed':
     case 'trainer-stopped':
     case 'trainer-lacks-replay':
     case 'trainer-lacks-recipe':

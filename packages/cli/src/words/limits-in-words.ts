@@ -19,6 +19,7 @@ const reasons: Readonly<Record<Rest['reason'], string>> = {
   'file-held': 'waiting for a file that another program has locked, or that is not downloaded from the cloud',
   memory: 'not enough memory for a training step',
   data: 'the data files have changed and cannot be used (the log has the cause); fix them, and training resumes',
+  'no-job': 'no job is attached',
   'deltas-expire':
     "this guest's deltas keep expiring, because the run is full or this peer is too slow for its rounds (ask a founder for an invitation, or for a run with pools)",
   restored:
@@ -38,6 +39,7 @@ const shortReasons: Readonly<Record<Rest['reason'], string>> = {
   'file-held': 'file locked',
   memory: 'not enough memory',
   data: 'data unusable',
+  'no-job': 'no job',
   'deltas-expire': 'deltas keep expiring',
   restored: 'restored, waiting for peers',
   recites: 'the model recites',

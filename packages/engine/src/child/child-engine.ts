@@ -169,7 +169,7 @@ function open(parts: Parts, genesis: Cid): Opened {
 
 function stateOf(
   { head, counters }: Opened,
-  { device, trainer, stepParts, data, protection }: Parts,
+  { device, trainer, jobs, stepParts, data, protection }: Parts,
 ): EngineState {
   return {
     head: head.position,
@@ -181,7 +181,7 @@ function stateOf(
     step: counters.step,
     stepsSinceEncode: counters.stepsSinceEncode,
     device,
-    trainer: trainer?.name,
+    trainer: jobs ? 'attached jobs' : trainer?.name,
     stepParts,
     documents: data.report,
     samples: data.samples,
@@ -293,8 +293,9 @@ export function serveEngine(parts: Parts): ServedEngine {
     },
     async close() {
       isClosing = true;
-      if (orders > 0) opened?.saver.noteChange();
+      if (orders > 0 || parts.jobs) opened?.saver.noteChange();
       await opened?.trainer.pause();
+      opened?.trainer.close();
       parts.generative?.save();
       const onProgress = (progress: SavingProgress): void => parts.onCheckpoint({ kind: 'saving', progress });
       try {

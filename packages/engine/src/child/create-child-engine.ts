@@ -50,7 +50,7 @@ export async function createChildEngine(
   const generative = rule && new GenerativeReplay(init, own, rule, { ...components, tell });
   const opened = { ...own, ...(generative && { data: generative.data, hasSpareRows: true }) };
   const { averages } = opened.runModel;
-  const place = await placeVectors(init, init.data.length > 0);
+  const place = await placeVectors(init, init.data.length > 0 || init.jobFolder !== undefined);
   const filesOf = (kind: CheckpointKind): Checkpoints =>
     init.reads ? foreignCheckpoints(init.reads, runId, kind) : openCheckpoints(init.directory, runId, kind);
   return serveEngine({

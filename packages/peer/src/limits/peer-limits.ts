@@ -54,6 +54,8 @@ export interface Rest {
     | 'budget-spent'
     | 'recites'
     | 'data'
+    /** With `--trainer attach:FOLDER`. */
+    | 'no-job'
     /** The run's only member looks for the rounds after its backup, and certifies none meanwhile. */
     | 'restored'
     | 'deltas-expire';

@@ -4,6 +4,7 @@ import { fineTunesText } from '@murmuration/base/internal';
 import { recipeOf } from '@murmuration/recipe';
 import { isGenerativeReplayOn } from '@murmuration/training/internal';
 import { fetchTokenizer } from '../fetching/fetch-run.ts';
+import { takesJobs } from '../peer-config.ts';
 import type { RunNetwork } from '../ports.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { askOwner, type OnReview, reviewInRun } from './review.ts';
@@ -22,7 +23,7 @@ export function attachChoice({ onReview, choose }: ChoiceInit, peer: PeerScope):
   let tagShare = 0;
   return {
     async beforeRun() {
-      if (!onReview || config.memorize !== undefined) return;
+      if (!onReview || config.memorize !== undefined || takesJobs(config)) return;
       const run = await peer.settingsOf(store.runId as Cid);
       if (!fineTunesText(run)) return;
       const onWait = (): void => peer.onEvent({ kind: 'waiting', for: 'tokenizer' });

@@ -3,6 +3,7 @@ import { conflictIn, fineTunesText, isStatisticsOnly, originOf } from '@murmurat
 import { isAtLeast } from '@murmuration/privacy';
 import { checkInvitation, type Invitation, parseInvitation } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
+import { checkJobRun } from '../check-jobs.ts';
 import { invitationSetting } from '../connecting/stored-invitation.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerListener } from '../events/listeners.ts';
@@ -79,6 +80,7 @@ function checkOwnInvitation(run: RunConfig, { runId, store }: EntryInit, invitat
 /** Throws `PeerError` unless the peer's settings and invitation fit the run. Saves and reports a changed privacy guarantee. */
 export function checkEntry(run: RunConfig, init: EntryInit, onEvent: PeerListener): void {
   if (stopsByLoss(run) || (run.sites && !run.privacy)) init.onPrivacyRuledOut();
+  checkJobRun(run, init.config);
   checkRunSites(run, init.config);
   checkRunPlan(run, init.config);
   checkCombination(init.config, run);

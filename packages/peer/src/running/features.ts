@@ -18,6 +18,7 @@ import { attachReleases } from '../releases/release-notices.ts';
 import { attachLaterRounds, type LaterRoundsInit } from '../restoring/later-rounds.ts';
 import { attachAbsence } from '../session/absent-peers.ts';
 import { attachEnd } from '../session/attach-end.ts';
+import { attachJobs } from '../session/attach-jobs.ts';
 import { attachEvents } from '../session/engine-events.ts';
 import { LedgerWatch } from '../session/ledger-watch.ts';
 import { attachRoundMetrics } from '../session/round-metrics.ts';
@@ -53,6 +54,7 @@ export const attachFeatures = (
   ...engineFeatures,
   attachChoice(init, peer),
   attachFiles(peer),
+  attachJobs(rest),
   attachAdmission(admission, peer),
   attachSums(init, peer),
   attachReleases(peer),

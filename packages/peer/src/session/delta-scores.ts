@@ -15,7 +15,7 @@ import {
 } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { scoredBytesMax } from '../defaults.ts';
-import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import { type PeerConfig, takesJobs, trainsWith } from '../peer-config.ts';
 
 interface DeltaScoresInit {
   readonly run: Pick<RunConfig, 'scores'>;
@@ -53,7 +53,7 @@ export class DeltaScores {
   /** A block is final. `known`: height of the newest one; of an older period nobody waits for scores. */
   async settled({ height, execution }: Pick<Block, 'height' | 'execution'>, known: number): Promise<void> {
     const { run, config } = this.#init;
-    if (!run.scores || !trainsWith(config) || config.privacy) return;
+    if (!run.scores || !trainsWith(config) || takesJobs(config) || config.privacy) return;
     const isNext = this.#period?.to === height - 1;
     const { from, authors, deltas } = (isNext && this.#period) || { from: height, authors: [], deltas: [] };
     const { inputs } = execution;

@@ -40,7 +40,7 @@ import {
   startSample,
 } from '../measured-rounds.ts';
 import { putOutcome, validatedBytesSetting } from '../outcome.ts';
-import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import { type PeerConfig, takesJobs, trainsWith } from '../peer-config.ts';
 import type { EarlyStopping } from './early-stopping.ts';
 import { type EvaluationSet, evaluationSets, type SetStatus, setStatuses } from './evaluation-sets.ts';
 import { type MeasuredLoss, measureLoss } from './measure-loss.ts';
@@ -120,7 +120,7 @@ export class HeldOutLoss {
     const { store, config } = components;
     this.#components = components;
     this.#sets = evaluationSets(config.evaluate);
-    this.#all = [...(trainsWith(config) ? [undefined] : []), ...this.#sets];
+    this.#all = [...(trainsWith(config) && !takesJobs(config) ? [undefined] : []), ...this.#sets];
     this.#bestWrites = new WriteBudget({
       dailyWrites: config.dailyWrites ?? computeDefaults.dailyWrites,
       share: writeShares.bestState,

@@ -11,12 +11,13 @@ import type { EngineInit, EngineState, TrainProgress } from '@murmuration/engine
 import type { Verdict } from '@murmuration/network';
 import type { Replica, ReplicaView } from '@murmuration/protocol';
 import { type Hooks, RoundLoop } from '@murmuration/session';
+import { jobFolderOf } from '@murmuration/trainer/internal';
 import { sleep } from '../clock.ts';
 import { behindMin, handOverMaxMs } from '../defaults.ts';
 import { engineInitOf } from '../engine-init.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
 import { Lifetime } from '../lifetime.ts';
-import { trainsWith } from '../peer-config.ts';
+import { takesJobs, trainsWith } from '../peer-config.ts';
 import type {
   Condition,
   EngineAttachment,
@@ -63,6 +64,7 @@ export class Session {
     };
     const engineInit: EngineInit = {
       ...engineInitOf(init, components.store, config),
+      jobFolder: takesJobs(config) ? jobFolderOf(config.trainer) : undefined,
       memoryMaxBytes: init.memory?.bytesMax,
       waysPassed: init.memory?.waysPassed,
       signal: components.signal,

@@ -1,6 +1,8 @@
+import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { describeIssues } from '@murmuration/base';
 import { problemOfFields, replacingFields } from '@murmuration/base/internal';
+import { expandHome } from '@murmuration/files/internal';
 import {
   createPeer,
   type Peer,
@@ -20,6 +22,7 @@ import {
 } from '@murmuration/peer/internal';
 import { StoreError } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
+import { attachPrefix, jobFolderOf } from '@murmuration/trainer/internal';
 import * as z from 'zod';
 import { settledDataPaths } from '../create/data-paths.ts';
 import { notify } from '../create/progress.ts';
@@ -86,12 +89,18 @@ export function peerInitOf(request: PeerRequest): PeerInit {
   if (problem) throw badOption(problem);
   rendezvousOf(parsePeerConfig(given));
   const { data, evaluate, allow, tls, launch, trainer } = given;
+  const jobFolder = jobFolderOf(trainer);
   const config = {
     ...given,
     ...replacingFields(given),
     ...(data && { data: settledDataPaths(data) }),
     // The saved launcher belongs to the saved trainer.
     ...(trainer !== undefined && { launch: launch ?? null }),
+    // A job has its own data, so it replaces the saved ones.
+    ...(jobFolder && {
+      trainer: trainer?.with(0, attachPrefix + resolve(expandHome(jobFolder, homedir()))),
+      data: data ?? [],
+    }),
     evaluate: evaluate && settledDataPaths(evaluate, '--evaluate'),
     allow: allow && resolve(allow),
     tls: tls && { cert: resolve(tls.cert), ...(tls.key && { key: resolve(tls.key) }) },
