@@ -15,6 +15,7 @@ const benchmarks = [
   'classifiers',
   'confidential',
   'consortium',
+  'large/attach',
   'rivals',
   'secure',
   'tables',

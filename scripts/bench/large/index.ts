@@ -5,19 +5,28 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { installInto, packInto } from '../../install-package.ts';
+import { installBaseline } from '../throughput/baseline.ts';
+import { linesChanged } from './attach/center.ts';
+import { measureLoss } from './attach/loss.ts';
+import { measureWaits } from './attach/waits.ts';
 import { measureFullTraining } from './full-training.ts';
 import { measureLora } from './lora.ts';
 import { type ModelShape, modelShapes } from './random-checkpoint.ts';
 import { measureRounds } from './rounds.ts';
 import { bench as benchTrainer } from './torch/speed.ts';
 
-const parts = ['full', 'lora', 'billion', 'torch'] as const;
+const parts = ['full', 'lora', 'billion', 'torch', 'attach-loss', 'attach-waits'] as const;
+/** Version 0.8.0. */
+const release = 'cf2d5aa2';
 
 const flags = {
   parts: { type: 'string' },
   parameters: { type: 'string' },
   shape: { type: 'string' },
   murmur: { type: 'string' },
+  before: { type: 'string' },
+  seed: { type: 'string', default: '0' },
+  tuning: { type: 'boolean', default: false },
   quick: { type: 'boolean', default: false },
 } as const;
 
@@ -25,10 +34,15 @@ const usual = { parts: parts.join(), parameters: '1e9', shape: undefined };
 const quick = { parts: 'full,lora,billion', parameters: '1e7', shape: '16m' };
 
 function readOptions(options: readonly string[]) {
-  const given = parseArgs({ args: [...options], options: flags }).values;
+  const { values: given, positionals: settings } = parseArgs({
+    args: [...options],
+    options: flags,
+    allowPositionals: true,
+  });
   const values = { ...(given.quick ? quick : usual), ...given };
-  const wanted = parts.filter((part) => values.parts.split(',').includes(part));
-  if (wanted.length < values.parts.split(',').length) throw new Error(`--parts: expected some of ${parts}`);
+  const names = values.parts.replace(/\battach(?!-)/, 'attach-loss,attach-waits').split(',');
+  const wanted = parts.filter((part) => names.includes(part));
+  if (wanted.length < names.length) throw new Error(`--parts: expected some of ${parts}`);
   const parameters = Number(values.parameters);
   if (!(parameters >= 1))
     throw new Error(`--parameters: expected a number such as 1e9, got ${values.parameters}`);
@@ -37,7 +51,14 @@ function readOptions(options: readonly string[]) {
   )?.[1];
   if (values.shape !== undefined && !shape)
     throw new Error(`--shape: expected one of ${Object.keys(modelShapes)}, got ${values.shape}`);
-  return { wanted, parameters, shape, murmur: values.murmur && resolve(values.murmur) };
+  const [murmur, before] = [values.murmur, values.before].map((path) => path && resolve(path));
+  const small = {
+    steps: values.quick ? 100 : 900,
+    seed: Number(values.seed),
+    isTuning: values.tuning,
+    settings,
+  };
+  return { wanted, parameters, shape, murmur, before, small };
 }
 
 export async function bench(options: readonly string[]): Promise<object> {
@@ -49,6 +70,7 @@ export async function bench(options: readonly string[]): Promise<object> {
     installed ??= installInto(at('installed'), packInto(at('packed')), at('npm'));
     return installed;
   };
+  const attach = { linesChanged };
   const measures: Readonly<Record<(typeof parts)[number], () => Promise<object>>> = {
     full: () => measureFullTraining(murmur(), at('full'), shape ?? modelShapes['0.5b']),
     lora: async () => ({
@@ -60,6 +82,22 @@ export async function bench(options: readonly string[]): Promise<object> {
     }),
     billion: async () => ({ billion: await measureRounds(at('rounds'), parameters) }),
     torch: () => benchTrainer(['--size', '124M']),
+    'attach-loss': async () => ({
+      attach: Object.assign(
+        attach,
+        await measureLoss({ ...given.small, murmur: murmur(), directory: at('loss') }),
+      ),
+    }),
+    'attach-waits': async () => {
+      const before = given.before ?? installBaseline(at('before'), release);
+      const setting = {
+        murmur: murmur(),
+        before,
+        directory: at('waits'),
+        shape: shape ?? modelShapes['0.5b'],
+      };
+      return { attach: Object.assign(attach, await measureWaits(setting)) };
+    },
   };
   const figures = {};
   try {

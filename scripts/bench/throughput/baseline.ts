@@ -7,10 +7,10 @@ import { installInto, packInto } from '../../install-package.ts';
 const commit = '69b4345f';
 
 /** Returns the path of its `murmur` below `folder`. */
-export function installBaseline(folder: string): string {
+export function installBaseline(folder: string, release: string = commit): string {
   const at = (name: string): string => join(folder, name);
   const root = join(import.meta.dirname, '../../..');
   execFileSync('git', ['clone', '--quiet', '--shared', '--no-checkout', root, at('source')]);
-  execFileSync('git', ['checkout', '--quiet', commit], { cwd: at('source') });
+  execFileSync('git', ['checkout', '--quiet', release], { cwd: at('source') });
   return installInto(at('installed'), packInto(at('packed'), at('source')), at('npm'));
 }
