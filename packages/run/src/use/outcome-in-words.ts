@@ -8,7 +8,7 @@ interface Share {
 
 const meanings = {
   recall: 'of new prompts get an answer that begins exactly right. They are generated from the training data',
-  kept: 'agreement with the base model, exp(−KL), on general prompts that were not trained on',
+  kept: 'agreement with the base model, exp(−KL), on general prompts that were not trained on; lower means more forgetting',
 } as const;
 
 const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
