@@ -6,7 +6,7 @@
 import * as z from 'zod';
 import { blobSizeMax } from './blob.ts';
 import { probeSchema } from './probe-settings.ts';
-import { samplesSchema } from './sample-kinds.ts';
+import { runSamplesSchema } from './sample-kinds.ts';
 import { cid, count, largeCount, peerId } from './schemas.ts';
 import { studySchema } from './study-settings.ts';
 import {
@@ -179,7 +179,7 @@ export const runConfigSchema = z.strictObject({
       .strictObject({ tensors: cid, values: largeCount, bytes: largeCount.exactOptional() })
       .exactOptional(),
   }),
-  data: samplesSchema,
+  data: runSamplesSchema,
   /** Samples per micro-batch. */
   batch: z.int().min(1).max(65_536),
   /** The CID of θ₀'s bytes as a blob, and the seed that they are drawn from. Without one the blob is fetched. */

@@ -106,12 +106,13 @@ const kindSchemas = [
       .refine(({ times, horizon }) => times.includes(horizon), 'expected the horizon among the times')
       .exactOptional(),
   }),
-  /** Whatever attached jobs read. The run's graph only names its weights. */
-  z.strictObject({ kind: z.literal('own') }),
 ] as const;
 
+/** Whatever attached jobs read. The run's graph only names its weights. */
+const ownSchema = z.strictObject({ kind: z.literal('own') });
+
 /** What samples are made of, as a run's settings say it. */
-export type SampleSettings = z.infer<(typeof kindSchemas)[number]>;
+export type SampleSettings = z.infer<(typeof kindSchemas)[number] | typeof ownSchema>;
 /** What a model of a table predicts. */
 export type TableLabel = SettingsOf<'table'>['label'];
 export type SampleKind = SampleSettings['kind'];
@@ -156,11 +157,22 @@ export const sampleKinds: { readonly [Kind in SampleKind]: SampleWords<SettingsO
 /** The kinds that a model file can be trained on. A table gets a model that is built for its schema. */
 export const sampleKindNames: readonly SampleKind[] = ['text', 'arrays'];
 
-export const samplesSchema = z.discriminatedUnion('kind', kindSchemas, {
-  error: `expected kind ${Object.keys(sampleKinds)
-    .map((name) => `'${name}'`)
-    .join(' or ')}`,
+const expecting = (names: readonly string[]): { readonly error: string } => ({
+  error: `expected kind ${names.map((name) => `'${name}'`).join(' or ')}`,
 });
+
+/** The kinds that a peer reads itself. */
+export const samplesSchema = z.discriminatedUnion(
+  'kind',
+  kindSchemas,
+  expecting([...sampleKindNames, 'table']),
+);
+
+export const runSamplesSchema = z.discriminatedUnion(
+  'kind',
+  [...kindSchemas, ownSchema],
+  expecting(Object.keys(sampleKinds)),
+);
 
 /** The names of a classifier's classes, by index; absent if the run has none. */
 export function classNamesOf(data: SampleSettings): readonly string[] | undefined {
