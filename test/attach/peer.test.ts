@@ -143,14 +143,20 @@ test(
   },
 );
 
-test('a job trains a run with a graph', bounded, async (t) => {
-  enterFolder(t);
-  await initRun({ directory, width: 16, layers: 1, heads: 1, context: 8 });
-  const { rounds } = await started(t);
-  await liveJob(t, 'only').sends({ samples: 3, loss: 2 });
-  await until('a round is certified', () => rounds() > 0);
-  assert.equal((await verify({ directory })).tokens, 3 * 8);
-});
+test(
+  'jobs train a run with a graph one after another, and the peer rests between them',
+  bounded,
+  async (t) => {
+    enterFolder(t);
+    await initRun({ directory, width: 16, layers: 1, heads: 1, context: 8 });
+    const { peer, rounds } = await started(t);
+    for (const round of [1, 2, 3]) {
+      await liveJob(t, `number${round}`).sends({ samples: 3, loss: 2, last: true });
+      await until('the peer rests', () => rounds() === round && peer.status().rests?.reason === 'no-job');
+    }
+    assert.equal((await verify({ directory })).tokens, 3 * 3 * 8);
+  },
+);
 
 test('what the peer cannot enforce on a job is refused', bounded, async (t) => {
   enterFolder(t);

@@ -13,12 +13,12 @@ class MurmurationCallback(TrainerCallback):
     """Takes `folder` and `rename`, as `attach` does."""
 
     def __init__(self, *args: Any, **options: Any) -> None:
-        self._attach = lambda model, optimizer: attach(model, optimizer, *args, **options)
+        self._args, self._options = args, options
         self._loss: float | None = None
 
     def on_train_begin(self, args: Any, state: Any, control: Any, **parts: Any) -> None:
         """The Trainer has sharded the model and loaded its checkpoint by now."""
-        self._job = self._attach(parts["model"], parts["optimizer"])
+        self._job = attach(parts["model"], parts["optimizer"], *self._args, **self._options)
 
     def on_log(self, args: Any, state: Any, control: Any, **parts: Any) -> None:
         """Callbacks get the loss only every `logging_steps`."""

@@ -12,7 +12,8 @@ export function whenDoubled(
   const told = new Map<string, { readonly count: number; readonly atMs: number }>();
   return (trouble) => {
     // These are sent only when they change.
-    if (trouble.kind === 'generative-replay' || trouble.kind === 'recipe-warning') return tell(trouble);
+    if (['generative-replay', 'recipe-warning', 'job', 'job-failed'].includes(trouble.kind))
+      return tell(trouble);
     const kind = trouble.kind === 'training-reset' && trouble.stuck ? 'stuck' : trouble.kind;
     const last = told.get(kind);
     if (last && trouble.count < 2 * last.count && now() - last.atMs < sameTroubleMs) return;

@@ -62,7 +62,7 @@ def _pretrained_in(model: nn.Module) -> dict[str, Any]:
 def _as_saved(pretrained: Mapping[str, Any], views: Mapping[str, Tensor]) -> dict[str, Tensor]:
     """The same views as `save_pretrained` would name and cut them: it saves fused experts one by one."""
     conversions = sys.modules.get("transformers.core_model_loading")
-    saved = {}
+    saved: dict[str, Tensor] = {}
     for prefix, module in pretrained.items() if conversions else ():
         own = {name.removeprefix(prefix): view for name, view in views.items() if name.startswith(prefix)}
         with _KeepViews():
@@ -99,7 +99,7 @@ def _place(index: int, view: Tensor, offset: int, weight: Tensor) -> Place | Non
 def _check_scale(model: nn.Module, tensors: Sequence[RunTensor]) -> None:
     wanted = {tensor.scale for tensor in tensors if tensor.scale}
     for name, module in model.named_modules() if wanted else ():
-        for scale in module.scaling.values() if hasattr(module, "lora_B") else ():  # type: ignore[operator]
+        for scale in module.scaling.values() if hasattr(module, "lora_B") else ():
             if not any(isclose(scale, each, rel_tol=1e-4) for each in wanted):
                 raise TrainerError(
                     f"{name} scales its LoRA adapter by {scale:g}, but the run by {max(wanted):g}. "

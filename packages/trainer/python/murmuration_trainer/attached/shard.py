@@ -52,7 +52,8 @@ def _spans_of(weight: Tensor, dimension: int) -> list[Span]:
 
 def _local(weight: Tensor) -> Tensor:
     weight = weight.detach()
-    return torch.atleast_1d(weight.to_local() if isinstance(weight, DTensor) else weight)  # type: ignore[no-any-return]
+    local = weight.to_local() if isinstance(weight, DTensor) else weight
+    return local if local.ndim else local.view(1)
 
 
 @dataclass(frozen=True)
@@ -121,13 +122,14 @@ class Shard:
             for piece in self._pieces:
                 index, start, size = piece.box
                 shape = self._tensors[index].shape[1:]
-                columns = [slice(at, at + count) for at, count in zip(start[1:], size[1:], strict=True)]
+                box = [slice(at, at + count) for at, count in zip(start, size, strict=True)]
+                columns = (slice(None), *box[1:])
                 file.seek(4 * (self._tensors[index].offset + start[0] * prod(shape)))
                 for block in piece.blocks(self._buffers, prod(shape)):
                     rows = torch.empty(len(block), *shape, dtype=torch.float32, device="cpu")
                     if file.readinto(rows.numpy().data.cast("B")) != rows.nbytes:
                         raise OSError(f"{path} ends early")
-                    block.copy_(rows[(slice(None), *columns)])
+                    block.copy_(rows[columns])
 
     @torch.no_grad()
     def adopt(self, *, keeps_progress: bool = True) -> None:
