@@ -108,7 +108,7 @@ test(
   async (t) => {
     enterFolder(t);
     await writeModel();
-    await initRun({ directory, model: 'model', steps: 5, k: 4_096 });
+    await initRun({ directory, model: 'model', k: 4_096 });
     let { peer, rounds, events } = await started(t);
     const job = liveJob(t, 'only');
     async function addsRound(facts) {

@@ -40,10 +40,10 @@ export const pooledBeta1 = 0.5;
 /**
  * Of a run without a graph. Its jobs have their own optimizers and schedules, so no moments are shared, and error feedback
  * follows no learning rate. A center whose job is queued contributes nothing, and must not retire for that.
+ * `bench large` has the choice of k.
  */
 export const attachedOptions = {
-  steps: 10,
-  k: 1_024,
+  k: 512,
   delta: { feedback: 1, ahead: 1, momentsEvery: 0 },
   schedule: 'constant',
   warmupRounds: 0,
