@@ -44,7 +44,7 @@ const stacks = {
   lightning: 'python3',
 };
 
-/** Three founders on their gateways. A round that waited for a queued center would outlast the test. */
+/** Three founders on their gateways. A round that waited for a queued center would take a minute: 300 steps. */
 async function centersOf(t) {
   const stops = [];
   t.after(() => Promise.all(stops.map((stop) => stop())));
@@ -165,5 +165,7 @@ test('centers whose jobs never overlap certify rounds', slow, async (t) => {
     await center.trains(1);
     await all.ends(job, `scancel ${job}`);
   }
-  assert.ok((await verified(all)).length >= 9);
+  assert.ok((await verified(all)).flat().length >= 9);
+  const longest = Math.max(...all.centers.flatMap(({ events }) => events.map(({ steps = 0 }) => steps)));
+  assert.ok(longest < 150, `a round waited for a queued center, for ${longest} steps`);
 });

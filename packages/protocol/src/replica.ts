@@ -185,7 +185,7 @@ function schedule(machine: Machine): void {
   const draw = askForDeltas(machine);
   setTimer(machine, 'fetch', earliest(retryFetches(machine), draw, later(nextExecuteRetry(machine))));
   setTimer(machine, 'sync', considerSync(machine));
-  if (!machine.timers.has('holdings') && machine.round.readyAt !== undefined && holdingsChanged(machine))
+  if (!machine.timers.has('holdings') && holdingsChanged(machine))
     setTimer(machine, 'holdings', machine.now + holdingsWait(machine));
   if (machine.peers.standings.size > 0 || machine.now >= machine.startedAt + startupMs)
     stopWaitingForPeers(machine);

@@ -19,7 +19,7 @@ import { isAlwaysOn } from '../peers/always-on.ts';
 import { offersToVote } from '../peers/coordinators.ts';
 import { offersToTrain } from '../peers/first-peers.ts';
 import { recentStanding } from '../peers/peer-activity.ts';
-import { isSilent } from '../rounds/readiness.ts';
+import { expectedMembers, isSilent } from '../rounds/readiness.ts';
 import { keepForever, signPresence } from '../votes/own-signatures.ts';
 import { quorum } from '../votes/views.ts';
 import { isHeld } from '../work/blobs.ts';
@@ -67,6 +67,19 @@ function unsaid(machine: Machine): readonly PoolEntry[] {
 const isOpenRound = ({ round: { readyAt }, votes: { view, views } }: Machine): boolean =>
   readyAt !== undefined && views.get(view)?.proposal === undefined;
 
+/** R225: A delta on the head, by which a resting voter shows its rest before it is ready. Two would wait for each other. */
+function signOfRest(machine: Machine): PoolEntry | undefined {
+  if (!machine.round.rests || !isVoter(machine) || !expectedMembers(machine).includes(machine.init.self))
+    return;
+  const { published } = machine.speech;
+  const onHead = held(machine).filter(
+    ({ contribution: { author, baseHeight } }) =>
+      baseHeight === headOf(machine).block.height && countsAsMember(machine, author),
+  );
+  const isSaid = ({ holding }: PoolEntry): boolean => published.holdings.has(holding);
+  return published.of === machine.chain.settled.block.id && onHead.some(isSaid) ? undefined : onHead[0];
+}
+
 /**
  * What others should learn of that. Members' deltas are waited for until we are ready, and there is a proposal soon
  * after; guests' are only taken if they are known to be held by then, so that they are said at other times, too.
@@ -76,12 +89,14 @@ export function worthSaying(machine: Machine): readonly string[] {
   const chosen = unsaid(machine).filter(
     ({ contribution }) => isOpen || !countsAsMember(machine, contribution.author),
   );
-  return chosen.map(({ holding }) => holding);
+  const sign = signOfRest(machine);
+  if (sign && !chosen.includes(sign)) chosen.push(sign);
+  return chosen.map(({ holding }) => holding).sort();
 }
 
 /** Whether others should learn what we hold: there is more than we have said, and it makes a difference. */
 export const holdingsChanged = (machine: Machine): boolean =>
-  isOpenRound(machine) && unsaid(machine).length > 0;
+  (isOpenRound(machine) && unsaid(machine).length > 0) || signOfRest(machine) !== undefined;
 
 /** Whether the next blocks may admit us, if we are there. Who earns membership shows that by its contributions. */
 export const asksForMembership = (machine: Machine): boolean =>

@@ -97,3 +97,17 @@ for (const [members, resting] of [
     timeOf(bus, bus.peers, 30_000);
     assert.ok(timeOf(bus, others, 5_000) >= 5_000, 'they are expected again');
   });
+
+for (const [members, earlierRounds] of [
+  [3, 0],
+  [3, 3],
+  [5, 0],
+  [7, 3],
+] as const)
+  test(`latchReady lets one of ${members} train alone after ${earlierRounds} rounds: those who rest do not wait for each other (R225)`, () => {
+    const bus = createBus({ members, run: { rounds: 60, membership } });
+    for (let round = 0; round < earlierRounds; round++) bus.round();
+    for (const peer of bus.peers.slice(1)) peer.handle({ kind: 'rests', rests: true });
+    const times = Array.from({ length: 8 }, () => timeOf(bus, bus.peers.slice(0, 1), 30_000));
+    assert.ok(Math.max(...times) <= graceMs, `${times} ms`);
+  });
