@@ -14,8 +14,6 @@ export function table(report: Report): string {
     ['batchedRatio', 'The same', 2],
     ['privateWallRatio', 'Wall time, against 0.7.0', 2],
     ['firstRoundRatio', 'The same', 2],
-    ['opacusRatio', 'Processor time, against Opacus', 2],
-    ['opacusWallRatio', 'Wall time, against Opacus', 2],
     ['peakPercent', "Share of the processor's peak"],
   ]);
   const sides = markdown(
