@@ -50,6 +50,8 @@ async function waitOf(center: Center, job?: Promise<void>): Promise<number> {
 }
 
 export async function measureWaits({ murmur, before, directory, shape }: WaitSetting): Promise<WaitFigures> {
+  // On CPUs, FSDP's temporary tensors fragment the heap: a rank would take 5 GB instead of 3.5.
+  process.env.MALLOC_MMAP_THRESHOLD_ = `${2 ** 21}`;
   const variables = Object.entries(oneThread).map((entry) => entry.join('='));
   const ours = new Center([murmur], join(directory, 'attached'));
   const earlier = new Center(['env', ...variables, before], join(directory, 'earlier'));
