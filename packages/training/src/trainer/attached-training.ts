@@ -105,8 +105,10 @@ export class AttachedTraining implements Training {
       folder.look();
       const change = folder.take(local);
       if (change && change.steps > 0) this.#count(change);
-      // A change that waited for the previous delta's block would be stale.
-      const isDue = head.sent.length === 0 || performance.now() - this.#newest.takenMs > jobChangeMaxMs;
+      // A change that waited for the previous delta's block would be stale. But the next block waits for a delta on its
+      // head, also if a late one is pending.
+      const hasContributed = head.sent.some(({ delta }) => delta.baseHeight >= head.position.height);
+      const isDue = !hasContributed || performance.now() - this.#newest.takenMs > jobChangeMaxMs;
       folder.offer(local, this.#answer && !this.#hasNews && isDue ? run.round.steps : 0);
     });
     this.#tellOfJob();
