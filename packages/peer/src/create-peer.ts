@@ -70,7 +70,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   checkHostData(config);
   if (!trainsWith(config) && config.role !== 'observer')
     throw new PeerError(
-      'This peer has no training data. Pass --data, or --observer to follow the run without training.',
+      'This peer has no training data. Pass --data, or --observer to follow the run without training. For your own training job, pass --trainer attach:FOLDER.',
       { code: 'bad-settings' },
     );
   if (typeof config.patience === 'number' && !trainsWith(config))

@@ -36,7 +36,9 @@ function anew({ data, trusted }: RunConfig): WayOn['commands'] {
   const [model, ...options] =
     data.kind === 'text'
       ? ['our-model', '--context', `${data.context}`]
-      : ['our-model.onnx', '--loss', 'cross-entropy'];
+      : data.kind === 'own'
+        ? ['our-model', '--samples', 'own']
+        : ['our-model.onnx', '--loss', 'cross-entropy'];
   return [
     ['export', model],
     ['init', '--store', 'new-run', '--model', model, ...options],

@@ -142,6 +142,8 @@ def test_peft_trains_a_folder_of_adapters_and_the_adapters_of_a_graph(tmp_path):
         torch.testing.assert_close(model.state_dict(), origin.state_dict(), rtol=0, atol=0)
     with pytest.raises(TrainerError, match=r"q_proj scales its LoRA adapter by 2, but the run by 3"):
         shard_of(model, tensors_of(ours, scale=3))
+    with pytest.raises(TrainerError, match=r"lora_A.weight has the shape \[4, .* and r=2"):
+        shard_of(get_peft_model(model_of("llama"), config(r=4)), tensors_of(ours, scale=2))
 
 
 def test_a_wrong_name_or_shape_is_refused_by_name():

@@ -189,6 +189,8 @@ class Job:
                 _warn(
                     "the peer has stopped, or its run has ended. Training continues, and is sent if it returns."
                 )
+            elif self._was_stopped and not state.get("isStopped"):
+                _warn("the peer is running again.")
             self._was_stopped = bool(state.get("isStopped"))
         return torch.tensor(
             [has_failed, is_busy, pushes, *file.encode().ljust(NAME_BYTES, b"\0")], device="cpu"

@@ -154,6 +154,11 @@ def find_places(
         view, owner = views[name], owner_of[name]
         view = view.T if _OUR_ADAPTER.fullmatch(tensor.name) else view
         place = _place(index, view, int(view.storage_offset()) - starts[owner], owners[owner])
+        if tuple(view.shape) != tensor.shape and _OUR_ADAPTER.fullmatch(tensor.name):
+            raise TrainerError(
+                f"{name} has the shape {list(view.T.shape)}, but the run's adapter has {list(tensor.shape[::-1])}. "
+                f"Use the run's base model, and r={min(tensor.shape)}."
+            )
         if tuple(view.shape) != tensor.shape or not place:
             raise TrainerError(
                 f"{name} has the shape {list(view.shape)}, but the run's {tensor.name} has {list(tensor.shape)}. "

@@ -186,7 +186,11 @@ def deal_boxes(
         if count == 0 and index not in optional:
             raise TrainerError(
                 f"The run has {tensor.name}, which the model lacks. "
-                "Load the run's model, or pass `rename` to `attach`."
+                + (
+                    "Add that module to the `target_modules` of your LoraConfig, or use 'all-linear'."
+                    if tensor.name.startswith("lora.")
+                    else "Load the run's model, or pass `rename` to `attach`."
+                )
             )
         if count not in (0, prod(tensor.shape)):
             raise TrainerError(
