@@ -24,7 +24,9 @@ torch.set_num_threads(1)
 base = AutoModelForCausalLM.from_pretrained(job["model"], dtype=torch.float32)
 adapters = job["adapters"]
 targets = ["model.layers" + each.removesuffix(".weight") for each in adapters["targets"]]
-tuned = get_peft_model(base, LoraConfig(r=adapters["rank"], lora_alpha=adapters["alpha"], target_modules=targets))
+tuned = get_peft_model(
+    base, LoraConfig(r=adapters["rank"], lora_alpha=adapters["alpha"], target_modules=targets)
+)
 for name, parameter in tuned.named_parameters():
     parameter.requires_grad = "lora_B" in name
 
