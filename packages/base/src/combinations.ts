@@ -36,6 +36,7 @@ export const choiceNames = {
   strangers: '--strangers or --quorum byzantine',
   robust: 'robust aggregation',
   plan: '--plan',
+  speech: 'speech',
 } as const;
 type Choice = keyof typeof choiceNames;
 
@@ -63,6 +64,11 @@ const refused = (reason: string, remedy?: string): Combination => ({ verdict: 'r
 const endByHand = 'Add --no-patience, and end the run with `murmur extend`.';
 
 const exactSums = refused('an analysis plan needs exact sums, which would void the guarantee');
+
+const notByClip = refused(
+  "clips share training windows, and a step's time shows their lengths, so no guarantee would hold for a clip or a speaker",
+  'Train without it, on recordings whose speakers agree.',
+);
 
 const combinations: Pairs<typeof featureNames> & Partial<Record<Choice, Row>> = {
   privacy: {
@@ -127,6 +133,14 @@ const combinations: Pairs<typeof featureNames> & Partial<Record<Choice, Row>> = 
   trainer: { study: works, rendezvous: works },
   study: { rendezvous: works },
   rendezvous: {},
+  speech: {
+    privacy: notByClip,
+    askPrivacy: notByClip,
+    secure: refused(
+      'it has not been tried with windows of audio, whose time would show their lengths',
+      'Omit --sites.',
+    ),
+  },
   plan: { privacy: exactSums, askPrivacy: exactSums },
   minPeers: {
     strangers: refused(
@@ -169,4 +183,5 @@ export const choicesOfRun = (run: RunConfig): Choices => ({
   optionalPrivacy: run.privacy?.asked === null,
   scores: run.scores,
   strangers: !run.trusted,
+  speech: run.data.kind === 'speech',
 });

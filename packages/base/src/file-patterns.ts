@@ -20,7 +20,7 @@ export function problemOfPatterns(kind: string, settings: FileSettings): string 
   const { exclude, include } = patternsOf(settings);
   if (kind === 'text' || !(exclude ?? include)) return undefined;
   return (
-    `Cannot use ${exclude ? '--exclude' : '--include'} with tables, images or arrays: it selects the text files of a ` +
+    `Cannot use ${exclude ? '--exclude' : '--include'} with ${kind === 'speech' ? 'recordings' : 'tables, images or arrays'}: it selects the text files of a ` +
     'language model. Omit it, and pass only the wanted files, or move the others out of the folder.'
   );
 }

@@ -42,6 +42,15 @@ export { peerSeedsOf, splitSeedOf, weightsSeedOf } from './run-seeds.ts';
 export { isMultiLabel } from './sample-kinds.ts';
 export { cid as cidSchema, peerId as peerIdSchema } from './schemas.ts';
 export {
+  isSilent,
+  positionSamples,
+  speechRate,
+  unpredicted,
+  windowPositions,
+  windowSamples,
+  windowTokens,
+} from './speech-window.ts';
+export {
   type AnalysisPlan,
   isStatisticsOnly,
   type StudySettings,
@@ -49,6 +58,7 @@ export {
   usualCellMin,
   usualStudyOf,
 } from './study-settings.ts';
+export { type SubtitleFormat, subtitleFormats, subtitleOf } from './subtitles.ts';
 export {
   areCodes,
   minusSigns,

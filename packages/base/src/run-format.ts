@@ -64,6 +64,7 @@ export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
   if (settings.data?.kind === 'table' && 'multiLabel' in settings.data.label) return scalesVersion;
   if (settings.recipe || settings.probe || settings.seed !== undefined) return scalesVersion;
   if ((settings.delta?.k ?? 0) > earlierKMax || settings.data?.kind === 'own') return scalesVersion;
+  if (settings.data?.kind === 'speech') return scalesVersion;
   if (settings.study) return studyVersion;
   if (settings.fineTuning || settings.aggregation?.weights === 'samples') return fineTuningVersion;
   const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;

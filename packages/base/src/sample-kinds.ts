@@ -108,11 +108,28 @@ const kindSchemas = [
   }),
 ] as const;
 
+/** Clips of audio with their transcripts. `speech-window.ts` has the sizes. */
+const speechSchema = z.strictObject({
+  kind: z.literal('speech'),
+  tokenizer: tokenizerFileSchema,
+  /** The code of the language token that all transcripts begin with. A language that the model lacks borrows one. */
+  language: z.string().regex(/^[a-z]{2,3}$/),
+  /** Special tokens. The timestamps follow `noTimestamps`. */
+  marks: z.strictObject({
+    start: token,
+    language: token,
+    transcribe: token,
+    previous: token,
+    noTimestamps: token,
+    end: token,
+  }),
+});
+
 /** Whatever attached jobs read. The run's graph only names its weights. */
 const ownSchema = z.strictObject({ kind: z.literal('own') });
 
 /** What samples are made of, as a run's settings say it. */
-export type SampleSettings = z.infer<(typeof kindSchemas)[number] | typeof ownSchema>;
+export type SampleSettings = z.infer<(typeof kindSchemas)[number] | typeof speechSchema | typeof ownSchema>;
 /** What a model of a table predicts. */
 export type TableLabel = SettingsOf<'table'>['label'];
 export type SampleKind = SampleSettings['kind'];
@@ -151,6 +168,14 @@ export const sampleKinds: { readonly [Kind in SampleKind]: SampleWords<SettingsO
       throw new TypeError('The settings of a table come from its schema.');
     },
   },
+  speech: {
+    files: 'folder of recordings',
+    unit: 'samples',
+    unitsPerSample: () => 1,
+    choose() {
+      throw new TypeError('The settings of speech come from its model.');
+    },
+  },
   own: { files: 'shared folder', unit: 'samples', unitsPerSample: () => 1, choose: () => ({ kind: 'own' }) },
 };
 
@@ -161,7 +186,7 @@ const expecting = (names: readonly string[]): { readonly error: string } => ({
   error: `expected kind ${names.map((name) => `'${name}'`).join(' or ')}`,
 });
 
-/** The kinds that a peer reads itself. */
+/** The kinds of a model file or a table. */
 export const samplesSchema = z.discriminatedUnion(
   'kind',
   kindSchemas,
@@ -170,7 +195,7 @@ export const samplesSchema = z.discriminatedUnion(
 
 export const runSamplesSchema = z.discriminatedUnion(
   'kind',
-  [...kindSchemas, ownSchema],
+  [...kindSchemas, speechSchema, ownSchema],
   expecting(Object.keys(sampleKinds)),
 );
 
@@ -188,9 +213,9 @@ export const isMultiLabel = (data: SampleSettings): boolean =>
 export const textColumnOf = (data: SampleSettings): Extract<TableColumn, { type: 'text' }> | undefined =>
   data.kind === 'table' ? data.columns.find((column) => column.type === 'text') : undefined;
 
-/** The run's tokenizer file: that of its text, or of its table's text column. Absent where bytes are the tokens. */
+/** The run's tokenizer file: that of its text or transcripts, or of its table's text column. Absent where bytes are the tokens. */
 export function tokenizerFileOf(data: SampleSettings): TokenizerFile | undefined {
-  return data.kind === 'text' && data.tokenizer !== 'bytes' ? data.tokenizer : textColumnOf(data)?.tokenizer;
+  return 'tokenizer' in data && data.tokenizer !== 'bytes' ? data.tokenizer : textColumnOf(data)?.tokenizer;
 }
 
 /** The entry of a run's own kind. */

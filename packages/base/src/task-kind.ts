@@ -14,6 +14,7 @@ export type TaskKind =
   | 'table-regression'
   | 'survival'
   | 'array-model'
+  | 'speech-model'
   | 'model-without-graph';
 
 /** What differs between kinds of task. */
@@ -30,6 +31,8 @@ export interface TaskTraits {
   readonly exports: readonly ('transformers' | 'onnx' | 'gguf' | 'ollama' | 'peft' | 'gguf-adapter')[];
   /** Whether that file takes a table's raw columns, and contains their preprocessing. */
   readonly exportsRawColumns: boolean;
+  /** Whether a peer trains on without a quorum. A classifier's rounds take moments, and it needs the others' gradients in each. */
+  readonly trainsAlone?: true;
 }
 
 const tableTraits: TaskTraits = {
@@ -59,6 +62,7 @@ const taskTraits: Readonly<Record<TaskKind, TaskTraits>> = {
     patience: 'text',
     exports: ['transformers', 'onnx', 'gguf', 'ollama', 'peft', 'gguf-adapter'],
     exportsRawColumns: false,
+    trainsAlone: true,
   },
   'text-classifier': encoderTraits,
   'image-classifier': encoderTraits,
@@ -74,6 +78,7 @@ const taskTraits: Readonly<Record<TaskKind, TaskTraits>> = {
     exports: [],
     exportsRawColumns: false,
   },
+  'speech-model': { ...encoderTraits, metrics: 'none', exports: ['transformers', 'peft'], trainsAlone: true },
   'model-without-graph': { ...encoderTraits, metrics: 'none' },
 };
 
@@ -84,6 +89,8 @@ export function taskKindOf(data: SampleSettings): TaskKind {
       return 'language-model';
     case 'arrays':
       return data.resize ? 'image-classifier' : 'array-model';
+    case 'speech':
+      return 'speech-model';
     case 'own':
       return 'model-without-graph';
     case 'table':

@@ -49,5 +49,5 @@ export const fineTuningVersion = 7;
 /** The format of runs with a `study`: exact sums over the tables of several sites. */
 export const studyVersion = 8;
 
-/** The format of runs with a seed, a recipe, a probe, k above 1,024, scaled images of more than 8 bits, several labels for a sample, or a study with ordered levels. */
+/** The format of runs with a seed, a recipe, a probe, speech, k above 1,024, scaled images of more than 8 bits, several labels for a sample, or a study with ordered levels. */
 export const scalesVersion = 9;

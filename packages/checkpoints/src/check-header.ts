@@ -5,20 +5,32 @@ import { encoderOf } from './encoders/encoder.ts';
 import { isEncoder } from './encoders/families.ts';
 import { decoderIn } from './graph-of.ts';
 import { buildDecoder } from './graphs/build-decoder.ts';
+import { speechGraphOf } from './speech/build-whisper.ts';
+import { isSpeechModel, whisperOf } from './speech/whisper.ts';
 import { checkReadsText, imageFamilyOf, isSupportedImageModel } from './vision/families.ts';
 import { buildImageClassifier, imageClassifierOf } from './vision/image-classifier.ts';
 
 /** Throws the `CheckpointError` that `graphOf`, or for an encoder `classifierOf`, would throw for this config. */
 export function checkArchitecture(
   config: ModelHeader['config'],
-  kind: 'decoder' | 'encoder' | 'image' = 'decoder',
+  kind: 'decoder' | 'encoder' | 'image' | 'speech' = 'decoder',
 ): void {
   if (kind === 'image') imageFamilyOf(config);
+  else if (kind === 'speech') whisperOf(config);
   else if (kind === 'decoder') decoderIn({ config });
   else {
     checkReadsText(config);
     encoderOf(config);
   }
+}
+
+/** The kind of `checkArchitecture` that a use of a model asks for. */
+export function architectureKindOf(
+  use: Partial<Record<'isEncoder' | 'isImageModel' | 'isSpeechModel', boolean>>,
+): Parameters<typeof checkArchitecture>[1] {
+  if (use.isImageModel) return 'image';
+  if (use.isSpeechModel) return 'speech';
+  return use.isEncoder ? 'encoder' : 'decoder';
 }
 
 /** No weight's shape depends on the preprocessing. */
@@ -42,6 +54,7 @@ export function weightShapes({ config, tensors }: ModelHeader): readonly (readon
   const options = { texts: 'whole', lastOnly: false, bits: 32 } as const;
   const checkpoint = { config, tensors: empty, tokenizer: undefined };
   if (isEncoder(config)) buildClassifier(classifierOf(checkpoint, [''], ''));
+  else if (isSpeechModel(config)) speechGraphOf(checkpoint);
   else if (isSupportedImageModel(config))
     buildImageClassifier(imageClassifierOf(checkpoint, [''], ''), anyInput);
   else buildDecoder(checkpoint, decoderIn({ config }), options);

@@ -10,6 +10,7 @@ import { type Decoder, decoderOf } from './graphs/decoder.ts';
 import { type Config, createSettings, ofDecoder } from './graphs/settings.ts';
 import { hasPart } from './part-names.ts';
 import { rememberedIn, rememberSettings } from './remembered.ts';
+import { isSpeechModel } from './speech/whisper.ts';
 import { checkReadsText, isImageModel } from './vision/families.ts';
 import { buildImageClassifier } from './vision/image-classifier.ts';
 
@@ -24,6 +25,12 @@ export function architectureOf(config: Config): Architecture {
   if (typeof type === 'string' && Object.hasOwn(architectures, type))
     return architectures[type] as Architecture;
   checkReadsText(config);
+  if (isSpeechModel(config))
+    throw new CheckpointError(
+      `config.json: model_type "${type}" is a speech model, which needs audio. To fine-tune it: murmur train MODEL ` +
+        '--data RECORDINGS. To transcribe with that run: murmur predict --data FILE',
+      { code: 'unknown-architecture', type, isUnknownType: true },
+    );
   throw new CheckpointError(
     'config.json: ' +
       `${type === undefined ? 'model_type is missing' : `model_type ${JSON.stringify(type)} is not supported`} ` +
@@ -48,7 +55,7 @@ export function contextOf({ config }: Pick<Checkpoint, 'config'>): number {
 /** The same of a graph that was made of a decoder's checkpoint; absent for any other. */
 export function contextIn(model: Model): number | undefined {
   const remembered = model.graph.nodes.length > 0 ? rememberedIn(model) : undefined;
-  return remembered && !isEncoder(remembered.config) && !isImageModel(remembered.config)
+  return remembered && ![isEncoder, isImageModel, isSpeechModel].some((is) => is(remembered.config))
     ? contextOf(remembered)
     : undefined;
 }

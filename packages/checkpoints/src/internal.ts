@@ -1,12 +1,15 @@
 /** For our other packages only: any release may change these. */
 
-export { mlpNames } from './check-header.ts';
+export { architectureKindOf, mlpNames } from './check-header.ts';
 export { withMeanPooling } from './encoders/mean-pooling.ts';
 export { carriedFilesOf, openGraphless } from './files/folder/graphless.ts';
 export { openFolderWeights } from './files/folder/open-folder.ts';
 export { fixedRotaryLength } from './graph-of.ts';
 export { decoderGraphOf } from './packed-graph-of.ts';
 export { saveGraphless } from './saving/save-folder.ts';
+export { saveWhisper, saveWhisperSettings } from './saving/whisper/save-whisper.ts';
+export { isSpeechGraph, speechGraphOf, transcribingGraphsOf } from './speech/build-whisper.ts';
+export { isSpeechModel, vocabularyOf, whisperOf } from './speech/whisper.ts';
 export { withTrainedStop } from './trained-stop.ts';
 export { isImageModel } from './vision/families.ts';
 export { type ImageClassifier, imageClassifierOf } from './vision/image-classifier.ts';

@@ -16,7 +16,7 @@ import {
   shardNames,
   weightShapes,
 } from '@murmuration/checkpoints';
-import { preprocessorName } from '@murmuration/checkpoints/internal';
+import { architectureKindOf, preprocessorName } from '@murmuration/checkpoints/internal';
 import { RepositoryCache } from './cache.ts';
 import { cachedTimeoutMs, parallelFiles } from './defaults.ts';
 import { downloadBlob, presentBytes } from './download-blob.ts';
@@ -52,6 +52,8 @@ export interface DownloadInit {
   readonly isEncoder?: boolean;
   /** The model must be an image model, such as ViT. */
   readonly isImageModel?: boolean;
+  /** The model must be a speech model, such as Whisper. */
+  readonly isSpeechModel?: boolean;
   /** May throw to refuse a model before its weights are downloaded. */
   check?(header: ModelHeader): void | Promise<void>;
   onProgress?(progress: DownloadProgress): void;
@@ -185,7 +187,7 @@ async function download(job: Job, commit: string): Promise<string> {
   ) {
     await fetchFiles(job, [find(configName)]);
     config = readConfig(cache.pathOf(find(configName)), name.repository);
-    checkArchitecture(config, isImageModel ? 'image' : job.isEncoder ? 'encoder' : 'decoder');
+    checkArchitecture(config, architectureKindOf(job));
   }
   if (main === undefined) throw noModelError(names, name, isTokenizer, isImageModel);
   const weights = isTokenizer && !isFile ? [] : await checkedWeights(job, find(main), config, find);

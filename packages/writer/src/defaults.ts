@@ -21,3 +21,10 @@ export const stopCharactersMax = 1_024;
 
 /** Peak memory of loading a model for generation, as a multiple of its weights. */
 export const writerMemoryFactor = 5;
+
+/** A window's first segment begins within a second, as in OpenAI's decoder. In steps of 20 ms. */
+export const firstTimestampMax = 50;
+
+/** A transcript loops if it ends in so many copies of some tokens, which together are at least so many. */
+export const loopRepeatsMin = 5;
+export const loopTokensMin = 32;

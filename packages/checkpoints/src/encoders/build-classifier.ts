@@ -50,7 +50,7 @@ function norm(
   return graph.node('LayerNormalization', inputs, { axis: int(-1), epsilon: float(epsilon) });
 }
 
-const reshaped = (graph: GraphBuilder, x: string, sizes: readonly string[]): string =>
+export const reshaped = (graph: GraphBuilder, x: string, sizes: readonly string[]): string =>
   graph.node('Reshape', [x, graph.node('Concat', sizes, { axis: int(0) })]);
 
 /** Reference: `create_position_ids_from_input_ids` of `transformers`. */

@@ -3,6 +3,7 @@ import type { Checkpoint, CheckpointAdapter, CheckpointTensor, Values } from '..
 import { CheckpointError } from '../errors.ts';
 import { architectureOf } from '../graph-of.ts';
 import { transposed } from '../graphs/byte-matrices.ts';
+import { isSpeechModel } from '../speech/whisper.ts';
 import { encodings } from './encodings.ts';
 import { writeJson, writeTokenizer } from './settings-files.ts';
 import { lastPart, usualForm } from './usual-form.ts';
@@ -58,13 +59,14 @@ export async function saveAdapters(
   checkpoint: Checkpoint,
   { storage = 'float32', base, signal }: SaveAdaptersOptions = {},
 ): Promise<void> {
-  const { adapters, tensors } = usualForm(checkpoint);
+  const isSpeech = isSpeechModel(checkpoint.config);
+  const { adapters = [], tensors } = isSpeech ? checkpoint : usualForm(checkpoint);
   checkAdapters(adapters);
   const ranks = commonOf(adapters, rankOf);
   const alphas = commonOf(adapters, (adapter) => adapter.scale * rankOf(adapter));
   await writeJson(join(folder, 'adapter_config.json'), {
     peft_type: 'LORA',
-    task_type: 'CAUSAL_LM',
+    task_type: isSpeech ? null : 'CAUSAL_LM',
     base_model_name_or_path: base ?? null,
     inference_mode: true,
     r: ranks.common,
@@ -73,10 +75,10 @@ export async function saveAdapters(
     alpha_pattern: alphas.others,
     lora_dropout: 0,
     bias: 'none',
-    fan_in_fan_out: architectureOf(checkpoint.config).weights.inputsFirst === true,
+    fan_in_fan_out: !isSpeech && architectureOf(checkpoint.config).weights.inputsFirst === true,
     target_modules: targetsOf(adapters.map(moduleOf), tensors.keys()),
   });
-  if (checkpoint.tokenizer) await writeTokenizer(folder, checkpoint.tokenizer);
+  if (checkpoint.tokenizer && !isSpeech) await writeTokenizer(folder, checkpoint.tokenizer);
   await writeSafetensors(join(folder, 'adapter_model.safetensors'), {
     encoding: encodings[storage],
     signal,

@@ -90,7 +90,7 @@ export async function saveGraphless(
   await writeSafetensors(join(folder, 'adapter_model.safetensors'), { ...options, tensors, encoding });
 }
 
-async function writeWeights(
+export async function writeWeights(
   folder: string,
   tensors: Checkpoint['tensors'],
   { storage = 'float32', fileBytesMax = weightsBytesMax, signal }: SaveFolderOptions,

@@ -13,7 +13,7 @@ export function summedDataOf({
   data,
   study,
 }: Pick<RunConfig, 'study' | 'sites' | 'privacy' | 'data'>): SummedSettings | undefined {
-  if (!sites || privacy || data.kind === 'text' || data.kind === 'own' || isMultiLabel(data))
+  if (!sites || privacy || (data.kind !== 'table' && data.kind !== 'arrays') || isMultiLabel(data))
     return undefined;
   if (data.kind === 'table') return { ...data, study };
   return data.classes && data.classes.length <= classesMax ? data : undefined;
