@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import { cmapFolder } from '../packages/datasets/src/documents/pdf/cmaps.ts';
 import { codecFile, wasmCodecs } from '../packages/datasets/src/images/dicom/codec-files.ts';
-import { nativePackages } from './locked-versions.ts';
+import { nativePackages, replaceablePackages } from './locked-versions.ts';
 
 // @reads packages/*/{src,bin,browser,python,examples}/**
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -97,7 +97,7 @@ export async function bundleCode(dist: string): Promise<string[]> {
     platform: 'node',
     target: 'node22.13',
     conditions: ['murmuration-source'],
-    external: [...nativePackages, ...leftOut],
+    external: [...nativePackages, ...replaceablePackages, ...leftOut],
     // Bundled CommonJS packages require Node's own modules.
     banner: {
       js: "import { createRequire as createBundleRequire } from 'node:module'; const require = createBundleRequire(import.meta.url);",

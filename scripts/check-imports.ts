@@ -49,6 +49,7 @@ const rules: Readonly<Record<string, Rule>> = {
       'node:fs',
       'node:zlib',
       'node:buffer',
+      'node:child_process',
       'node:crypto',
       'node:os',
       'node:stream',

@@ -19,16 +19,21 @@ export const nativePackages: readonly string[] = [
   'udx-native',
 ];
 
+/** They contain code under the LGPL, so users must be able to replace them. */
+export const replaceablePackages: readonly string[] = ['flac', 'mp3', 'opus', 'vorbis'].map(
+  (name) => `@audio/decode-${name}`,
+);
+
 /** The version that a clone has of a package, directly in its `node_modules`. */
 export const lockedVersionOf = (name: string): string | undefined =>
   packages[`node_modules/${name}`]?.version;
 
 /**
- * The `dependencies` that package.json must have: the native packages and all that they need, at exact versions. npm
- * then uses these for the ranges of the native packages. A shrinkwrap would not do: npm 12 ignores it.
+ * The `dependencies` that package.json must have: the native and replaceable packages and all that they need, at exact versions. npm
+ * then uses these for the ranges of those packages. A shrinkwrap would not do: npm 12 ignores it.
  */
 export function expectedDependencies(): Record<string, string> {
-  const names = new Set(nativePackages);
+  const names = new Set([...nativePackages, ...replaceablePackages]);
   for (const name of names)
     for (const needed of Object.keys(packages[`node_modules/${name}`]?.dependencies ?? {})) {
       if (`node_modules/${name}/node_modules/${needed}` in packages)

@@ -7,7 +7,7 @@ import { fromNpm, fromPypi } from './downloads.ts';
 
 /** Libraries inside native packages name these licenses, but do not include them. */
 const named =
-  'Apache-2.0 BSD-2-Clause BSD-3-Clause FTL GPL-3.0-only HPND-sell-variant IJG ISC LGPL-3.0-only libpng-2.0 libtiff MIT MPL-1.1 NCSA Zlib';
+  'Apache-2.0 BSD-2-Clause BSD-3-Clause FTL GPL-3.0-only HPND-sell-variant IJG ISC LGPL-2.1-only LGPL-3.0-only libpng-2.0 libtiff MIT MPL-1.1 NCSA Zlib';
 
 /** `lib` contains `node_modules`. */
 export function writeLicenses(into: string, lib: string, scratch: string): void {

@@ -17,6 +17,12 @@ export { type ChosenFiles, movedExclusions } from './documents/selection/moved-e
 export { surveyFiles, surveyTexts, type TextSurvey } from './documents/survey-texts.ts';
 export { mayHoldImages } from './images/list-classes.ts';
 export { splitByLabels } from './sampling/rows.ts';
+export { decodeAudio } from './speech/decode-audio.ts';
+export { type DescribedClips, describeClips } from './speech/describe-clips.ts';
+export { type Clip, findClips, findRecordings, holdsClips } from './speech/find-clips.ts';
+export { noClips, readClips, skippedInWords } from './speech/read-clips.ts';
+export { plainText, splitClips } from './speech/sentences.ts';
+export { spreadOver } from './speech/speech-samples.ts';
 export { readItems } from './study/read-items.ts';
 export { readStudy } from './study/read-study.ts';
 export { isNamedAs } from './tables/column-names.ts';

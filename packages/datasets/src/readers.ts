@@ -3,6 +3,7 @@ import { EngineError, type SampleKind, type SampleSettings, type SettingsOf } fr
 import type { SampleReader } from './batches/reader.ts';
 import { arrayReader } from './batches/rows/array-samples.ts';
 import { textReader } from './batches/text/text-samples.ts';
+import { speechReader } from './speech/speech-samples.ts';
 import { tableReader } from './tables/table-samples.ts';
 
 function noGraph(): never {
@@ -16,6 +17,7 @@ const readers: { readonly [Kind in SampleKind]: SampleReader<SettingsOf<Kind>> }
   text: textReader,
   arrays: arrayReader,
   table: tableReader,
+  speech: speechReader,
   own: { read: () => ({ sampleShapes: undefined, source: noGraph, batches: async () => noGraph() }) },
 };
 

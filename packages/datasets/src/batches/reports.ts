@@ -48,6 +48,7 @@ export interface TextsReport extends DocumentsReport {
 export interface SamplesReport {
   readonly count: number;
   readonly isTable?: true;
+  readonly isSpeech?: true;
   /** Present if a table's rows are split by patient. */
   readonly patients?: { readonly column: string; readonly count: number };
   /** About a table's cells, or images. They quote values or file names, so they must never be sent, exported or published. */

@@ -1,0 +1,229 @@
+/** Pairs recordings with their transcripts, in any layout. It opens no recording. */
+import { readdirSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { EngineError } from '@murmuration/base';
+import { findFiles, pathOfFound } from '../documents/selection/find-files.ts';
+import { engineErrorOf } from '../errors.ts';
+import { readText } from '../images/read-text.ts';
+import { audioName } from './decode-audio.ts';
+import { clipsMax, transcriptBytesMax } from './defaults.ts';
+import { type Cue, clipsOfTable, cuesOfSubtitles, readElan } from './transcripts.ts';
+
+export interface Clip {
+  readonly path: string;
+  /** In seconds; absent for a whole file. */
+  readonly start?: number;
+  readonly end?: number;
+  readonly text: string;
+  /** Its table puts it into the test set. */
+  readonly isTest?: boolean;
+}
+
+export interface SkippedClip {
+  /** A path, and for a part of a recording its time. */
+  readonly name: string;
+  readonly reason: string;
+}
+
+export interface FoundClips {
+  readonly clips: readonly Clip[];
+  readonly skipped: readonly SkippedClip[];
+  /** The ELAN tiers that were read. */
+  readonly tiers: readonly string[];
+}
+
+export const nameOfClip = ({ path, start }: Clip): string =>
+  start === undefined ? path : `${path} at ${start.toFixed(1)} s`;
+
+const tableName = /\.(csv|tsv|jsonl)$/i;
+const cuesName = /\.(eaf|srt|vtt)$/i;
+const textName = /\.(txt|lab)$/i;
+
+const folded = (name: string): string => name.normalize().toLowerCase();
+const stemOf = (name: string): string => name.replace(/\.[^./\\]+$/, '');
+
+/** Files by name, whatever its case and normalization. A recording is also found without its extension. */
+class Folders {
+  readonly #listed = new Map<string, ReadonlyMap<string, string>>();
+
+  named(folder: string, name: string): string | undefined {
+    return this.#list(folder).get(folded(name));
+  }
+
+  /** Tables and ELAN files often have the paths of another machine, or of files that were converted since. */
+  recording(folder: string, written: string): string | undefined {
+    const path = written.replaceAll('\\', '/');
+    const parents = [dirname(path), '.', basename(dirname(path)), 'clips', 'wavs', 'audio'];
+    for (const name of [basename(path), stemOf(basename(path))])
+      for (const parent of parents) {
+        const found = this.named(resolve(folder, parent), name);
+        if (found && audioName.test(found)) return found;
+      }
+    return undefined;
+  }
+
+  #list(folder: string): ReadonlyMap<string, string> {
+    const known = this.#listed.get(folder);
+    if (known) return known;
+    let names: readonly string[] = [];
+    try {
+      names = readdirSync(folder).sort();
+    } catch {
+      // Most guesses are no folder.
+    }
+    const stems = names.flatMap((name) => (audioName.test(name) ? [[stemOf(name), name]] : []));
+    const keyed = [...stems, ...names.map((name) => [name, name])];
+    const listed = new Map(keyed.map(([key = '', name = '']) => [folded(key), join(folder, name)]));
+    this.#listed.set(folder, listed);
+    return listed;
+  }
+}
+
+class Search {
+  readonly clips: Clip[] = [];
+  readonly skipped: SkippedClip[] = [];
+  readonly tiers = new Set<string>();
+  /** The file that has each recording's transcript, by the recording's path without its extension. */
+  readonly #sources = new Map<string, string>();
+  readonly #folders = new Folders();
+  readonly #field: string | undefined;
+
+  constructor(field: string | undefined) {
+    this.#field = field;
+  }
+
+  /** Common Voice lists its clips several times, and also the rejected ones. */
+  takeTable(path: string, isNamed: boolean): void {
+    const folder = dirname(path);
+    const validated = this.#folders.named(folder, 'validated.tsv');
+    if (validated && path !== validated && !isNamed) return;
+    const recordingOf = (written: string): string | undefined => this.#folders.recording(folder, written);
+    const listedIn = (table: string) =>
+      clipsOfTable(
+        readText(table, transcriptBytesMax),
+        (written) => recordingOf(written) !== undefined,
+        this.#field,
+      );
+    this.#attempt(path, () => {
+      const tests = path === validated && this.#folders.named(folder, 'test.tsv');
+      const tested = new Set(tests ? listedIn(tests).map(({ file }) => file) : []);
+      const isTestTable = !isNamed && stemOf(basename(path)) === 'test';
+      for (const { file, text, isTest } of listedIn(path)) {
+        const recording = recordingOf(file);
+        if (!recording) this.skipped.push({ name: join(folder, file), reason: 'the file is missing' });
+        else if (this.#claim(recording, path))
+          this.#add({ path: recording, text, isTest: isTest || isTestTable || tested.has(file) });
+      }
+    });
+  }
+
+  takeCues(path: string): void {
+    this.#attempt(path, () => {
+      const text = readText(path, transcriptBytesMax);
+      const {
+        cues,
+        media = [],
+        tiers = [],
+      }: Partial<ReturnType<typeof readElan>> & { cues: readonly Cue[] } = /\.eaf$/i.test(path)
+        ? readElan(text, this.#field)
+        : { cues: cuesOfSubtitles(text) };
+      // Subtitles are often named like talk.qu.srt, which is found as talk.qu or talk.
+      const [recording] = [stemOf(basename(path)), ...media].flatMap(
+        (name) => this.#folders.recording(dirname(path), name) ?? [],
+      );
+      if (!recording) throw new Error('no recording of the same name is beside it');
+      if (cues.length === 0) throw new Error('it has no timed text');
+      if (!this.#claim(recording, path))
+        throw new Error(`${basename(this.#sources.get(stemOf(recording)) ?? '')} is used instead`);
+      for (const tier of tiers) this.tiers.add(tier);
+      for (const cue of cues.toSorted((one, other) => one.start - other.start))
+        this.#add({ path: recording, ...cue });
+    });
+  }
+
+  takeRecording(path: string): void {
+    if (this.#sources.has(stemOf(path))) return;
+    const names = [stemOf(basename(path)), basename(path)].flatMap((stem) =>
+      ['eaf', 'srt', 'vtt', 'txt', 'lab'].map((ending) => `${stem}.${ending}`),
+    );
+    const [beside] = names.flatMap((name) => this.#folders.named(dirname(path), name) ?? []);
+    if (!beside) this.skipped.push({ name: path, reason: 'it has no transcript' });
+    else if (!textName.test(beside)) this.takeCues(beside);
+    else if (this.#claim(path, beside))
+      this.#attempt(beside, () => this.#add({ path, text: readText(beside, transcriptBytesMax) }));
+  }
+
+  #claim(recording: string, source: string): boolean {
+    return !this.#sources.has(stemOf(recording)) && Boolean(this.#sources.set(stemOf(recording), source));
+  }
+
+  #add(given: Clip): void {
+    const clip = { ...given, text: given.text.normalize().replace(/\s+/g, ' ').trim() };
+    const { start = 0, end = 1, text } = clip;
+    const reason = text ? !(start < end) && 'its times are invalid' : 'its transcript is empty';
+    if (reason) this.skipped.push({ name: nameOfClip(clip), reason });
+    else this.clips.push(clip);
+  }
+
+  #attempt(path: string, read: () => void): void {
+    try {
+      read();
+    } catch (error) {
+      if (this.skipped.findLast(({ name }) => name === path)) return;
+      this.skipped.unshift({ name: path, reason: (error as Error).message });
+    }
+  }
+}
+
+function filesIn(paths: readonly string[]): readonly string[] {
+  try {
+    return findFiles(paths).files.map(pathOfFound);
+  } catch (error) {
+    throw engineErrorOf(error);
+  }
+}
+
+/** A file that is named counts whatever its extension. Throws `EngineError` `bad-data-path`. */
+export const findRecordings = (paths: readonly string[]): readonly string[] =>
+  filesIn(paths).filter((path) => audioName.test(path) || paths.includes(path));
+
+/** `field` names a table's column, or a tier of ELAN. Throws `EngineError` `bad-data-path`. */
+export function findClips(given: readonly string[], field?: string): FoundClips {
+  const paths = given.map((path) => resolve(path));
+  const files = filesIn(paths);
+  const search = new Search(field);
+  const byLength = (one: string, other: string): number => one.length - other.length;
+  if (paths.some((path) => files.includes(path)) || files.some((path) => audioName.test(path))) {
+    for (const path of files.filter((each) => tableName.test(each)))
+      search.takeTable(path, paths.includes(path));
+    for (const path of files.filter((each) => cuesName.test(each)).sort(byLength)) search.takeCues(path);
+    for (const path of files.filter((each) => audioName.test(each))) search.takeRecording(path);
+  }
+  const { clips, skipped, tiers } = search;
+  if (clips.length > clipsMax)
+    throw new EngineError(
+      `Cannot use ${given.join(', ')}: it has ${clips.length} clips, and the limit is ${clipsMax}. Pass fewer.`,
+      { code: 'bad-data-path' },
+    );
+  return { clips, skipped, tiers: [...tiers] };
+}
+
+/** Whether the paths are mostly about speech: a folder of notes may have a recording, too. */
+export function holdsClips(paths: readonly string[]): boolean {
+  try {
+    const files = filesIn(paths);
+    const recordings = files.filter((path) => audioName.test(path)).length;
+    if (recordings > 0) return 4 * recordings >= files.length;
+    const isListing = (path: string): boolean => tableName.test(path) || cuesName.test(path);
+    return (
+      paths.every(isListing) &&
+      paths.some((path) => hasRecordingsBeside(path)) &&
+      findClips(paths).clips.length > 0
+    );
+  } catch {
+    return false;
+  }
+}
+
+const hasRecordingsBeside = (path: string): boolean =>
+  readdirSync(dirname(path)).some((name) => audioName.test(name) || /^(clips|wavs|audio)$/i.test(name));

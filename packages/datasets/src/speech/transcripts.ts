@@ -1,0 +1,132 @@
+/** The files that say what is spoken: tables, subtitles and ELAN. Each parser gets text in NFC, with `\n`. */
+import { DomUtils, parseDocument } from 'htmlparser2';
+import Papa from 'papaparse';
+import { beginsWithRecord, rowsOfJson } from '../documents/formats/json-rows.ts';
+import { excelDelimiter } from '../documents/formats/table-rows.ts';
+import { LeftOut } from '../errors.ts';
+
+/** A stretch of a recording, in seconds. */
+export interface Cue {
+  readonly start: number;
+  readonly end: number;
+  readonly text: string;
+}
+
+export interface ListedClip {
+  /** As the table has it. */
+  readonly file: string;
+  readonly text: string;
+  readonly isTest: boolean;
+}
+
+const fileNames = [/^(audio|wav)?[ _-]?(file)?[ _-]?(name|path)?$/i, /^(clip|recording|id)$/i];
+const textNames = [/^(text|sentence|transcript(ion)?)$/i, /text|sentence|transcri/i];
+
+function rowsOf(text: string): readonly (readonly string[])[] {
+  if (beginsWithRecord(text)) return rowsOfJson(text);
+  const [excel = '', declared] = excelDelimiter.exec(text) ?? [];
+  const body = text.slice(excel.length).trimStart();
+  const delimiter = declared ?? /[\t;,|]/.exec(body)?.[0] ?? ',';
+  const { data, errors } = Papa.parse<string[]>(body, { delimiter, skipEmptyLines: 'greedy' });
+  // Common Voice and LJSpeech never quote, so a sentence may have a quotation mark that nothing closes.
+  const isUnquoted = /[\t|]/.test(delimiter) && (errors.length > 0 || body.startsWith('client_id'));
+  if (errors.length > 0 && !isUnquoted)
+    throw new LeftOut(`row ${1 + (errors[0]?.row ?? 0)} has an unmatched quotation mark`);
+  return isUnquoted ? body.split('\n').flatMap((line) => (line.trim() ? [line.split(delimiter)] : [])) : data;
+}
+
+/** Nothing for a table about something else. Without a header, the first column is the file and the second its text. */
+export function clipsOfTable(
+  text: string,
+  isFile: (written: string) => boolean,
+  field?: string,
+): readonly ListedClip[] {
+  const rows = rowsOf(text).map((row) => row.map((cell) => cell.trim()));
+  const [header = []] = rows;
+  const columnOf = (patterns: readonly RegExp[]): number =>
+    patterns.map((pattern) => header.findIndex((name) => name && pattern.test(name))).find((at) => at >= 0) ??
+    -1;
+  const hasHeader = !isFile(header[0] ?? '');
+  const file = hasHeader ? columnOf(fileNames) : 0;
+  const named = field === undefined ? columnOf(textNames) : header.indexOf(field);
+  const [spoken, split] = hasHeader ? [named, columnOf([/^split$/i])] : [1, -1];
+  const listed = rows.slice(Number(hasHeader));
+  if (!listed.some((row) => row[file] && isFile(row[file]))) return [];
+  if (spoken < 0)
+    throw new LeftOut(
+      `it has no column "${field ?? 'text'}". Pass --field with one of: ${header.join(', ')}`,
+    );
+  return listed.map((row) => ({
+    file: row[file] ?? '',
+    text: row[spoken] ?? '',
+    isTest: /^test$/i.test(row[split] ?? ''),
+  }));
+}
+
+const secondsOf = (time: string): number =>
+  time.split(':').reduce((seconds, part) => 60 * seconds + Number(part.replace(',', '.')), 0);
+
+/** SRT or WebVTT, without their markup. */
+export function cuesOfSubtitles(text: string): readonly Cue[] {
+  const cues = text.matchAll(/^[ \t]*([\d:.,]+)[ \t]*-->[ \t]*([\d:.,]+).*((?:\n[ \t]*\S.*)*)/gm);
+  return [...cues].map(([, start = '', end = '', lines = '']) => ({
+    start: secondsOf(start),
+    end: secondsOf(end),
+    text: DomUtils.textContent(parseDocument(lines.replace(/\{\\[^}]*\}|<\d[^>]*>/g, ''))),
+  }));
+}
+
+const transcriptTier = /^(tx|trs|orth)|transcri|phrase-(txt|segment)/i;
+const otherTier = /transl|tradu|gloss|gls|note|comment|^(ft|ref|id)(?![a-z])/i;
+
+/**
+ * The tiers named `field`, for any speaker after an @. Otherwise those named as transcripts, or else the independent ones. Of
+ * annotations with the same times, only the first counts: the others are translations.
+ */
+export function readElan(
+  text: string,
+  field?: string,
+): { readonly cues: readonly Cue[]; readonly media: readonly string[]; readonly tiers: readonly string[] } {
+  const document = parseDocument(text, { xmlMode: true });
+  const all = (name: string, within: Parameters<typeof DomUtils.getElementsByTagName>[1] = document) =>
+    DomUtils.getElementsByTagName(name, within);
+  const slots = new Map(
+    all('TIME_SLOT').map(({ attribs }) => [attribs.TIME_SLOT_ID, Number(attribs.TIME_VALUE) / 1_000]),
+  );
+  const annotationsIn = (within?: Parameters<typeof all>[1]) => [
+    ...all('ALIGNABLE_ANNOTATION', within),
+    ...all('REF_ANNOTATION', within),
+  ];
+  const byId = new Map(annotationsIn().map(({ attribs }) => [attribs.ANNOTATION_ID, attribs]));
+  const tiers = all('TIER').map((tier) => ({ tier, name: tier.attribs.TIER_ID ?? '' }));
+  const choices = field
+    ? [tiers.filter(({ name }) => name === field || name.startsWith(`${field}@`))]
+    : [
+        tiers.filter(({ name }) => transcriptTier.test(name)),
+        tiers.filter(({ tier, name }) => !tier.attribs.PARENT_REF && !otherTier.test(name)),
+      ];
+  const chosen = choices.find((some) => some.some(({ tier }) => annotationsIn(tier).length > 0));
+  if (!chosen)
+    throw new LeftOut(
+      `it has no tier ${field ? `"${field}"` : 'with transcripts'}. Pass --field with one of: ${tiers.map(({ name }) => name).join(', ')}`,
+    );
+  const cues = new Map<string, Cue & { readonly tier: string }>();
+  for (const { tier, name } of chosen)
+    for (const annotation of annotationsIn(tier)) {
+      const timed = byId.get(annotation.attribs.ANNOTATION_REF) ?? annotation.attribs;
+      const [start = Number.NaN, end = Number.NaN] = [
+        slots.get(timed.TIME_SLOT_REF1),
+        slots.get(timed.TIME_SLOT_REF2),
+      ];
+      const [key, spoken] = [`${start} ${end}`, DomUtils.textContent(annotation).trim()];
+      if (spoken && !cues.has(key)) cues.set(key, { start, end, text: spoken, tier: name });
+    }
+  const urls = all('MEDIA_DESCRIPTOR').flatMap(({ attribs }) =>
+    [attribs.RELATIVE_MEDIA_URL ?? [], attribs.MEDIA_URL ?? []].flat(),
+  );
+  return {
+    cues: [...cues.values()],
+    media: urls,
+    tiers: [...new Set(cues.values().map(({ tier }) => tier))],
+  };
+}
