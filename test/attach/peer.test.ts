@@ -80,6 +80,7 @@ test('init takes any folder of safetensors, and export returns it without code',
   const files = ['README.md', 'config.json', 'model.safetensors', 'murmuration.json', 'tokenizer.model'];
   assert.deepEqual(readdirSync('out'), files);
   assert.equal(readFileSync('out/config.json', 'utf8'), config);
+  assert.doesNotMatch(readFileSync('out/README.md', 'utf8'), /language model|pipeline_tag|AutoModel/);
   await assert.rejects(exportModel({ directory, file: 'model.onnx' }), /no graph.*export FOLDER/);
   await assert.rejects(
     startPeer({ ...peerOptions, data: ['model/config.json'] }).then((peer) => peer.finished),

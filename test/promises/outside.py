@@ -52,6 +52,23 @@ def scans():
         yield next(each["score"] for each in classify(str(path)) if each["label"] == path.parent.name)
 
 
+def clips():
+    """In windows of 30 seconds. The language token counts, and the rest of the prompt does not."""
+    import torch
+    import transformers
+
+    model = transformers.WhisperForConditionalGeneration.from_pretrained("out")
+    processor = transformers.WhisperProcessor.from_pretrained("out")
+    prompt = ["<|startoftranscript|>", model.generation_config.language, "<|transcribe|>", "<|notimestamps|>"]
+    for path in pathlib.Path("test").glob("*.wav"):
+        samples = numpy.fromfile(path, "float32", offset=44)
+        text = processor.tokenizer(f" {path.with_suffix('.txt').read_text()}", add_special_tokens=False).input_ids
+        tokens = [*processor.tokenizer.convert_tokens_to_ids(prompt), *text, model.config.eos_token_id]
+        features = processor(samples, sampling_rate=16_000, return_tensors="pt").input_features
+        chances = model(features, decoder_input_ids=torch.tensor([tokens])).logits[0].log_softmax(-1)
+        yield numpy.exp(numpy.mean([chances[at - 1, tokens[at]].item() for at in (1, *range(4, len(tokens)))]))
+
+
 def table_outputs():
     """The schema, the test set, and the export's second output."""
     import onnxruntime

@@ -5,5 +5,5 @@ import { kinds } from '../train/kinds.ts';
 export const typedRows = ['plain local-part', 'private table'];
 
 export const rows = isThorough
-  ? Object.keys(kinds).flatMap((name) => [`plain ${name}`, `private ${name}`])
+  ? Object.keys(kinds).flatMap((name) => [`plain ${name}`, ...(kinds[name].unit ? [`private ${name}`] : [])])
   : typedRows;

@@ -39,8 +39,8 @@ for (const [name, kind] of Object.entries(kinds))
         await finish({ ...kind.job, ...kind.quick, data: ['train'], rounds: 6 });
         await assertAgrees(6);
       }
-      if (kind.data !== images) return scenario(check)(t);
-      // Virtual time does not wait for the image decoder.
+      if (kind.data !== images && name !== 'speech') return scenario(check)(t);
+      // Virtual time does not wait for the decoders of images and audio.
       enterFolder(t);
       return check();
     },

@@ -9,6 +9,7 @@ import { writeFiles } from '../image-files.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { tinyEncoders } from '../tiny-encoders.ts';
 import { tinyImages, writeImageModel } from '../tiny-image-models.ts';
+import { spokenWords, writeTinyWhisper } from '../tiny-whisper.ts';
 import { cohort, conversations, documents, type Files, followUps, images, notes, words } from './datasets.ts';
 
 export interface Kind {
@@ -22,7 +23,8 @@ export interface Kind {
   readonly privateRounds?: number;
   /** Declares what must not be derived from private data. */
   readonly declared?: Partial<TrainRequest>;
-  readonly unit: string;
+  /** Absent if it refuses differential privacy and secure aggregation. */
+  readonly unit?: string;
   /** Where the export goes, the function in `outside.py` that opens it, and its data unless they are `test`. */
   readonly exported: readonly [path: string, reader: string, data?: string];
 }
@@ -120,6 +122,13 @@ export const kinds: Readonly<Record<string, Kind>> = {
     declared: { classes: ['red', 'green'] },
     unit: 'row',
     exported: ['model.onnx', 'images', 'mislabeled'],
+  },
+  speech: {
+    data: spokenWords,
+    writeModel: (folder) => writeTinyWhisper(join(folder, 'model')),
+    job: { model: 'model' },
+    quick: { learningRate: 0.003, steps: 1 },
+    exported: ['out', 'clips'],
   },
 };
 

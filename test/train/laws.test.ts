@@ -142,6 +142,7 @@ const defaultsOf = {
   'fine-tune': ['tying'],
   encoder: ['frozenBits'],
   'image-encoder': ['frozenBits'],
+  speech: ['frozenBits'],
   onnx: ['samples', 'tying'],
 };
 
@@ -216,8 +217,8 @@ for (const [task, kind] of sampleOf(Object.entries(kinds), 4)) {
     const founders = [
       {},
       { pool: 2 },
-      { privacy: { epsilon: 30, delta: 1e-6, unit: kind.unit }, ...kind.declared },
-      ...(job.part || job.parts ? [] : [{ sites, role: 'observer' }]),
+      ...(kind.unit ? [{ privacy: { epsilon: 30, delta: 1e-6, unit: kind.unit }, ...kind.declared }] : []),
+      ...(job.part || job.parts || !kind.unit ? [] : [{ sites, role: 'observer' }]),
     ];
     for (const founder of founders) {
       const usual = await planOf({ ...job, ...founder });

@@ -54,5 +54,6 @@ for (const [name, kind] of Object.entries(kinds))
     assert.ok(loss < 0.8 * before, `the loss went only from ${before} to ${loss}`);
     if (classification) await assertPredictsAsEvaluated(kind.job.label);
     else if (survival) await assertPredictsTrueRisks(survival.meanPredicted);
-    else await assert.rejects(predict({ directory: 'peer', data: ['test'] }, assert.fail), /murmur generate/);
+    else if (name !== 'speech')
+      await assert.rejects(predict({ directory: 'peer', data: ['test'] }, assert.fail), /murmur generate/);
   });

@@ -223,8 +223,8 @@ for (const [name, kind] of Object.entries(kinds))
           await predict({ ...choice, data: ['test'] }, (rows) => predicted.push(rows[0]));
         assert.notDeepEqual(predicted[0], predicted.at(-1));
       }
-      if (kind.data !== images) return scenario(check)(t);
-      // Virtual time does not wait for the image decoder.
+      if (kind.data !== images && name !== 'speech') return scenario(check)(t);
+      // Virtual time does not wait for the decoders of images and audio.
       enterFolder(t);
       return check();
     },

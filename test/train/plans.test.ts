@@ -34,6 +34,7 @@ for (const [name, kind] of Object.entries(kinds))
     let plain: string[] | undefined;
     let text = '';
     for (const [founder, request] of Object.entries(founders)) {
+      if (!kind.unit && founder.includes('private')) continue;
       const { task, run } = await planTraining({
         ...peerOptions,
         ...kind.job,

@@ -27,3 +27,6 @@ export const nestingMax = 128;
 
 /** A value in an error message. */
 export const quotedCharactersMax = 60;
+
+/** Of a recording. OpenAI takes 25 MB; this is ten minutes of WAV from a CD, or hours of MP3. */
+export const uploadBytesMax = 128 * 2 ** 20;

@@ -2,12 +2,13 @@
  * What a request asks of the model becomes an order, and orders wait in the line, from which they join the writer's batch.
  * Other requests are answered meanwhile.
  */
-import { createWebServer, isLoopback, makeKey } from '@murmuration/web';
+import { createWebServer, isLoopback, makeKey, type Route } from '@murmuration/web';
 import { clientNameOf } from './answers/model-name.ts';
 import { portDefault } from './defaults.ts';
 import type { ModelRoutesInit } from './model-routes.ts';
 import { createModelRoutes } from './model-routes.ts';
 import { refusalOf } from './refusal.ts';
+import { createTranscriptionRoutes, type TranscriptionInit } from './transcription-routes.ts';
 
 export interface EndpointInit extends ModelRoutesInit {
   /** 127.0.0.1 unless given: only this machine reaches it. */
@@ -33,11 +34,11 @@ export interface Endpoint {
   close(): Promise<void>;
 }
 
-/** Throws `WebError`. */
-export async function createEndpoint(init: EndpointInit): Promise<Endpoint> {
+type Listening = Omit<EndpointInit, keyof ModelRoutesInit>;
+
+async function listen(init: Listening, model: string, routes: readonly Route[]): Promise<Endpoint> {
   const { host = '127.0.0.1', port = portDefault, origins = [], onFault } = init;
   const key = init.key ?? (isLoopback(host) ? undefined : makeKey());
-  const model = clientNameOf(init.model.name);
   const server = await createWebServer({
     name: 'endpoint',
     host,
@@ -48,9 +49,21 @@ export async function createEndpoint(init: EndpointInit): Promise<Endpoint> {
       origin: (origin) => `To allow it, start the server with --origin ${origin}`,
       key: 'send the API key as "Authorization: Bearer KEY"',
     },
-    routes: await createModelRoutes(init, model),
+    routes,
     refusalOf,
     ...(onFault && { onFault }),
   });
   return { url: `${server.url}/v1`, model, key, close: () => server.close() };
+}
+
+/** Throws `WebError`. */
+export async function createEndpoint(init: EndpointInit): Promise<Endpoint> {
+  const name = clientNameOf(init.model.name);
+  return listen(init, name, await createModelRoutes(init, name));
+}
+
+/** The same for a speech model. */
+export function createSpeechEndpoint(init: Listening & TranscriptionInit): Promise<Endpoint> {
+  const name = clientNameOf(init.model.name);
+  return listen(init, name, createTranscriptionRoutes(init, name));
 }

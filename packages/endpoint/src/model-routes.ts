@@ -20,6 +20,30 @@ export interface ModelRoutesInit {
   onAnswer?(answer: Answered): void;
 }
 
+export function listingRoutes(names: () => readonly string[]): readonly Route[] {
+  const entry = {
+    object: 'model',
+    created: Math.floor(Date.now() / 1_000),
+    owned_by: 'murmuration',
+  };
+  return [
+    {
+      method: 'GET',
+      path: '/v1/models',
+      handle: ({ response }) =>
+        sendJson(response, 200, { object: 'list', data: names().map((id) => ({ id, ...entry })) }),
+    },
+    {
+      method: 'GET',
+      path: '/v1/models/',
+      handle({ response, rest }) {
+        checkName(rest, names());
+        sendJson(response, 200, { id: rest, ...entry });
+      },
+    },
+  ];
+}
+
 /** `name` is what clients call the model. */
 export async function createModelRoutes(
   { model, onAnswer }: ModelRoutesInit,
@@ -29,11 +53,6 @@ export async function createModelRoutes(
   const { tokenizer, writer } = await model.newest();
   const { context } = writer;
   const names = (): readonly string[] => namesOf(name, model.parts?.());
-  const entry = {
-    object: 'model',
-    created: Math.floor(Date.now() / 1_000),
-    owned_by: 'murmuration',
-  };
 
   function checkLength({ prompts, tokensMax }: Order): void {
     const longest = Math.max(...prompts.map(({ tokens }) => tokens.length));
@@ -66,20 +85,7 @@ export async function createModelRoutes(
     };
 
   return [
-    {
-      method: 'GET',
-      path: '/v1/models',
-      handle: ({ response }) =>
-        sendJson(response, 200, { object: 'list', data: names().map((id) => ({ id, ...entry })) }),
-    },
-    {
-      method: 'GET',
-      path: '/v1/models/',
-      handle({ response, rest }) {
-        checkName(rest, names());
-        sendJson(response, 200, { id: rest, ...entry });
-      },
-    },
+    ...listingRoutes(names),
     { method: 'POST', path: '/v1/chat/completions', handle: answering(readChatRequest, chatForm) },
     { method: 'POST', path: '/v1/completions', handle: answering(readCompletionRequest, completionForm) },
   ];

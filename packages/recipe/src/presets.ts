@@ -4,4 +4,5 @@ export * from './presets/init.ts';
 export * from './presets/personal.ts';
 export * from './presets/pretraining.ts';
 export * from './presets/privacy.ts';
+export * from './presets/speech.ts';
 export * from './presets/supervised.ts';

@@ -191,7 +191,7 @@ export type {
 } from './use/newest-model.ts';
 export { openCommonModel, openNewestModel } from './use/open-model.ts';
 export { predict } from './use/predict/predict.ts';
-export type { PredictedRow, PredictionSummary, PredictOptions } from './use/predict/predict-rows.ts';
+export type { PredictedRow, PredictionSummary, PredictOptions } from './use/predict/prediction.ts';
 export {
   type EvaluatedData,
   type EvaluateFileOptions,

@@ -7,6 +7,8 @@ export { temperatureDefault } from './use/use-model.ts';
 /** They load the runtime. */
 export const chatOperations = (): Promise<typeof import('./chat/model-chat.ts')> =>
   import('./chat/model-chat.ts');
+export const speechOperations = (): Promise<typeof import('./use/speech/speech-model.ts')> =>
+  import('./use/speech/speech-model.ts');
 export const reviewOperations = (): Promise<typeof import('./review/operations.ts')> =>
   import('./review/operations.ts');
 export { adapterDeltas, adapterOptimizer, adapterOptions } from '@murmuration/recipe/presets';
@@ -34,6 +36,7 @@ export { stopHolder } from './operate/stop-peer.ts';
 export { replayOf } from './operate/withdraw.ts';
 export { checkHasClassSums } from './operate/withdraw-sums.ts';
 export { notableRise } from './personal/defaults.ts';
+export { describeRecordings } from './prepare/describe-recordings.ts';
 export type { OfferedModel } from './review/offered-models.ts';
 export type { ReviewedFile } from './review/review-files.ts';
 export type { StartReview } from './review/review-start.ts';
@@ -44,3 +47,4 @@ export { resultSections } from './use/all-sites/result-sections.ts';
 export { checkMayExport } from './use/export/exported-state.ts';
 export { metricRows } from './use/metrics-in-words.ts';
 export { outcomeRows } from './use/outcome-in-words.ts';
+export type { SpeechModel, Transcript } from './use/speech/speech-model.ts';

@@ -2,20 +2,24 @@ import type { IncomingMessage } from 'node:http';
 import { bodyBytesMax } from './defaults.ts';
 import { Refusal } from './refusal.ts';
 
-const tooLarge = (): Refusal =>
-  new Refusal(`The request body exceeds the limit of ${bodyBytesMax} bytes. Send less text.`, {
-    status: 413,
-    code: 'request_too_large',
-  });
-
-async function readBytes(request: IncomingMessage): Promise<Buffer> {
-  if (Number(request.headers['content-length']) > bodyBytesMax) throw tooLarge();
+/** Throws `Refusal`, with the remedy, above `bytesMax`. */
+export async function readBytes(
+  request: IncomingMessage,
+  bytesMax: number,
+  remedy: string,
+): Promise<Buffer<ArrayBuffer>> {
+  const tooLarge = (): Refusal =>
+    new Refusal(`The request body exceeds the limit of ${bytesMax} bytes. ${remedy}`, {
+      status: 413,
+      code: 'request_too_large',
+    });
+  if (Number(request.headers['content-length']) > bytesMax) throw tooLarge();
   const chunks: Buffer[] = [];
   let size = 0;
   // The connection stays for the answer; Node reads past what is left of the request.
   for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > bodyBytesMax) throw tooLarge();
+    if (size > bytesMax) throw tooLarge();
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);
@@ -23,7 +27,7 @@ async function readBytes(request: IncomingMessage): Promise<Buffer> {
 
 /** The JSON of a request, whatever type its sender says it has. Throws `Refusal`. */
 export async function readJson(request: IncomingMessage): Promise<unknown> {
-  const text = (await readBytes(request)).toString();
+  const text = (await readBytes(request, bodyBytesMax, 'Send less text.')).toString();
   try {
     return JSON.parse(text);
   } catch (error) {

@@ -11,7 +11,7 @@
  * console.log(await (await fetch(`${server.url}/time`)).json());
  * await server.close();
  */
-export { readJson } from './body.ts';
+export { readBytes, readJson } from './body.ts';
 export { bodyBytesMax } from './defaults.ts';
 export { WebError, type WebErrorCode } from './errors.ts';
 export { createEventStream, type EventStream } from './event-stream.ts';

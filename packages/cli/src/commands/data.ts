@@ -1,6 +1,8 @@
 import type { CountedRows, DocumentsReport } from '@murmuration/datasets';
+import type { DescribedClips } from '@murmuration/datasets/internal';
 import type { Guarantee } from '@murmuration/privacy';
 import type { DescribedTexts } from '@murmuration/run';
+import { describeRecordings } from '@murmuration/run/internal';
 import { type Command, Option } from 'commander';
 import { defaultStore } from '../default-store.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -9,6 +11,7 @@ import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { formatTable } from '../terminal/table.ts';
 import { findingsInWords } from '../words/findings-in-words.ts';
 import { counted, formatBytes, formatCount } from '../words/format.ts';
+import { clipsInWords } from '../words/speech-in-words.ts';
 import { printable } from '../words/text-width.ts';
 import { unitsInWords } from '../words/units-in-words.ts';
 import { downloadModels } from './download-models.ts';
@@ -46,7 +49,7 @@ Example:
     .summary('list the files that would be read or skipped, and count tokens')
     .description(
       'Show what a peer would train on: formats, token counts, every file that is read, the files that are ' +
-        'skipped and why, and where credentials, hidden text and personal data were found.',
+        'skipped and why, and where credentials, hidden text and personal data were found. Of recordings it counts the clips.',
     )
     .addOption(
       new Option('--passages', 'list every passage that --memorize could teach, with its titles').conflicts([
@@ -121,6 +124,11 @@ async function showData(
 ): Promise<void> {
   const { describeRows, describeTable, describeTexts } = await import('@murmuration/run');
   const source = { paths, directory: store, unit: privacy?.unit };
+  const isText = (label ?? schema ?? how.tokenizer ?? how.passages ?? privacy) !== undefined;
+  const recordings = isText
+    ? undefined
+    : await describeRecordings(paths, { directory: store, field: how.field });
+  if (recordings) return showRecordings(recordings, json);
   const table = await describeTable({ ...source, ...dataSettingsIn(how), label, duration, classes, schema });
   if (table) {
     if (json) console.log(JSON.stringify(table));
@@ -149,6 +157,16 @@ async function showData(
     for (const warning of warnings) console.error(`Warning: ${printable(warning)}`);
   } else await print(report);
   if (report.documents === 0 || report.refusal !== undefined) process.exitCode = exitCodes.failure;
+}
+
+async function showRecordings(recordings: DescribedClips, json: boolean): Promise<void> {
+  if (recordings.clips.length === 0) process.exitCode = exitCodes.failure;
+  if (json) return console.log(JSON.stringify(recordings));
+  for (const line of clipsInWords(recordings)) sayWrapped(printable(line));
+  await printFiles(
+    'Skipped',
+    recordings.skipped.map(({ name, reason }) => ({ path: name, reason })),
+  );
 }
 
 function printRows({ kind, count, unitCount, skipped }: CountedRows): void {

@@ -24,6 +24,7 @@ import { counted } from '../words/format.ts';
 import { type Figures, ownOutcomeRows } from '../words/own-outcome-in-words.ts';
 import { partInWords } from '../words/part-in-words.ts';
 import { remarksInWords } from '../words/samples-in-words.ts';
+import { speechParagraphs } from '../words/speech-in-words.ts';
 import { printable } from '../words/text-width.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
 import { downloadModels } from './download-models.ts';
@@ -235,6 +236,7 @@ async function runEval(options: EvalOptions): Promise<void> {
             [
               wrapped(inWords(result) + by),
               ...metricsParagraphs(result),
+              ...speechParagraphs(result).map(wrapped),
               ...(warning ? [wrapped(warning)] : []),
               ...outcomeParagraphs(result).map(wrapped),
               ...remarksInWords(result).map((remark) => wrapped(printable(remark))),
@@ -271,7 +273,7 @@ export function addEval(program: Command): void {
         'and scores on multiple-choice benchmarks and prompt tests. A classifier also gets accuracy, F1, AUC ' +
         'and a confusion matrix, and a regression RMSE, MAE and R². Both get calibration and confidence intervals, ' +
         'and a table the permutation importance of its columns. A fine-tuned language model gets its gain over the base ' +
-        'model, exact match and chrF of generated answers, and how much of your training text it recites.',
+        'model, exact match and chrF of generated answers, and how much of your training text it recites. A speech model gets character and word error rates.',
     )
     .option(
       '--model <file>',
@@ -282,7 +284,7 @@ export function addEval(program: Command): void {
     .addOption(partOption("for --data the one that fits it best, for --evaluation this peer's own"))
     .option(
       '-d, --data <path>',
-      'table, text file or folder, or a folder of images or NumPy arrays; repeatable, with one result each',
+      'table, text file or folder, or a folder of images, recordings or NumPy arrays; repeatable, with one result each',
       collect,
     )
     .option(
@@ -324,7 +326,7 @@ export function addEval(program: Command): void {
     )
     .option(
       '--examples <count>',
-      'conversations to answer, and passages to test for recitation; 0 also skips the base model (default: 64)',
+      'conversations to answer, and passages to test for recitation; 0 also skips the base model (default: 64; of clips to transcribe, 1024)',
       wholeNumber(0, 1_024),
     )
     .option('--threads <count>', 'CPU threads', wholeNumber(1, 256), 1)

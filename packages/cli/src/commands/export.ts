@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { pixelRangeInWords, pixelRangeOf } from '@murmuration/base/internal';
 import {
   exportModel,
@@ -136,6 +137,14 @@ async function runExport(path: string, options: ExportCommandOptions): Promise<v
     );
     if (options.json) console.log(JSON.stringify(saved));
     else for (const line of savedInWords(saved)) sayWrapped(line, 0);
+    const run =
+      options.json || kind !== 'transformers'
+        ? undefined
+        : await settingsOf(options.store).catch(() => undefined);
+    if (run?.data.kind === 'speech')
+      console.log(
+        `For whisper.cpp:\n  whisper-cli -m ${join(path, 'ggml-model.bin')} -l ${run.data.language} -f interview.wav`,
+      );
   });
 }
 

@@ -7,9 +7,10 @@ import { createLogLines } from '../terminal/log-lines.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { printable } from '../words/text-width.ts';
 import { type Listening, parseListening } from './listening.ts';
-import { type NewestModelOptions, openModel, withNewestModel } from './newest-model.ts';
+import { type NewestModelOptions, withNewestModel } from './newest-model.ts';
 import { collect, withJson } from './options.ts';
 import { withConsent } from './personal-option.ts';
+import { openServed } from './served-model.ts';
 
 interface ServeOptions extends NewestModelOptions {
   readonly listen: Listening;
@@ -46,11 +47,11 @@ const answerInWords = ({ model, prompt_tokens, completion_tokens }: Answered): s
   `${model}: ${prompt_tokens} prompt tokens, ${completion_tokens} completion tokens`;
 
 /** Without a terminal a busy server would fill the log of its service. */
-function answerTeller(): (answer: Answered) => void {
-  if (process.stdout.isTTY) return (answer) => console.log(printable(answerInWords(answer)));
+function answerTeller(): (line: string) => void {
+  if (process.stdout.isTTY) return (line) => console.log(printable(line));
   const now = (): number => performance.now();
   const log = createLogLines({ output: process.stdout, now, date: () => new Date() });
-  return (answer) => log.write('info', answerInWords(answer));
+  return (line) => log.write('info', line);
 }
 
 /** What other machines are told is noted, and may be forbidden. */
@@ -66,7 +67,6 @@ async function openBook({ store, personal, allowUnprotected }: ServeOptions): Pr
 
 async function serve(options: ServeOptions, command: Command): Promise<void> {
   const { json, listen, key, origin } = options;
-  const { createEndpoint } = await import('@murmuration/endpoint');
   const { checkListening, isLoopback } = await import('@murmuration/web');
   if (options.best && options.model === undefined)
     (await import('@murmuration/peer')).checkBestMayLeave(options.store);
@@ -81,24 +81,28 @@ async function serve(options: ServeOptions, command: Command): Promise<void> {
       throw error;
     },
   );
-  const model = await openModel(options);
+  const model = await openServed(options);
   const tellAnswer = answerTeller();
   const say = (line: object): void => console.log(JSON.stringify(line));
   try {
-    const endpoint = await createEndpoint({
+    const endpoint = await model.listen({
       host: listen.host,
       port,
-      model,
       key,
       origins: origin,
       onAnswer(answer) {
         book?.noteSent({ kind: 'answer', bytes: answer.bytes });
         if (json) say({ kind: 'answered', ...answer });
-        else tellAnswer(answer);
+        else tellAnswer(answerInWords(answer));
+      },
+      onTranscript(facts) {
+        book?.noteSent({ kind: 'answer', bytes: facts.bytes });
+        if (json) say({ kind: 'transcribed', ...facts });
+        else tellAnswer(`transcribed ${facts.seconds.toFixed(1)} s of audio`);
       },
       onFault: (error) => console.error(error),
     });
-    const { round } = model.parts ? { round: undefined } : await model.newest();
+    const round = await model.round();
     const closed = Promise.withResolvers<void>();
     const close = (): Promise<void> => endpoint.close().then(closed.resolve, closed.reject);
     if (options.whileStdinOpen) process.stdin.resume().once('end', () => void close());
@@ -121,7 +125,7 @@ export function addServe(program: Command): void {
   withJson(withConsent(withNewestModel(program.command('serve'))))
     .description(
       'Serve an OpenAI-compatible inference API for the shared model as of the latest certified round, ' +
-        'or for another model.',
+        'or for another model. A speech model serves /v1/audio/transcriptions.',
     )
     .addOption(
       new Option('--listen <address>', 'port or host:port; clients on other machines need an API key')

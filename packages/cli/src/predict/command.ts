@@ -1,17 +1,20 @@
+import { subtitleOf } from '@murmuration/base/internal';
 import { type PredictionSummary, type PredictOptions, predict } from '@murmuration/run';
 import { settledDataPaths } from '@murmuration/run/internal';
 import type { Command } from 'commander';
 import { collect, wholeNumber, withBest, withJson, withStore } from '../commands/options.ts';
 import { havePersonal, personalOption } from '../commands/personal-option.ts';
 import { warnOfStatistics } from '../commands/warn-of-statistics.ts';
+import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
 import { untilInterrupted } from '../terminal/signals.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
-import { counted } from '../words/format.ts';
+import { counted, formatDuration } from '../words/format.ts';
 import { printableLines } from '../words/text-width.ts';
 import { csvLine } from './csv-line.ts';
 import { withOutputFile } from './output-file.ts';
+import { subtitleFormatOf } from './subtitles.ts';
 
 interface Options extends Omit<PredictOptions, 'directory'> {
   readonly store: string;
@@ -27,6 +30,7 @@ async function runPredict({ store, json, out, ...options }: Options, signal: Abo
   const paths = settledDataPaths(options.data);
   const { tableFilesIn } = await import('@murmuration/datasets');
   await warnOfStatistics(store);
+  const format = await subtitleFormatOf(store, paths, out);
   await havePersonal({ store, personal: options.personal });
 
   function predictInto(write: (text: string) => unknown): Promise<PredictionSummary> {
@@ -34,6 +38,15 @@ async function runPredict({ store, json, out, ...options }: Options, signal: Abo
     let count = 0;
     return predict({ ...options, directory: store }, (rows, columns) => {
       signal.throwIfAborted();
+      const { start, end, prediction: text } = rows[0] ?? {};
+      if (format && typeof text !== 'string')
+        throw new CliError(`Cannot transcribe ${paths[0]}: ${rows[0]?.problem}.`, { code: 'bad-option' });
+      if (format) {
+        line.show(`transcribing, ${formatDuration(1_000 * Number(end))} done`);
+        return write(
+          subtitleOf(format, { start: Number(start), end: Number(end), text: `${text}` }, count++),
+        );
+      }
       const header = count === 0 && !json ? csvLine(columns) : '';
       count += rows.length;
       line.show(`predicting, ${counted(count, 'row')}`);
@@ -48,7 +61,7 @@ async function runPredict({ store, json, out, ...options }: Options, signal: Abo
     ? predictInto(print)
     : withOutputFile(out, [...paths, ...tableFilesIn(paths).map(String)], predictInto));
   printError(
-    `Predicted ${counted(rows - failed, 'row')} with the ${options.personal ? 'personal ' : ''}model of round ${round}${out ? `: ${out}` : '.'}`,
+    `${format ? `Transcribed ${counted(rows, 'segment')}` : `Predicted ${counted(rows - failed, 'row')}`} with the ${options.personal ? 'personal ' : ''}model of round ${round}${out ? `: ${out}` : '.'}`,
   );
   for (const warning of warnings) printError(`Warning: ${warning}`);
   if (failed === rows) process.exitCode = exitCodes.failure;
@@ -58,15 +71,18 @@ export function addPredict(program: Command): void {
   withJson(withBest(withStore(program.command('predict'))))
     .description(
       'Apply a classifier or a regression to new data, which need no labels. Prints CSV with one row for each ' +
-        'input row or image: its identifier, the prediction, and the probability of each class.',
+        'input row or image: its identifier, the prediction, and the probability of each class. A speech model transcribes recordings, with a row for each segment.',
     )
     .requiredOption(
       '-d, --data <path>',
-      'table, image, or folder of tables, images or NumPy arrays; repeatable',
+      'table, image or recording, or a folder of them or of NumPy arrays; repeatable',
       collect,
     )
     .addOption(personalOption())
-    .option('--out <file>', 'file to write (default: standard output)')
+    .option(
+      '--out <file>',
+      'file to write; a transcript can be .srt, .vtt or .txt (default: standard output)',
+    )
     .option(
       '--id <column>',
       'column to copy to the output; repeatable (default: the identifiers, or the row number)',
@@ -80,6 +96,7 @@ export function addPredict(program: Command): void {
 Examples:
   murmur predict --store my-run --data new.csv --out risks.csv
   murmur predict --store my-run --data scans --best
+  murmur predict --store my-run --data interview.mp3 --out interview.srt
 
 A row that cannot be read gets no prediction, and the reason in "problem".`,
     )

@@ -47,6 +47,8 @@ function problemOf(path: string, inputs: readonly string[]): string | undefined 
     return 'it is not a regular file. Name a file, or omit --out to print the predictions.';
   if (/\.(xlsx?|ods|parquet|tsv|gz|zst)$/i.test(path))
     return 'predictions are CSV. Use a name that ends in .csv.';
+  if (existsSync(path) && /\.(srt|vtt)$/i.test(path))
+    return 'it exists, and may have corrections. Choose another name, or delete it.';
   if (existsSync(path) && !isReplaceable(path))
     return 'it exists, and is not an output of murmur predict. Choose another name, or delete it.';
   return undefined;

@@ -37,7 +37,12 @@ function modelCommands(
   const chats = tokenizerFileOf(data)?.chat !== undefined;
   const task = taskTraitsOf(data);
   const save = ['export', task.exports.includes('transformers') ? 'our-model' : 'our-model.onnx'];
-  const uses = task.generates ? [chats ? ['chat'] : ['generate', '--prompt', 'The'], save] : [save];
+  const transcribe =
+    data.kind === 'speech' ? [['predict', '--data', 'interview.mp3', '--out', 'interview.srt']] : [];
+  const uses = [
+    ...(task.generates ? [chats ? ['chat'] : ['generate', '--prompt', 'The']] : transcribe),
+    save,
+  ];
   const [use = [], ...others] = uses;
   const offer = founders.includes(peer) ? [['part', 'offer']] : [];
   const results = secure?.sums ? [['eval', '--all-sites']] : [];

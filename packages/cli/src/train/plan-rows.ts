@@ -20,6 +20,7 @@ import { roundsMax, summedDataOf, sumsLength } from '@murmuration/run/internal';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
 import { anonymousInWords } from '../words/pool-in-words.ts';
 import { classesInWords, splitInWords } from '../words/samples-in-words.ts';
+import { speechPrivacyParts } from '../words/speech-in-words.ts';
 import type { StatusRow } from '../words/status-rows.ts';
 import { quotingParts, replayParts, studyParts } from '../words/study-in-words.ts';
 import { printable } from '../words/text-width.ts';
@@ -213,6 +214,15 @@ function probeRows(
   };
 }
 
+const speechRows = ({ data }: RunConfig): Rows =>
+  data.kind === 'speech'
+    ? {
+        language: [`Whisper's token "${data.language}"`, 'a language that it lacks borrows the nearest'],
+        privacy: speechPrivacyParts,
+        result: ['transcripts are drafts to correct'],
+      }
+    : {};
+
 function siteRows({ task, run, data, classWeights }: TrainingPlan): Rows {
   if (!run.sites) return {};
   const summed = summedDataOf(run);
@@ -283,6 +293,7 @@ export const planRows = (plan: TrainingPlan, isPrivate: boolean): readonly Statu
     ...fineTuningRows(plan, isPrivate),
     ...trainingRows(plan),
     ...probeRows(plan, isPrivate),
+    ...speechRows(plan.run),
     ...analysisRows(plan.run),
     ...siteRows(plan),
     ...(isStatisticsOnly(plan.run) && untrainedRows),

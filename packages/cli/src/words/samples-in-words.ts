@@ -1,4 +1,5 @@
 import type { PictureClass, SamplesReport } from '@murmuration/datasets';
+import { speechPrivacyParts } from './speech-in-words.ts';
 import { unitsInWords } from './units-in-words.ts';
 
 const classesShown = 10;
@@ -15,8 +16,9 @@ const classInWords = ({ number, name, count, mappedTo }: PictureClass): string =
     ? `${name === String(number) ? '' : `${number} `}${name} (${count})`
     : `${number} ${mappedTo} (${count} labeled ${name})`;
 
-function rowsInWords({ count, classes, truncated, isTable }: SamplesReport): string {
+function rowsInWords({ count, classes, truncated, isTable, isSpeech }: SamplesReport): string {
   const all = count.toLocaleString('en');
+  if (isSpeech) return `read ${all} clips: ${speechPrivacyParts.join('; ')}`;
   if (truncated?.count)
     return `read ${all} samples, ${truncated.count.toLocaleString('en')} of them truncated at ${truncated.context} tokens`;
   if (!classes) return `read ${all} samples`;

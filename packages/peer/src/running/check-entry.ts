@@ -42,7 +42,15 @@ export function checkCombination(config: PeerConfig, run?: RunConfig): void {
   const { patience, trainer } = config;
   const privacy = trainsWith(config) && config.privacy;
   const earlyStopping = run && stopsByLoss(run);
-  const conflict = conflictIn({ pools: run?.pools, earlyStopping, privacy, patience, trainer });
+  const speech = run?.data.kind === 'speech';
+  const conflict = conflictIn({
+    pools: run?.pools,
+    speech,
+    earlyStopping: !speech && earlyStopping,
+    privacy,
+    patience,
+    trainer,
+  });
   if (conflict) throw new PeerError(conflict.message, { code: 'bad-settings' });
 }
 

@@ -192,6 +192,7 @@ export const leavingKinds = {
           'data',
           'kind context tokenizer reading patient multiLabel pixelRange pixelRange.min pixelRange.max',
         ),
+        within('data.marks', 'start transcribe previous noTimestamps end'),
         within('data.resize', 'filter shortestEdge height width'),
         within('data.tokenizer', 'file bytes vocabulary begin end chat'),
         within('data.columns', 'name type center scale missing categories context'),
@@ -231,6 +232,7 @@ export const leavingKinds = {
         within('privacy', 'asked asked.epsilon asked.delta asked.unit'),
         within('membership', 'votersMax earnedAfter silentAfter stallMs'),
       ].join(' '),
+      unprotected: 'data.language data.marks.language',
     },
     notes: Object.fromEntries(
       [

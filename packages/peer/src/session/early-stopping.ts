@@ -284,7 +284,7 @@ export function earlyStoppingOf(
     {
       data,
       epochSteps,
-      deltaStepsMax: run.data.kind === 'text' ? offline.jointRounds * run.round.steps : undefined,
+      deltaStepsMax: taskTraitsOf(run.data).trainsAlone ? offline.jointRounds * run.round.steps : undefined,
       exposureOf:
         documents?.training?.masked && ((steps, round) => exposureOf({ run, epochSteps }, steps, round)),
       stepRows: { text: undefined, rows: samples && stepSamples }[taskTraitsOf(run.data).patience],

@@ -1,7 +1,8 @@
 /**
- * A peer that trains a language model goes on without a quorum. Its steps stay in the local parameters, and so in every
+ * A peer that trains a language or speech model goes on without a quorum. Its steps stay in the local parameters, and so in every
  * checkpoint. When it meets a voter, blocks move those parameters along, and its next delta has the steps.
  */
+import { taskTraitsOf } from '@murmuration/base/internal';
 import type { RosterView } from '@murmuration/protocol/internal';
 import { offline } from '../defaults.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
@@ -18,9 +19,13 @@ interface OfflineTrainingComponents
   readonly ownText: OwnTextWatch | undefined;
 }
 
-/** A classifier's rounds take moments, and it needs the others' gradients in each. Sites and pools make no step alone. */
+/** Sites and pools make no step alone. */
 export const trainsOffline = ({ run, trains }: Pick<EngineScope, 'run' | 'trains'>): boolean =>
-  trains && run.trusted !== undefined && run.data.kind === 'text' && !run.sites && !run.pools;
+  trains &&
+  run.trusted !== undefined &&
+  taskTraitsOf(run.data).trainsAlone === true &&
+  !run.sites &&
+  !run.pools;
 
 export class OfflineTraining {
   #stepsMax: number | undefined;

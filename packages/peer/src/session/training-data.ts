@@ -82,7 +82,7 @@ export class TrainingData {
       scan: () =>
         dataRevision(config.data, {
           ignored: [store.directory, ledgerOf(store)],
-          withSiblings: settings()?.data.kind === 'arrays',
+          withSiblings: ['arrays', 'speech'].includes(settings()?.data.kind ?? ''),
           text: settings()?.data.kind === 'text' ? config : undefined,
           signal: life.signal,
         }),

@@ -39,6 +39,7 @@ async function download(
       : {
           isEncoder: use.kind === 'training' && use.isEncoder === true,
           isImageModel: use.kind === 'training' && use.isImageModel === true,
+          isSpeechModel: use.kind === 'training' && use.isSpeechModel === true,
           check: (header) => checkModelSize(name.repository, header, use),
         }),
   });

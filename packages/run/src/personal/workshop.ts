@@ -147,7 +147,7 @@ export class Workshop {
     const { store, run, runId, config } = this.peer;
     const revision = await dataRevision(config.data, {
       ignored: [store.directory, ledgerOf(store)],
-      withSiblings: run.data.kind === 'arrays',
+      withSiblings: ['arrays', 'speech'].includes(run.data.kind),
       text: run.data.kind === 'text' ? config : undefined,
     });
     const { data, privacy, set } = config;

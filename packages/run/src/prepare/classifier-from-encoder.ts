@@ -1,5 +1,5 @@
 /** A run that fine-tunes a text encoder as a classifier. */
-import type { FrozenBits, Trainable } from '@murmuration/autodiff';
+import type { FrozenBits, Trainable, TrainingRequest } from '@murmuration/autodiff';
 import { createLayout, type SettingsOf } from '@murmuration/base';
 import { weightsSeedOf } from '@murmuration/base/internal';
 import { type Classifier, classifierGraphOf, classifierOf, openCheckpoint } from '@murmuration/checkpoints';
@@ -49,27 +49,14 @@ function withHead(trains: Trainable, head: readonly string[]): Trainable {
   return isChoice ? { ...trains, patterns: [...trains.patterns, ...head] } : trains;
 }
 
-/** The training graph of a pretrained classifier, and its weights. Those of `head` train in full. */
-export async function trainableClassifier(
+/** The training graph of a pretrained model, and its weights. Adapters are drawn from `seed`. */
+export async function trainableModel(
   forward: Model,
-  {
-    head,
-    trains,
-    frozenBits,
-    seed,
-    multiLabel,
-  }: Pick<EncoderOptions, 'trains' | 'frozenBits' | 'multiLabel'> & {
-    readonly head: readonly string[];
-    readonly seed: string;
-  },
+  seed: string,
+  request: TrainingRequest,
 ): Promise<Omit<RunModel, 'data'>> {
   const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
-  const prepared = prepareTraining(forward, {
-    loss: { kind: multiLabel ? 'bce' : 'cross-entropy' },
-    trains: withHead(trains, head),
-    tying: false,
-    frozenBits,
-  });
+  const prepared = prepareTraining(forward, { ...request, tying: false });
   const declarations = parametersOf(prepared.model);
   const adapters = declarations.filter(({ initial }) => initial.kind !== 'given');
   const parameters = new Float32Array(createLayout(declarations).length);
@@ -84,6 +71,26 @@ export async function trainableClassifier(
     }),
   };
 }
+
+/** The same of a classifier. The weights of `head` train in full. */
+export const trainableClassifier = (
+  forward: Model,
+  {
+    head,
+    trains,
+    frozenBits,
+    seed,
+    multiLabel,
+  }: Pick<EncoderOptions, 'trains' | 'frozenBits' | 'multiLabel'> & {
+    readonly head: readonly string[];
+    readonly seed: string;
+  },
+): Promise<Omit<RunModel, 'data'>> =>
+  trainableModel(forward, seed, {
+    loss: { kind: multiLabel ? 'bce' : 'cross-entropy' },
+    trains: withHead(trains, head),
+    frozenBits,
+  });
 
 async function pooledClassifier(
   classifier: Classifier,

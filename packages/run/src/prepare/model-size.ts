@@ -2,6 +2,7 @@
 import type { FrozenBits, Trainable } from '@murmuration/autodiff';
 import { type Role, type RunConfig, type RunSizes, roleNeeds } from '@murmuration/base';
 import { checkArchitecture, type ModelHeader, weightShapes } from '@murmuration/checkpoints';
+import { architectureKindOf } from '@murmuration/checkpoints/internal';
 import { countOf } from '@murmuration/onnx';
 import type { Alternative, MachineRoom } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
@@ -20,6 +21,8 @@ export type ModelUse =
       readonly isEncoder?: boolean;
       /** The model is to be an image model, such as ViT. */
       readonly isImageModel?: boolean;
+      /** The model is to be a speech model, such as Whisper. */
+      readonly isSpeechModel?: boolean;
       /** The data directory into which the weights are streamed. Without it they must fit into memory. */
       readonly directory?: string | undefined;
       /** Of the peer that starts in that directory. Without it the run is only founded here. */
@@ -94,8 +97,7 @@ export async function checkModelSize(
   memoryBytes?: number,
 ): Promise<void> {
   const { machineMemory } = await import('@murmuration/machine');
-  const { isEncoder, isImageModel } = use.kind === 'training' ? use : {};
-  checkArchitecture(header.config, isImageModel ? 'image' : isEncoder ? 'encoder' : 'decoder');
+  checkArchitecture(header.config, architectureKindOf(use.kind === 'training' ? use : {}));
   const shapes = weightShapes(header);
   const count = shapes.reduce((sum, shape) => sum + countOf(shape), 0);
   const { gigabytes, machineRoom, misfitInWords } = await import('@murmuration/peer');

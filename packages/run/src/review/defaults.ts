@@ -14,3 +14,6 @@ export const sampled = { passages: 3, characters: 300 } as const;
 export const bytesPerToken = 4;
 /** A question and the sentence that answers it. */
 export const studiedTokens = 40;
+
+/** Clips that a review offers to play. Each is at most 1.3 MB in the page. */
+export const playedClips = 4;

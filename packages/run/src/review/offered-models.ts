@@ -35,11 +35,18 @@ const models = [
   },
 ];
 
+/** Memory is the measured peak of a peer with its engine. */
+const speechModels = [
+  { name: 'openai/whisper-tiny', downloadBytes: 0.16e9, memoryBytes: 1.5e9 },
+  { name: 'openai/whisper-base', downloadBytes: 0.3e9, memoryBytes: 2.2e9 },
+].map((model) => ({ ...model, isMultilingual: true, isSpeech: true }));
+
 export interface OfferedModel {
   readonly name: string;
   readonly downloadBytes: number;
   readonly memoryBytes: number;
   readonly isMultilingual: boolean;
+  readonly isSpeech?: boolean;
 }
 
 /** Those that this machine can fine-tune. */
@@ -50,4 +57,5 @@ export const offeredModels = (machineBytes: number = machineMemory().bytes): rea
       const { memoryBytes } = planRun({ model, data: unknownData, threads: 1, machineBytes, given: {} });
       return { ...offer, memoryBytes };
     })
+    .concat(speechModels)
     .filter(({ memoryBytes }) => memoryBytes <= memoryShareMax * machineBytes);

@@ -21,6 +21,8 @@ export interface ReviewedFile {
 interface Passage {
   readonly path: string;
   readonly text: string;
+  /** Of a clip: a data URL. */
+  readonly audio?: string;
 }
 
 export interface FilesReview extends TextSurvey {
@@ -28,6 +30,8 @@ export interface FilesReview extends TextSurvey {
   readonly files: readonly ReviewedFile[];
   readonly textBytes: number;
   readonly documents: number;
+  /** Present for recordings. `documents` then counts their clips, and `files` has only the skipped ones. */
+  readonly audioSeconds?: number;
   /** Unticked paths that no longer exist. Under a new name, such a file is read. */
   readonly moved: readonly string[];
   /** After the filters. */

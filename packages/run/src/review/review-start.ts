@@ -1,5 +1,6 @@
 /** What starting with a form would do, from the dry runs of `train` and `join`. Nothing derived from the data is sent. */
 import { dataSettingsOf, type RunConfig, roleNeeds, sizesOfRun } from '@murmuration/base';
+import { holdsClips } from '@murmuration/datasets/internal';
 import { machineMemory } from '@murmuration/machine';
 import { lastStatus, PeerError } from '@murmuration/peer';
 import {
@@ -27,6 +28,7 @@ import { savedIn, settledInitOf } from '../train/start-peer.ts';
 import { taskNameOf } from '../train/tasks/tasks.ts';
 import { usualGuarantee } from './defaults.ts';
 import { estimateJoin } from './estimate-join.ts';
+import { reviewClips } from './review-clips.ts';
 import { type FilesReview, reviewFiles } from './review-files.ts';
 import { requestOf, type StartForm, storedRun } from './start-form.ts';
 
@@ -38,6 +40,7 @@ interface RunReview extends Pick<DataReview, 'audience'>, Pick<JoinPlan, 'baseMo
   /** Of the model, which each joining peer downloads from the others. */
   readonly downloadBytes: number;
   readonly hasModel: boolean;
+  readonly isSpeech: boolean;
   readonly estimate?: { readonly seconds: number; readonly memoryBytes: number } | undefined;
   /** Why the data cannot be memorized. */
   readonly obstacle?: string | undefined;
@@ -54,12 +57,12 @@ export interface StartReview extends FilesReview, RunReview {
 
 const notText = (): Error =>
   badOption(
-    'The home screen trains only language models, without secure aggregation. This one needs the command line.',
+    'The home screen trains only language and speech models, without secure aggregation. This one needs the command line.',
   );
 
 async function reviewNewRun({ model, name }: StartForm, base: PeerRequest): Promise<RunReview> {
   const request = checkedRequest({ ...base, model, name: name || undefined });
-  if ((await taskNameOf(request)) !== 'fine-tune') throw notText();
+  if (!['fine-tune', 'speech'].includes(await taskNameOf(request))) throw notText();
   const { run, task, estimate, studyObstacle } = await planTraining(request);
   return {
     name: run.name,
@@ -69,6 +72,7 @@ async function reviewNewRun({ model, name }: StartForm, base: PeerRequest): Prom
     contactsDht: [...firstRendezvous(request, task), ...consentedNodes(request)].length > 0,
     downloadBytes: roleNeeds(sizesOfRun(run), 'training').downloadBytes,
     hasModel: true,
+    isSpeech: task === 'speech',
     estimate,
     obstacle: studyObstacle,
   };
@@ -102,7 +106,7 @@ async function reviewRun(form: StartForm, request: PeerRequest, textBytes: numbe
   const plan = link ? await planJoin(link, request) : stored && (await planChange(stored, config));
   if (!plan) return reviewNewRun(form, request);
   const { run, review, baseModel, hasEnded = false, warnings = [] } = plan;
-  if (run.data.kind !== 'text' || run.sites) throw notText();
+  if (!['text', 'speech'].includes(run.data.kind) || run.sites) throw notText();
   return {
     name: run.name,
     baseModel,
@@ -112,7 +116,8 @@ async function reviewRun(form: StartForm, request: PeerRequest, textBytes: numbe
     contactsDht: consentedNodes(config).length > 0,
     downloadBytes: roleNeeds(sizesOfRun(run), 'training').downloadBytes,
     hasModel: Boolean(savedIn(request.directory).data?.length),
-    estimate: estimateJoin(plan, run.data.context, textBytes),
+    isSpeech: run.data.kind === 'speech',
+    estimate: run.data.kind === 'text' ? estimateJoin(plan, run.data.context, textBytes) : undefined,
     obstacle: review.obstacle,
     warnings: [...warnings, ...(review.warnings ?? [])],
   };
@@ -125,7 +130,12 @@ export async function reviewStart(
   { onProgress, onRead }: Pick<Following, 'onProgress'> & { onRead(share: number): void },
 ): Promise<StartReview> {
   const config = await settledConfig(requestOf(form, { directory }));
-  const files = await reviewFiles(form.data, dataSettingsOf(config), onRead);
+  const settings = dataSettingsOf(config);
+  const read = (isSpeech: boolean): Promise<FilesReview> =>
+    isSpeech ? reviewClips(form.data, settings.field, onRead) : reviewFiles(form.data, settings, onRead);
+  // Only the run shows whether transcripts are meant as text.
+  const seemsSpeech = holdsClips(form.data);
+  const guessed = await read(seemsSpeech);
   const isProtected = (await protectionWarnings({ ...config, privacy: undefined })).length > 0;
   async function reviewWith(required: PeerRequest['privacy']): Promise<StartReview> {
     const privacy = required ?? (form.choice === 'privacy' ? usualGuarantee : undefined);
@@ -137,7 +147,8 @@ export async function reviewStart(
           ? notices.push(progress.message.replace(/^(Warning|Note): /, ''))
           : onProgress?.(progress),
     };
-    const run = await reviewRun(form, request, files.textBytes);
+    const run = await reviewRun(form, request, guessed.textBytes);
+    const files = run.isSpeech === seemsSpeech ? guessed : await read(run.isSpeech);
     return {
       ...files,
       ...run,

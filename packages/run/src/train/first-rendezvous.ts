@@ -6,9 +6,9 @@ import { modelRendezvous } from '../parts/model-rendezvous.ts';
 import type { TrainingPlan } from './plan.ts';
 import { isLink } from './recipes/choose-trunk.ts';
 
-/** The rendezvous nodes that a run gets unasked. Only a new language model has any, and a later part has its model's. */
+/** The rendezvous nodes that a run gets unasked. Only a new language or speech model has any, and a later part has its model's. */
 export function firstRendezvous(request: Request, task: TrainingPlan['task']): readonly string[] {
-  if (isPrivateRun(request) || !['fine-tune', 'pretrain', 'part'].includes(task)) return [];
+  if (isPrivateRun(request) || !['fine-tune', 'pretrain', 'part', 'speech'].includes(task)) return [];
   const { model, part } = request;
   const isLaterPart = part && (model === undefined ? part.from === undefined : isLink(model));
   return consentedNodes({

@@ -46,8 +46,25 @@ export interface EvaluateFileOptions
   readonly file: string;
 }
 
+/** What `evaluate` adds for a speech model. */
+export interface SpeechFigures {
+  /** Character and word error rates from 0 to 1, in lower case and without punctuation. Combining marks count. */
+  readonly cer: number;
+  readonly wer: number;
+  /** The same of the base model. */
+  readonly cerBefore?: number;
+  readonly werBefore?: number;
+  /** The number of clips, and of those whose transcript was cut off because it repeated itself. */
+  readonly transcribed: number;
+  readonly loops: number;
+  /** For the peer's own data: the sentences whose second half the model writes after the first, without audio. */
+  readonly recitedSentences?: Readonly<
+    Record<'training' | 'heldOut', { readonly sentences: number; readonly recited: number }>
+  >;
+}
+
 /** The loss and metrics of `evaluate` for one data path. */
-export interface EvaluatedData extends Evaluation {
+export interface EvaluatedData extends Evaluation, Partial<SpeechFigures> {
   readonly data: string;
   /** With `recall`: that of the base model. */
   readonly recallBefore?: number;

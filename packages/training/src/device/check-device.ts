@@ -2,6 +2,7 @@
 import { classesOf } from '@murmuration/autodiff';
 import { createRandom, EngineError, type ParameterLayout } from '@murmuration/base';
 import { isEncoderGraph } from '@murmuration/checkpoints';
+import { isSpeechGraph } from '@murmuration/checkpoints/internal';
 import { tablesOf } from '@murmuration/datasets';
 import { comparedSteps, deviceErrorMax, passTokensMax, timedSteps, trialTokensMin } from '../defaults.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
@@ -36,7 +37,10 @@ function fillInputs({ inputs }: Learner, { runModel, packed }: CheckInit, step: 
       if (data instanceof Float32Array) data[i] = 2 * random.unit() - 1;
       else data[i] = data instanceof BigInt64Array ? BigInt(random.below(count)) : random.below(count);
   }
-  const padded = isEncoderGraph(runModel.model) ? inputs.attention_mask : packed && inputs.targets;
+  const mask = isSpeechGraph(runModel.model)
+    ? inputs.spans
+    : isEncoderGraph(runModel.model) && inputs.attention_mask;
+  const padded = mask || (packed && inputs.targets);
   if (!padded) return;
   const [rows = 1, context = 1] = padded.shape;
   for (let row = 0; row < rows; row++) {

@@ -3,6 +3,7 @@
 import { gradientName, outsideTraining, withExactRows } from '@murmuration/autodiff';
 import { type ParameterLayout, tensorView } from '@murmuration/base';
 import { isEncoderGraph } from '@murmuration/checkpoints';
+import { isSpeechGraph } from '@murmuration/checkpoints/internal';
 import type { Inputs } from '@murmuration/datasets';
 import type { TargetScores } from '@murmuration/datasets/internal';
 import { machineMemory } from '@murmuration/machine';
@@ -26,6 +27,7 @@ import {
   withShapes,
 } from './training-graph.ts';
 import { trimmed } from './trimmed-rows.ts';
+import { trimmedWindows } from './trimmed-window.ts';
 
 /** One micro-batch's forward and backward pass. */
 export interface TrainingProgram {
@@ -144,12 +146,12 @@ export async function createForwardPass(init: ProgramInit, outputs: readonly str
   const still = { ...model, graph: { ...model.graph, nodes: model.graph.nodes.map(outsideTraining) } };
   const forward = frozen.readBy(withExactRows(pruneModel(still, outputs)));
   const session = await createSession(forward, threads, {}, { freesMemory: frozen.isLarge });
-  const isEncoder = isEncoderGraph(model);
+  const trim = isEncoderGraph(model) ? trimmed : isSpeechGraph(model) ? trimmedWindows : undefined;
   return async (parameters, inputs) => {
     const feeds = wantedBy(session.inputNames, {
       ...viewTensors(parameters, runModel.layout),
       ...frozen.feeds,
-      ...tensorsOf(isEncoder ? trimmed(inputs) : inputs),
+      ...tensorsOf(trim?.(inputs) ?? inputs),
     });
     const results = await runSession(session, feeds, outputs);
     return outputs.map((output) => (results[output] as Tensor).data as Float32Array);

@@ -5,6 +5,7 @@ import { loadPass, mix, type PassInit } from './packed-program.ts';
 import type { TrainingProgram } from './program.ts';
 import { differentiateModel, refuseHuge, type TrainingGraphInit } from './training-graph.ts';
 import { groupByLength, inputsOfGroup } from './trimmed-rows.ts';
+import { trimmedWindows } from './trimmed-window.ts';
 
 /**
  * As `createTrainingProgram`, for an encoder: a batch is computed in passes over texts of similar length.
@@ -36,4 +37,16 @@ export async function createTrimmedTraining(
       return lossSum / batch;
     },
   };
+}
+
+/** The same for a speech model, in one pass. */
+export async function createWindowTraining(
+  init: PassInit & TrainingGraphInit & { readonly gradient: Float32Array },
+): Promise<TrainingProgram> {
+  const { runModel, sizes, gradient } = init;
+  const training = differentiateModel(runModel.model, init);
+  refuseHuge(fixDimensions(training, sizes.sizes), init);
+  const runPass = await loadPass(training, init);
+  const inputs = createInputs(runModel.inputs, sizes.shapes);
+  return { inputs, run: () => runPass(trimmedWindows(inputs), gradient) };
 }

@@ -30,18 +30,22 @@ export function groupByLength(inputs: Inputs, tokensMax: number): readonly RowGr
   return groups;
 }
 
-/** The inputs of a group, cut to its length. */
-export const inputsOfGroup = (inputs: Inputs, { rows, tokens }: RowGroup): Inputs =>
+/** Some rows of each input, cut to a width. */
+export const cutRows = (inputs: Inputs, rows: readonly number[], widthOf: (name: string) => number): Inputs =>
   Object.fromEntries(
     Object.entries(inputs).map(([name, { type, shape, data }]) => {
       const [, stride = 1] = shape;
-      const kept = name === 'targets' ? stride : Math.min(stride, tokens);
+      const kept = Math.min(stride, widthOf(name));
       const part = createInput(type, shape.length === 1 ? [rows.length] : [rows.length, kept]);
       for (const [at, row] of rows.entries())
         part.data.set(data.subarray(row * stride, row * stride + kept) as never, at * kept);
       return [name, part];
     }),
   );
+
+/** The inputs of a group, cut to its length. */
+export const inputsOfGroup = (inputs: Inputs, { rows, tokens }: RowGroup): Inputs =>
+  cutRows(inputs, rows, (name) => (name === 'targets' ? Number.POSITIVE_INFINITY : tokens));
 
 /** All rows in their order, cut to the length of the longest. */
 export function trimmed(inputs: Inputs): Inputs {

@@ -2,6 +2,7 @@
 
 import { EngineError, type ParameterLayout, type RunConfig } from '@murmuration/base';
 import { isEncoderGraph } from '@murmuration/checkpoints';
+import { isSpeechGraph } from '@murmuration/checkpoints/internal';
 import { machineMemory } from '@murmuration/machine';
 import type { Recipe } from '@murmuration/recipe';
 import { deviceSpeedMin, integerShareMax } from '../defaults.ts';
@@ -16,7 +17,7 @@ import { createTrainingProgram, type ProgramInit, type TrainingProgram } from '.
 import { createStudyTraining } from '../graph/study-program.ts';
 import { needsTokenLosses } from '../graph/token-weights.ts';
 import { createTrainingGraph, type TrainingGraphInit } from '../graph/training-graph.ts';
-import { createTrimmedTraining } from '../graph/trimmed-program.ts';
+import { createTrimmedTraining, createWindowTraining } from '../graph/trimmed-program.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
 import { deviceFailure } from '../runtime/device-error.ts';
 import type { DeviceChoice } from '../runtime/devices.ts';
@@ -53,6 +54,7 @@ function createProgram(given: LearnerInit & ProgramInit, integerBytesMax: number
   const { packed, optimizer, runModel, recipe } = given;
   const init = { ...given, parameters: optimizer.parameters, gradient: optimizer.gradient };
   if (isEncoderGraph(runModel.model)) return createTrimmedTraining(init);
+  if (isSpeechGraph(runModel.model)) return createWindowTraining(init);
   if (!packed) return createTrainingProgram(init);
   const all = { ...init, packed, integerBytesMax };
   return recipe && needsTokenLosses(recipe) ? createStudyTraining(all, recipe) : createPackedTraining(all);
@@ -89,7 +91,8 @@ function createRemote(init: LearnerInit): Promise<Learner> {
  */
 async function createOnDevice(init: LearnerInit): Promise<Learner> {
   const { device, runModel, packed, stepBytesMax = machineMemory().bytes } = init;
-  const isRemote = device.name === 'webgpu' && !packed && !isEncoderGraph(runModel.model);
+  const hasOneSize = !(packed || isEncoderGraph(runModel.model) || isSpeechGraph(runModel.model));
+  const isRemote = device.name === 'webgpu' && hasOneSize;
   const integers = packed && createIntegerWeights({ ...init, packed, integerBytesMax: integerBytesOf(init) });
   const weightBytes = (isRemote ? 8 : 4) * runModel.frozen.length + (integers?.bytes ?? 0);
   const placed = { ...init, provider: device.name, stepBytesMax: stepBytesMax - weightBytes };

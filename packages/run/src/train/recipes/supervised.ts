@@ -16,7 +16,7 @@ interface SupervisedPresets {
 }
 
 /** Every sample weighs the same, unless the founder expects Byzantine peers, which could overstate their counts. */
-function weightsOf(request: Request): TaskSettings {
+export function weightsOf(request: Request): TaskSettings {
   const { aggregation = 'mean', before, scores } = request;
   const isDefended = aggregation !== 'mean' || before || scores === 'weigh';
   return termsOf(request).trusted && !isDefended ? { weights: 'samples' } : {};

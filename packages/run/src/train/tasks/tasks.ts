@@ -6,6 +6,7 @@ import { images } from './images.ts';
 import { onnx } from './onnx.ts';
 import { part } from './part.ts';
 import { pretrain } from './pretrain.ts';
+import { speech } from './speech.ts';
 import { survival } from './survival.ts';
 import { table } from './table.ts';
 
@@ -13,6 +14,7 @@ import { table } from './table.ts';
 export const tasks = {
   part,
   survival,
+  speech,
   'image-encoder': imageEncoder,
   encoder,
   table,

@@ -9,3 +9,6 @@ export const preciseSamplesMin = 100;
 
 /** Generated answers, and passages tested for recitation. A share of 64 has a standard error of up to 6 points. */
 export const evaluatedExamples = { usual: 64, max: 1_024 } as const;
+
+/** The second half of a shorter sentence is a word or two, which a model can guess. */
+export const recitedWordsMin = 5;

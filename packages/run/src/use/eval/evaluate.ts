@@ -102,6 +102,10 @@ export async function evaluate(
           if (part || error.code !== 'too-little-text' || !(await showsBothSides(offline))) throw error;
           return engine.evaluate({ ...asked, part: 'all' });
         });
+        if (run.data.kind === 'speech') {
+          const { evaluateSpeech } = await import('./evaluate-speech.ts');
+          return { ...result, ...(await evaluateSpeech(offline, options, path, result)) };
+        }
         return {
           ...result,
           ...(await againstBase(offline, { ...samples, examples, part: result.part }, result)),

@@ -22,9 +22,18 @@ export interface CardInit {
   readonly storage: string;
   /** Absent for a language model. */
   readonly classifies?: 'text' | 'image' | undefined;
+  /** Of a speech model: the code of its language token. */
+  readonly language?: string | undefined;
+  /** Of a run without a graph: its task and its code are unknown. */
+  readonly isOpaque?: boolean;
 }
 
 const classifiers = { text: 'A text classifier', image: 'An image classifier' } as const;
+
+function nounOf({ classifies, language, isOpaque }: CardInit): string {
+  if (classifies) return classifiers[classifies];
+  return isOpaque ? 'A model' : `A ${language ? 'speech' : 'language'} model`;
+}
 
 const codeOf = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 
@@ -52,12 +61,14 @@ const libraries: Readonly<Record<FolderKind, string>> = {
 };
 
 /** Lines of YAML that the hub reads. */
-function headOf({ kind, origin = {}, classifies }: CardInit): readonly string[] {
+function headOf({ kind, origin = {}, classifies, language, isOpaque }: CardInit): readonly string[] {
   const { languages = [], license, licenseName, licenseLink, repository } = origin;
   const line = (key: string, value: string | undefined): string[] =>
     value === undefined ? [] : [`${key}: ${inYaml(value)}`];
   return [
-    ...(languages.length > 0 ? ['language:', ...languages.map((code) => `- ${inYaml(code)}`)] : []),
+    ...(languages.length > 0 && !language
+      ? ['language:', ...languages.map((code) => `- ${inYaml(code)}`)]
+      : []),
     ...line('license', license),
     ...line('license_name', licenseName),
     ...line('license_link', licenseLink),
@@ -65,15 +76,36 @@ function headOf({ kind, origin = {}, classifies }: CardInit): readonly string[] 
       ? [...line('base_model', repository), ...line('base_model_relation', relations[kind])]
       : []),
     `library_name: ${libraries[kind]}`,
-    `pipeline_tag: ${classifies ? `${classifies}-classification` : 'text-generation'}`,
+    ...(isOpaque
+      ? []
+      : [
+          `pipeline_tag: ${classifies ? `${classifies}-classification` : language ? 'automatic-speech-recognition' : 'text-generation'}`,
+        ]),
     'tags:',
     '- murmuration',
     ...(kind === 'onnx' ? ['- onnx'] : []),
   ];
 }
 
+const speechUsage = (kind: FolderKind, language: string): string =>
+  `Its transcripts are drafts to correct, and it can recite sentences that it was trained on. It was trained with the language token \`${language}\`.\n\n` +
+  (kind === 'peft'
+    ? `Load these adapters onto the base model with \`PeftModel.from_pretrained\`, and generate with \`language='${language}'\`.`
+    : `\`\`\`python
+from transformers import pipeline
+
+transcribe = pipeline('automatic-speech-recognition', 'this folder')
+print(transcribe('interview.wav', return_timestamps=True))
+\`\`\`
+
+\`\`\`sh
+whisper-cli -m ggml-model.bin -l ${language} -f interview.wav  # whisper.cpp
+\`\`\``);
+
 /** How a program opens the folder. */
-function usageOf({ kind, origin, classifies, facts }: CardInit): string {
+function usageOf({ kind, origin, classifies, language, isOpaque, facts }: CardInit): string {
+  if (isOpaque) return 'Load it with the code that loads the folder from which the run was created.';
+  if (language) return speechUsage(kind, language);
   if (classifies)
     return `\`\`\`python
 from transformers import pipeline
@@ -291,9 +323,9 @@ ${headOf(init).join('\n')}
 
 # ${inMarkdown(facts.name) || 'A model'}
 
-${init.classifies ? classifiers[init.classifies] : 'A language model'} ${trained}.${originText(init)}
+${nounOf(init)} ${trained}.${originText(init)}
 
-${init.classifies ? '' : memorizationText(facts)}${usageOf(init)}
+${init.classifies || init.language || init.isOpaque ? '' : memorizationText(facts)}${usageOf(init)}
 
 ${metricsSection(facts.metrics)}${evaluationText(init)}${training}`;
 }

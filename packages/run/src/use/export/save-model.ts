@@ -70,7 +70,9 @@ async function checkpointOf(
   if (!taskTraitsOf(run.data).exports.includes(kind))
     throw refused(
       `Cannot export a ${taskKindOf(run.data).replaceAll('-', ' ')} in this format. Export a folder for ` +
-        'transformers (without --adapter, --onnx or --ollama), or an ONNX file such as model.onnx',
+        (run.data.kind === 'speech'
+          ? 'transformers and whisper.cpp, without --onnx or --ollama'
+          : 'transformers (without --adapter, --onnx or --ollama), or an ONNX file such as model.onnx'),
     );
   const beside = state.checkpoint({ adapters: 'beside' });
   if (!beside)
@@ -102,6 +104,8 @@ type Saving = Pick<SaveModelOptions, 'path' | 'storage' | 'signal'> & {
   readonly facts: RunFacts;
   /** Of a text classifier: the tokens at which texts are truncated. */
   readonly context: number | undefined;
+  /** Of a speech model: the code of its language token. */
+  readonly language: string | undefined;
   /** Of a run without a graph: the other files of the founder's folder. */
   readonly files: Readonly<Record<string, Uint8Array>> | undefined;
 };
@@ -122,12 +126,15 @@ async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
     checkpoint,
     facts,
     context,
+    language,
     files,
   } = saving;
   const { saveAdapters, saveClassifier, saveFolder, saveOllama, saveOnnx } = await import(
     '@murmuration/checkpoints'
   );
-  const { saveGraphless } = await import('@murmuration/checkpoints/internal');
+  const { saveGraphless, saveWhisper, saveWhisperSettings } = await import(
+    '@murmuration/checkpoints/internal'
+  );
   const { name, runId: run, round, stateRoot } = facts;
   await writeWholeFolder(path, { name, run, round, stateRoot }, async (folder) => {
     const { origin, preprocessor } = checkpoint;
@@ -138,11 +145,21 @@ async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
     else if (kind === 'peft')
       await saveAdapters(folder, checkpoint, { ...options, base: origin?.repository });
     else if (kind === 'onnx') await saveOnnx(folder, checkpoint, { signal });
+    else if (language) await saveWhisper(folder, checkpoint, { ...options, language });
     else if (classifies) await saveClassifier(folder, checkpoint, { ...options, context });
     else await saveFolder(folder, checkpoint, options);
+    if (language && kind === 'peft') await saveWhisperSettings(folder, checkpoint, language);
     await writeFile(
       join(folder, 'README.md'),
-      modelCard({ kind: files?.['adapter_config.json'] ? 'peft' : kind, facts, origin, storage, classifies }),
+      modelCard({
+        kind: files?.['adapter_config.json'] ? 'peft' : kind,
+        facts,
+        origin,
+        storage,
+        classifies,
+        language,
+        isOpaque: files !== undefined,
+      }),
       {
         flush: true,
       },
@@ -197,7 +214,9 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
     const facts = options.personal ? personalFacts(ofRun) : { ...ofRun, ...measured };
     const { carriedFilesOf } = await import('@murmuration/checkpoints/internal');
     const files = common.run.data.kind === 'own' ? carriedFilesOf(common.stored.model) : undefined;
-    const saving = { ...options, checkpoint, facts, files, context: textColumnOf(common.run.data)?.context };
+    const { data } = common.run;
+    const language = data.kind === 'speech' ? data.language : undefined;
+    const saving = { ...options, checkpoint, facts, files, language, context: textColumnOf(data)?.context };
     if (isFile(kind)) await saveToFile(kind, saving);
     else await saveToFolder(kind, saving);
     noteFile(directory, 'export', { path, round: facts.round });

@@ -11,44 +11,8 @@ import { settledDataPaths } from '../../create/data-paths.ts';
 import { badOption, RunError } from '../../errors.ts';
 import { checkHasGraph, settingsOf } from '../../run-of.ts';
 import { withOffline } from '../use-model.ts';
+import type { PredictedRow, PredictionSummary, PredictOptions, RowsListener } from './prediction.ts';
 import { predictionColumnsFor } from './prediction-columns.ts';
-
-/** The options of `predict`. */
-export interface PredictOptions {
-  readonly directory: string;
-  /** Tables, images, or folders of them. They need no labels. */
-  readonly data: readonly string[];
-  /** The columns of a table to copy to each row; by default its identifiers, or else the row number. */
-  readonly id?: readonly string[] | undefined;
-  /** The column that a text classifier reads, if it has another name than in training. */
-  readonly field?: string | undefined;
-  /** The best round so far instead of the newest. */
-  readonly best?: boolean | undefined;
-  /** This certified round instead of the newest; 0 is the initial model. */
-  readonly round?: number | undefined;
-  /** The personal model, as `trainPersonal` stored it last. */
-  readonly personal?: boolean | undefined;
-  readonly threads?: number;
-}
-
-/**
- * Cells by column: the identifiers as text, `prediction`, a classifier's `probability_CLASS`, a table's `missing_inputs`,
- * and `problem`. The predictions of a sample that cannot be read are `null`.
- */
-export type PredictedRow = Readonly<Record<string, string | number | null>>;
-
-/** The row counts and warnings of `predict`. */
-export interface PredictionSummary {
-  /** The certified round whose model predicted. */
-  readonly round: number;
-  /** All rows, and those of them without a prediction. */
-  readonly rows: number;
-  readonly failed: number;
-  /** To show to the user, such as that a column seems to have another unit than in training. */
-  readonly warnings: readonly string[];
-}
-
-export type RowsListener = (rows: readonly PredictedRow[], columns: readonly string[]) => unknown;
 
 /** The model computes in float32, so further digits are noise. */
 const digits = 8;
@@ -93,6 +57,8 @@ export async function predictRows(options: PredictOptions, onRows: RowsListener)
   settledDataPaths(options.data);
   const { data } = await settingsOf(directory);
   checkHasGraph({ data });
+  if (data.kind === 'speech')
+    return (await import('../speech/predict-speech.ts')).predictSpeech(options, onRows);
   const columnsOf = predictionColumnsFor(data);
   if (!columnsOf)
     throw badOption(

@@ -1,7 +1,7 @@
-import type { PredictionSummary, PredictOptions, RowsListener } from './predict-rows.ts';
+import type { PredictionSummary, PredictOptions, RowsListener } from './prediction.ts';
 
 /**
- * Runs a classifier or a regression model on new samples. The peer may be running. `onRows` receives batches of rows,
+ * Runs a classifier, a regression or a speech model on new samples. The peer may be running. `onRows` receives batches of rows,
  * one row per sample, in order; its promise is awaited, and a rejection aborts the call. Throws `RunError`
  * `bad-option` for other models, `no-data`, and `EngineError` `bad-data-path`.
  *

@@ -66,6 +66,7 @@ const survival: ColumnsOf = (data) => {
 const byTask: Readonly<Record<TaskKind, ColumnsOf | undefined>> = {
   'language-model': undefined,
   'model-without-graph': undefined,
+  'speech-model': undefined,
   'text-classifier': classes,
   'image-classifier': classes,
   'table-classifier': classes,
