@@ -40,6 +40,8 @@ export interface Connection {
     messages: readonly ChatMessage[],
     signal: AbortSignal,
   ): AsyncIterable<ChatPiece>;
+  /** The same for the transcript of a recording. */
+  transcribe(model: ChatModel, recording: Blob, signal: AbortSignal): AsyncIterable<ChatPiece>;
   close(): void;
 }
 
@@ -103,7 +105,7 @@ export async function post(key: string, path: string, body: object, signal?: Abo
   const answer = await fetch(path, {
     method: 'POST',
     headers: headersOf(key),
-    body: JSON.stringify(body),
+    body: body instanceof Blob ? body : JSON.stringify(body),
     ...(signal && { signal }),
   });
   if (!answer.ok) throw errorOf(await answer.json());
@@ -162,6 +164,13 @@ export function connect(
     }
   }
 
+  async function* piecesOf(path: string, body: object, signal: AbortSignal): AsyncGenerator<ChatPiece> {
+    for await (const event of eventsOf(await post(key, `${path}${query}`, body, signal))) {
+      if ((event as Partial<ChatPiece>).text === undefined) throw errorOf(event);
+      yield event as ChatPiece;
+    }
+  }
+
   void keepListening();
   return {
     async act(name, asked) {
@@ -169,12 +178,8 @@ export function connect(
       hasLeft ||= name === 'leave';
       return answer.json();
     },
-    async *chat(model, messages, signal) {
-      for await (const event of eventsOf(await post(key, `/chat${query}`, { model, messages }, signal))) {
-        if ((event as Partial<ChatPiece>).text === undefined) throw errorOf(event);
-        yield event as ChatPiece;
-      }
-    },
+    chat: (model, messages, signal) => piecesOf('/chat', { model, messages }, signal),
+    transcribe: (model, recording, signal) => piecesOf(`/transcribe/${model}`, recording, signal),
     close() {
       isOpen = false;
       listening.abort();

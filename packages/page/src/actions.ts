@@ -1,7 +1,8 @@
 /** What people can do from the page. Each action gets what the page has asked for, as JSON, and answers with JSON. */
 import type { ModelComparison, PersonalProgress } from '@murmuration/run';
 import type { Route } from '@murmuration/web';
-import { createEventStream, Refusal, readJson, sendJson } from '@murmuration/web';
+import { createEventStream, Refusal, readBytes, readJson, sendJson } from '@murmuration/web';
+import { recordingBytesMax } from './defaults.ts';
 
 export interface ChatMessage {
   readonly role: 'system' | 'user' | 'assistant';
@@ -51,6 +52,11 @@ export interface Actions {
     request: ChatRequest,
     options: { readonly signal: AbortSignal; onPiece(piece: ChatPiece): void },
   ): Promise<void>;
+  /** Streams the transcript of a recording in at least one piece. */
+  transcribe?(
+    request: { readonly audio: Uint8Array; readonly isBase: boolean },
+    options: { readonly signal: AbortSignal; onPiece(piece: ChatPiece): void },
+  ): Promise<void>;
   /** The formats that the action `export` supports for this run; absent until known. Called for each update. */
   exports?(): readonly ExportChoice[] | undefined;
 }
@@ -91,7 +97,10 @@ const toldTo = (error: unknown): Refusal =>
     : new Refusal(error instanceof Error ? error.message : String(error), { status: 409 }, { cause: error });
 
 /** `onDone`: something may have changed. */
-export function actionRoutes({ does, write, chat }: Actions, onDone: () => void): readonly Route[] {
+export function actionRoutes(
+  { does, write, chat, transcribe }: Actions,
+  onDone: () => void,
+): readonly Route[] {
   return [
     {
       method: 'POST',
@@ -140,6 +149,26 @@ export function actionRoutes({ does, write, chat }: Actions, onDone: () => void)
         await chat(asked, { signal, onPiece: stream.send }).catch((error: unknown) => {
           throw toldTo(error);
         });
+        stream.finish();
+      },
+    },
+    {
+      method: 'POST',
+      path: '/transcribe/',
+      async handle({ request, response, rest, signal }) {
+        if (!transcribe)
+          throw new Refusal('Cannot transcribe: this requires a speech model.', { status: 400 });
+        const audio = await readBytes(
+          request,
+          recordingBytesMax,
+          'Choose a shorter recording, or use `murmur predict`.',
+        );
+        const stream = createEventStream(response);
+        await transcribe({ audio, isBase: rest === 'base' }, { signal, onPiece: stream.send }).catch(
+          (error: unknown) => {
+            throw toldTo(error);
+          },
+        );
         stream.finish();
       },
     },

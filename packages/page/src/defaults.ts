@@ -21,3 +21,6 @@ export const homePortDefault = 7_644;
 export const ticketMs: number = 5 * minute;
 /** Chosen or unticked paths. Their request has about 1 MB. */
 export const pathsMax = 10_000;
+
+/** Of a recording that the dashboard transcribes: half an hour of MP3. */
+export const recordingBytesMax = 32 * 2 ** 20;

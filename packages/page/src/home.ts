@@ -106,6 +106,7 @@ export async function createHome({
     ofRun('GET', '/updates'),
     ofRun('POST', '/do/'),
     ofRun('POST', '/chat'),
+    ofRun('POST', '/transcribe/'),
   ];
   function refusalOf(error: unknown): Refusal {
     const { code, message } = problemOf(error);

@@ -12,7 +12,7 @@ export interface JoinOffer {
 
 /** What kind of run a public dashboard shows. It names no column or class. */
 export interface RunProfile {
-  readonly task: 'text' | 'chat' | 'table' | 'arrays' | 'statistics';
+  readonly task: 'text' | 'chat' | 'table' | 'arrays' | 'speech' | 'statistics';
   /** Whether listed sites use secure aggregation. */
   readonly hasSites: boolean;
   /** Whether small data sets can become study material. */

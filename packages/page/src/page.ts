@@ -61,7 +61,7 @@ const files = {
 /** The page runs no script but its own, asks nobody else, and is in no frame of others. */
 const headers = {
   'content-security-policy':
-    "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; " +
+    "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; media-src data:; " +
     "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   'referrer-policy': 'no-referrer',
   'x-content-type-options': 'nosniff',
@@ -122,7 +122,7 @@ export async function openDashboard({
 }: PageInit): Promise<Dashboard> {
   const does = [
     ...Object.keys(actions?.does ?? {}),
-    ...(['write', 'chat'] as const).filter((name) => actions?.[name]),
+    ...(['write', 'chat', 'transcribe'] as const).filter((name) => actions?.[name]),
   ];
   const updates = new Updates(await watchRun(directory), {
     own: isPublic ? undefined : { does, store: directory, exports: actions?.exports },

@@ -10,7 +10,7 @@ const codes: readonly (readonly [RegExp, Problem['code']])[] = [
   [/^HubError (unreachable|offline|bad-answer):/, 'download'],
   [/^(Hub|Checkpoint|Tokenizer)Error /, 'model'],
   [/^\w+ bad-option: Cannot fine-tune /, 'model'],
-  [/^\w+ (no-documents|no-text|too-little-text|bad-data-path|no-data):/, 'text'],
+  [/^\w+ (no-documents|no-text|too-little-text|too-little-data|bad-data-path|no-data):/, 'text'],
 ];
 
 const rewordings: readonly (readonly [RegExp, string])[] = [

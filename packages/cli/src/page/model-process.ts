@@ -1,4 +1,4 @@
-/** Text generation for the dashboard, in a worker. */
+/** Text generation and transcription for the dashboard, in a worker. */
 import { totalmem } from 'node:os';
 import { MiB, minute } from '@murmuration/base';
 import type { Actions, ChatPiece } from '@murmuration/page';
@@ -19,7 +19,7 @@ export interface Sample {
 }
 
 /** `chat` and `sample` reject where the machine has no room for another process with the model. */
-export interface ModelProcess extends Required<Pick<Actions, 'write' | 'chat'>> {
+export interface ModelProcess extends Required<Pick<Actions, 'write' | 'chat' | 'transcribe'>> {
   /** The same text for a minute. */
   sample(): Promise<Sample>;
   close(): void;
@@ -53,6 +53,13 @@ export function createModelProcess(store: string): ModelProcess {
     async chat(request, options) {
       await checkRoom('chat');
       await worker.run({ kind: 'chat', ...request }, options);
+    },
+    async transcribe({ audio, isBase }, options) {
+      await checkRoom('transcribe');
+      await worker.run(
+        { kind: 'transcribe', base64: Buffer.from(audio).toString('base64'), isBase },
+        options,
+      );
     },
     sample() {
       const nowMs = performance.now();

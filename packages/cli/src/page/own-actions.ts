@@ -1,6 +1,14 @@
 /** What the owner of a data directory can do on its dashboard. */
 import type { Actions } from '@murmuration/page';
-import { currentLink, formatRunWord, limitsOf, ownTexts, policyOf, sumSent } from '@murmuration/run';
+import {
+  currentLink,
+  formatRunWord,
+  limitsOf,
+  ownTexts,
+  policyOf,
+  settingsOf,
+  sumSent,
+} from '@murmuration/run';
 import { baseModelIn } from '@murmuration/run/internal';
 import { rulesInWords } from '../words/policy-in-words.ts';
 import { createComparison } from './comparison.ts';
@@ -17,6 +25,7 @@ export async function openOwnActions(
   const model = createModelProcess(store);
   const comparison = createComparison(store);
   const exports = await openExports(store, exportStem);
+  const run = await settingsOf(store).catch(() => undefined);
   return {
     does: {
       invite: async () => {
@@ -44,6 +53,7 @@ export async function openOwnActions(
     },
     write: model.write,
     chat: model.chat,
+    ...(run?.data.kind === 'speech' && { transcribe: model.transcribe }),
     exports: exports.choices,
     close() {
       model.close();

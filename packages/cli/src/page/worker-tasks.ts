@@ -12,6 +12,7 @@ import {
 import {
   chatOperations,
   generationThreads,
+  speechOperations,
   temperatureDefault as temperature,
 } from '@murmuration/run/internal';
 import { Refusal, type RefusalFacts } from '@murmuration/web';
@@ -47,7 +48,7 @@ async function generationOf(model: ReadyModel, { messages }: ChatRequest): Promi
 
 async function generate(
   model: NewestModel,
-  task: Exclude<Task, { kind: 'export' | 'compare' }>,
+  task: Exclude<Task, { kind: 'export' | 'compare' | 'transcribe' }>,
   { signal, onPiece }: Listening,
 ): Promise<object> {
   const ready = await (task.kind === 'chat' && task.model === 'base' && model.base
@@ -72,6 +73,26 @@ async function generate(
   return {};
 }
 
+async function transcribe(
+  store: string,
+  { base64, isBase }: Task & { kind: 'transcribe' },
+  { signal, onPiece }: Listening,
+): Promise<object> {
+  const model = await (await speechOperations()).openSpeechModel(store);
+  try {
+    const { round } = await model.transcriber(isBase);
+    onPiece({ text: '', round });
+    await model.transcribe(Buffer.from(base64, 'base64'), {
+      isBase,
+      signal,
+      onSegment: ({ text }) => onPiece({ text: `${text}\n`, round }),
+    });
+    return {};
+  } finally {
+    await model.close();
+  }
+}
+
 /** A signal removes the unfinished files before the process ends. */
 async function save(store: string, request: ExportRequest): Promise<object> {
   const stopping = new AbortController();
@@ -88,7 +109,9 @@ function failureOf(error: unknown): { readonly error: string; readonly facts: Re
   const message =
     code === 'missing-weights'
       ? 'Cannot load the model: this peer does not have its weights yet. Start the peer, and wait for the download.'
-      : (error as Error).message;
+      : error instanceof FactError && code === 'bad-samples'
+        ? `Cannot read the recording: ${error.facts.problem}.`
+        : (error as Error).message;
   return { error: message, facts: { status: requestFaults.includes(code) ? 400 : 409 } };
 }
 
@@ -131,6 +154,7 @@ export async function runTasks(store: string): Promise<void> {
       return compareModels({ directory: store, signal, onProgress: (progress) => send({ id, progress }) });
     const wanted = task.kind === 'chat' ? task.model : 'newest';
     const options = { signal, onPiece: (piece: ChatPiece) => send({ id, piece }) };
+    if (task.kind === 'transcribe') return transcribe(store, task, options);
     return generate(await modelFor(wanted, options), task, options);
   }
 

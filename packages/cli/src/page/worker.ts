@@ -19,6 +19,7 @@ export type Task =
   | ({ readonly kind: 'chat' } & ChatRequest)
   | { readonly kind: 'write'; readonly prompt: string }
   | { readonly kind: 'compare' }
+  | { readonly kind: 'transcribe'; readonly base64: string; readonly isBase: boolean }
   | ({ readonly kind: 'export' } & ExportRequest);
 
 /** Without a task it cancels the one of that id. */

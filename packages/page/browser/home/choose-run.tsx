@@ -53,14 +53,14 @@ export function CreateCard({ onForm }: FormOpener): preact.JSX.Element {
         <form onSubmit={submitting(next)}>
           <fieldset>
             <legend>{create.model}</legend>
-            {models.map(({ name, downloadBytes, memoryBytes, isMultilingual }, at) => (
+            {models.map(({ name, downloadBytes, memoryBytes, isMultilingual, isSpeech }, at) => (
               <Choice
                 key={name}
                 group="model"
                 isOn={at === chosen}
                 onChange={() => choose(at)}
                 detail={say(create.needs, {
-                  languages: isMultilingual ? create.multilingual : create.english,
+                  languages: isSpeech ? create.speech : isMultilingual ? create.multilingual : create.english,
                   download: bytes(downloadBytes),
                   memory: bytes(Number(memoryBytes.toPrecision(2))),
                 })}

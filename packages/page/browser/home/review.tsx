@@ -2,6 +2,7 @@ import type { StartReview } from '@murmuration/run/internal';
 import { Facts } from '../facts.tsx';
 import { Terms } from '../views/terms.tsx';
 import { ActivityBar, Choice, English, ProblemNote, ScreenTitle } from './controls.tsx';
+import { Clips, SpeechTerms } from './reviewed-clips.tsx';
 import { FileList, Findings, Passages } from './reviewed-files.tsx';
 import { request, useSession, useWork } from './session.ts';
 import { DhtChoice, type StepProps } from './step.tsx';
@@ -106,12 +107,12 @@ export function Review(props: StepProps): preact.JSX.Element {
       {review && (
         <div class="columns">
           <div>
-            <FileList {...props} review={review} />
-            <Findings {...props} review={review} />
-            <Passages {...props} review={review} />
+            {(review.isSpeech ? [Clips] : [FileList, Findings, Passages]).map((Part, at) => (
+              <Part key={at} {...props} review={review} />
+            ))}
           </div>
           <div>
-            <Choices {...props} review={review} />
+            {review.isSpeech ? <SpeechTerms /> : <Choices {...props} review={review} />}
             <article>
               <h3>{texts.together.title}</h3>
               <Terms
@@ -135,13 +136,13 @@ export function Review(props: StepProps): preact.JSX.Element {
               <p class={review.audience === 'closed' ? undefined : 'finding notice'}>
                 {texts.audience[review.audience]}
               </p>
-              <p class="quiet">{texts.audience.sent}</p>
+              <p class="quiet">{review.isSpeech ? texts.speech.sent : texts.audience.sent}</p>
               <DhtChoice
                 isOn={id ? review.contactsDht : (form.rendezvous ?? review.contactsDht)}
                 edit={edit}
               />
             </article>
-            <Costs {...review} />
+            {(review.estimate || !review.isSpeech || !review.hasModel) && <Costs {...review} />}
             {/* Last, so that no control moves under the pointer when they change. */}
             {review.warnings?.map((text) => (
               <p key={text} class="finding notice">

@@ -24,7 +24,7 @@ type Props = Pick<StepProps, 'form' | 'edit'> & { readonly review: StartReview }
 const isSkipped = ({ bytes, reason }: ReviewedFile): boolean => bytes === undefined && reason !== undefined;
 
 /** Without the folders that all chosen paths are in. */
-function shortened(path: string, [first = '', ...others]: readonly string[]): string {
+export function shortened(path: string, [first = '', ...others]: readonly string[]): string {
   const above = first.replace(/[^\\/]*$/, '');
   return [path, ...others].every((each) => each.startsWith(above)) ? path.slice(above.length) : path;
 }

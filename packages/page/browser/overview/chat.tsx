@@ -10,7 +10,7 @@ interface ReplyProps extends Pick<ViewProps, 'words'> {
   readonly isPersonal: boolean;
 }
 
-function Reply({
+export function Reply({
   model,
   answer,
   isPersonal,

@@ -14,6 +14,7 @@ import { OutcomeCard } from './outcome-card.tsx';
 import { PeersCard } from './peers-card.tsx';
 import { PoolsCard, VolunteerCard } from './pool-cards.tsx';
 import { Purpose } from './purpose.tsx';
+import { TranscribeCard } from './transcribe-card.tsx';
 import './overview.css';
 
 /** The first screen: what is trained, how well it learns, who takes part, and a chat with the result or its metrics. */
@@ -57,6 +58,7 @@ export function Overview(props: ViewProps): preact.JSX.Element {
         )}
         {picture.status?.volunteer?.state !== 'queued' && <PeersCard {...props} />}
         {picture.does.includes('chat') && unit === 'tokens' && <Chat {...props} />}
+        {picture.does.includes('transcribe') && <TranscribeCard {...props} />}
       </div>
       {(picture.status?.phase === 'ended' || picture.status?.trusted?.converged) && (
         <ComparisonCard {...props} />

@@ -173,7 +173,13 @@ export const en = {
     weight: 'of the weight',
     waitsFor: 'Waiting for',
   },
+  transcribe: {
+    title: 'Transcribe a recording',
+    how: 'Choose an audio file to compare its transcript before and after training. It stays on this computer. Transcripts are drafts to correct.',
+  },
   purpose: {
+    speech:
+      'The participants train one speech recognition model together, each on their own recordings and their own machine.',
     text: 'The participants train one language model together, each on their own texts and their own machine.',
     chat: 'The participants train one chat model together, each on their own documents or conversations and their own machine.',
     table:

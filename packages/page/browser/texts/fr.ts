@@ -174,7 +174,13 @@ export const fr: Texts = {
     weight: 'du poids',
     waitsFor: 'En attente de',
   },
+  transcribe: {
+    title: 'Transcrire un enregistrement',
+    how: 'Choisissez un fichier audio pour comparer sa transcription avant et après l’entraînement. Il reste sur cet ordinateur. Les transcriptions sont des brouillons à corriger.',
+  },
   purpose: {
+    speech:
+      'Les participants entraînent ensemble un modèle de reconnaissance vocale, chacun sur ses propres enregistrements et sa propre machine.',
     text: 'Les participants entraînent ensemble un modèle de langue, chacun sur ses textes et sa machine.',
     chat: 'Les participants entraînent ensemble un modèle de dialogue, chacun sur ses documents ou conversations et sa machine.',
     table:

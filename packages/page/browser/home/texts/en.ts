@@ -56,6 +56,7 @@ export const en = {
     needs: '{languages} · {download} download · about {memory} of memory',
     english: 'Mostly English',
     multilingual: 'Many languages',
+    speech: 'Speech to text, in any language',
     other: 'Another model',
     named: 'Its name on Hugging Face, or its path',
     name: 'Name of the run (optional)',
@@ -63,7 +64,7 @@ export const en = {
   },
   files: {
     title: 'Choose files',
-    how: 'Tick folders or files with text: notes, Word, PDF, web pages, e-books or chat exports. You review them next.',
+    how: 'Tick folders or files with text: notes, Word, PDF, web pages, e-books or chat exports. You review them next. For a speech model, tick recordings with their transcripts.',
     known: 'This run is on your list already. It will restart with this link and these files.',
     folder: 'Folder',
     open: 'Open',
@@ -173,6 +174,15 @@ export const en = {
     guarantee:
       'The guarantee is ε = {epsilon} for each {unit}, and does not cover earlier training without it. From the start, the chosen folders can be trained on here only this way, until that budget is used up.',
     few: 'You have too few documents for this ({count}). Training may fail to start, or only harm the model.',
+  },
+  speech: {
+    clips: 'Your recordings',
+    clipsHow:
+      'Listen: each text should be exactly what its clip says. Clips that you later add to these folders are read without asking.',
+    learns: 'It learns to write down speech like yours. Its transcripts are drafts to correct.',
+    reveals:
+      'Recordings are not uploaded. But the model can recite their sentences, so use only recordings whose speakers agree.',
+    sent: 'Peers get your IP address, training statistics and model updates. The updates can reveal what is said, and who speaks.',
   },
   together: {
     title: 'The model, and who must be online',

@@ -58,6 +58,7 @@ export const fr: HomeTexts = {
     needs: '{languages} · {download} à télécharger · environ {memory} de mémoire',
     english: 'Surtout l’anglais',
     multilingual: 'Multilingue',
+    speech: 'Transcription de la parole, dans toute langue',
     other: 'Un autre modèle',
     named: 'Son nom sur Hugging Face, ou son chemin',
     name: 'Nom de l’entraînement (facultatif)',
@@ -65,7 +66,7 @@ export const fr: HomeTexts = {
   },
   files: {
     title: 'Choisir les fichiers',
-    how: 'Cochez des dossiers ou des fichiers de texte : notes, Word, PDF, pages web, livres ou exports de discussions. Vous les vérifierez ensuite.',
+    how: 'Cochez des dossiers ou des fichiers de texte : notes, Word, PDF, pages web, livres ou exports de discussions. Vous les vérifierez ensuite. Pour un modèle vocal, cochez des enregistrements avec leurs transcriptions.',
     known: 'Cet entraînement figure déjà dans votre liste. Il redémarrera avec ce lien et ces fichiers.',
     folder: 'Dossier',
     open: 'Ouvrir',
@@ -175,6 +176,16 @@ export const fr: HomeTexts = {
     guarantee:
       'La garantie est ε = {epsilon} par unité ({unit}), et ne couvre pas un entraînement antérieur sans elle. Dès le démarrage, les dossiers choisis ne pourront servir ici qu’ainsi, jusqu’à épuisement de ce budget.',
     few: 'Vous avez trop peu de documents ({count}). L’entraînement risque de ne pas démarrer, ou de seulement dégrader le modèle.',
+  },
+  speech: {
+    clips: 'Vos enregistrements',
+    clipsHow:
+      'Écoutez : chaque texte doit correspondre exactement à son extrait. Les extraits ajoutés plus tard à ces dossiers sont lus sans confirmation.',
+    learns:
+      'Il apprend à transcrire une parole comme la vôtre. Ses transcriptions sont des brouillons à corriger.',
+    reveals:
+      'Les enregistrements ne sont pas envoyés. Mais le modèle peut réciter leurs phrases : n’utilisez que des enregistrements dont les locuteurs sont d’accord.',
+    sent: 'Les pairs reçoivent votre adresse IP, des statistiques d’entraînement et les mises à jour du modèle. Celles-ci peuvent révéler ce qui est dit, et qui parle.',
   },
   together: {
     title: 'Le modèle, et qui doit être en ligne',
