@@ -158,7 +158,13 @@ class Search {
   }
 
   #add(given: Clip): void {
-    const clip = { ...given, text: given.text.normalize().replace(/\s+/g, ' ').trim() };
+    const clip = {
+      ...given,
+      text: given.text
+        .normalize()
+        .replace(/[\s\p{Cc}]+/gu, ' ')
+        .trim(),
+    };
     const { start = 0, end = 1, text } = clip;
     const reason = text ? !(start < end) && 'its times are invalid' : 'its transcript is empty';
     if (reason) this.skipped.push({ name: nameOfClip(clip), reason });

@@ -22,10 +22,14 @@ export interface ListedClip {
 const fileNames = [/^(audio|wav)?[ _-]?(file)?[ _-]?(name|path)?$/i, /^(clip|recording|id)$/i];
 const textNames = [/^(text|sentence|transcript(ion)?)$/i, /text|sentence|transcri/i];
 
+/** What a spreadsheet has above a header that names both columns. */
+const titleLines =
+  /^(?:.*\n){0,10}?(?=[^.\n]*\n)(?=.*\b(?:file_?name|file|path)\b)(?=.*\b(?:text|sentence|transcript(?:ion)?)\b)/i;
+
 function rowsOf(text: string): readonly (readonly string[])[] {
   if (beginsWithRecord(text)) return rowsOfJson(text);
   const [excel = '', declared] = excelDelimiter.exec(text) ?? [];
-  const body = text.slice(excel.length).trimStart();
+  const body = text.slice(excel.length).replace(titleLines, '').trimStart();
   const delimiter = declared ?? /[\t;,|]/.exec(body)?.[0] ?? ',';
   const { data, errors } = Papa.parse<string[]>(body, { delimiter, skipEmptyLines: 'greedy' });
   // Common Voice and LJSpeech never quote, so a sentence may have a quotation mark that nothing closes.

@@ -42,7 +42,7 @@ const layouts = {
     'a.wav': one,
     'b.wav': two,
     'list.csv': utf16(
-      `sep=;\nSpeaker;Transcription;File\nx;"${first.replaceAll('"', '""')}";C:\\rec\\A.wav\n;;\ny;${second};b\n`,
+      `sep=;\nField trip, 2024;;\n\nSpeaker;Transcription;File\nx;"${first.replaceAll('"', '""')}";C:\\rec\\A.wav\n;;\ny;${second};b\n`,
     ),
   },
   'JSON lines': {
