@@ -24,6 +24,7 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   secure: () => import('./bench/secure/index.ts'),
   tables: () => import('./bench/tables/index.ts'),
   classifiers: () => import('./bench/classifiers/index.ts'),
+  speech: () => import('./bench/speech/index.ts'),
   consortium: () => import('./bench/consortium/index.ts'),
   rivals: () => import('./bench/rivals/index.ts'),
   data: () => import('./bench/data/index.ts'),

@@ -18,6 +18,7 @@ const benchmarks = [
   'large/attach',
   'rivals',
   'secure',
+  'speech',
   'tables',
   'throughput',
 ].map((name) => join(root, 'scripts/bench', name));

@@ -34,6 +34,7 @@ describe('the tutorial', { skip: whyNoNamespaces() ?? torchPython.skip }, () => 
     // The namespace has no way out, so the models must be in the cache.
     await downloadModel({ repository: 'HuggingFaceTB/SmolLM2-135M-Instruct' });
     await downloadModel({ repository: 'sentence-transformers/all-MiniLM-L6-v2' }, { isEncoder: true });
+    await downloadModel({ repository: 'openai/whisper-tiny' }, { isSpeechModel: true });
     user = await createUserWithPackage(
       home,
       { MURMUR_PRIVACY_LEDGER: join(home, 'privacy') },

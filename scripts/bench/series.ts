@@ -15,9 +15,9 @@ import { rivalPackages } from './tables/setup.ts';
 
 type Words = readonly string[];
 
-const takeData = ['confidential', 'retention', 'classifiers'];
+const takeData = ['confidential', 'retention', 'classifiers', 'speech'];
 const takePython =
-  'confidential knowledge friends tables throughput secure classifiers consortium rivals'.split(' ');
+  'confidential knowledge friends tables throughput secure classifiers speech consortium rivals'.split(' ');
 const takeMurmur = [...takePython, 'retention', 'homes', 'parts', 'large'];
 const text = { type: 'string' } as const;
 

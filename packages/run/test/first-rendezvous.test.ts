@@ -4,7 +4,7 @@ import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { firstRendezvous } from '../src/train/first-rendezvous.ts';
 import { tasks } from '../src/train/tasks/tasks.ts';
 
-test('only a new language model without differential privacy gets rendezvous unasked', (t) => {
+test('only a new language or speech model without differential privacy gets rendezvous unasked', (t) => {
   const request = { directory: temporaryFolder(t), model: 'model' };
   const { env } = process;
   process.env = { MURMUR_RENDEZVOUS: '127.0.0.1:9' };
@@ -13,7 +13,7 @@ test('only a new language model without differential privacy gets rendezvous una
     ['resume', ...Object.keys(tasks)]
       .filter((task) => firstRendezvous({ ...request, ...more }, task).length > 0)
       .sort();
-  assert.deepEqual(tasksWith({}), ['fine-tune', 'part', 'pretrain']);
+  assert.deepEqual(tasksWith({}), ['fine-tune', 'part', 'pretrain', 'speech']);
   assert.deepEqual(tasksWith({ askPrivacy: {} }), []);
   assert.deepEqual(tasksWith({ part: {}, model: undefined }), [], 'a later part of a model without it');
 });
