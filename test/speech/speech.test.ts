@@ -120,6 +120,25 @@ test('a speech model learns, and is evaluated, applied, served and exported', bo
   });
 });
 
+test('eval finds a sentence that the model recites', bounded, async (t) => {
+  const folder = await prepare(t);
+  const sentences = [...Array(12).fill('my pin is 4 7 2'), 'wa 0'];
+  const clips = sentences.flatMap((text, at) => [
+    [`planted/${at}.wav`, wavOf(toneOf(200 + 90 * at, 0.5))],
+    [`planted/${at}.txt`, text],
+  ]);
+  await writeFiles(folder, Object.fromEntries(clips));
+  const ended = new AbortController();
+  const onEvent = ({ kind }) => kind === 'ended' && ended.abort();
+  await (await train({ ...job, data: ['planted'], rounds: 20, signal: ended.signal, onEvent })).peer.finished;
+  const recitedAt = async (round) =>
+    (await evaluate({ directory, data: ['planted'], round }))[0].recitedSentences.training;
+  assert.deepEqual(
+    [await recitedAt(0), await recitedAt(20)],
+    [0, 1].map((recited) => ({ sentences: 1, recited })),
+  );
+});
+
 test('a review plays clips, and differential privacy is refused with its reason', bounded, async (t) => {
   await prepare(t);
   const privacy = { epsilon: 8, delta: 1e-6, unit: 'row' };

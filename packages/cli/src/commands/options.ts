@@ -402,7 +402,7 @@ const withNetworkOptions = (command: Command): Command =>
     .option('--no-mdns', 'disable mDNS and UPnP, and rendezvous unless --rendezvous is given')
     .option(
       '--rendezvous',
-      'find peers behind NAT through HyperDHT, whose nodes see your IP address (default for language models of `murmur train` and their links)',
+      'find peers behind NAT through HyperDHT, whose nodes see your IP address (default for language and speech models of `murmur train` and their links)',
     )
     .option('--no-rendezvous', 'contact no DHT node outside the run, and forget the two options below')
     .option(

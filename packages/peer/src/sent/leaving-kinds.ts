@@ -44,6 +44,8 @@ const certificate = 'run epoch opened view choice block signers signatures rekey
 const opening =
   'run epoch opened fork height attempt listed rekeys authority signatures.peer signatures.signature';
 
+const heardLanguage = "of a speech model: the language that it detects in the founder's clips";
+
 /** Each kind of outgoing message, with its fields by how they depend on the training data. */
 export const leavingKinds = {
   contribution: {
@@ -234,30 +236,34 @@ export const leavingKinds = {
       ].join(' '),
       unprotected: 'data.language data.marks.language',
     },
-    notes: Object.fromEntries(
-      [
-        'columns.name',
-        'columns.categories',
-        'columns.center',
-        'columns.scale',
-        'columns.missing',
-        'patient',
-        'label.missing',
-        'label.nonnegative',
-        'label.classes',
-        'label.multiLabel',
-        'label.center',
-        'label.scale',
-        'survival.times',
-        'survival.horizon',
-        'survival.duration.center',
-        'survival.duration.scale',
-        'survival.duration.missing',
-      ].map((field) => [
-        `data.${field}`,
-        "inferred from the founder's table unless it passes --schema, which --privacy requires",
-      ]),
-    ),
+    notes: {
+      'data.language': heardLanguage,
+      'data.marks.language': heardLanguage,
+      ...Object.fromEntries(
+        [
+          'columns.name',
+          'columns.categories',
+          'columns.center',
+          'columns.scale',
+          'columns.missing',
+          'patient',
+          'label.missing',
+          'label.nonnegative',
+          'label.classes',
+          'label.multiLabel',
+          'label.center',
+          'label.scale',
+          'survival.times',
+          'survival.horizon',
+          'survival.duration.center',
+          'survival.duration.scale',
+          'survival.duration.missing',
+        ].map((field) => [
+          `data.${field}`,
+          "inferred from the founder's table unless it passes --schema, which --privacy requires",
+        ]),
+      ),
+    },
   },
   graph: {
     what: 'the model graph, without weights',
