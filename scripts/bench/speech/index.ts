@@ -137,7 +137,7 @@ export async function bench(options: readonly string[]): Promise<object> {
       'install',
       '--quiet',
       'jiwer',
-      'soundfile',
+
       'pywhispercpp',
     ]);
     const figures: Record<string, object> = {};

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { settingsOf } from '@murmuration/run';
 import { Friend, onLoopback, stopOnInterrupt, until } from '../friends/friend.ts';
 import { eventsIn, jsonOf, newest } from '../friends/json-output.ts';
-import { childPids, peakMB } from '../processes.ts';
+import { childPids, residentMB } from '../processes.ts';
 
 export interface Trained {
   readonly founder: Friend;
@@ -15,7 +15,7 @@ export interface Trained {
   /** Of all peers. */
   readonly windows: number;
   readonly processorSeconds: number;
-  /** Of one peer with its engine. */
+  /** Of one peer with its engine, sampled ten times a second. */
   readonly peakGB: number;
 }
 
@@ -25,10 +25,9 @@ function childSeconds(): number {
   return (Number(fields[13]) + Number(fields[14])) / 100;
 }
 
-const peakOf = ({ pid }: Friend): number =>
-  pid === undefined
-    ? 0
-    : [pid, ...childPids(pid)].reduce((sum, each) => sum + (peakMB(each) ?? 0), 0) * (2 ** 20 / 1e9);
+/** Of a process and all below it. */
+const residentGB = (pid: number): number =>
+  childPids(pid).reduce((sum, child) => sum + residentGB(child), ((residentMB(pid) ?? 0) * 2 ** 20) / 1e9);
 
 /** `words` are the model and the options of `murmur train`. */
 export async function train(
@@ -64,7 +63,7 @@ export async function train(
     const [{ link }] = (await jsonOf(founder, 'link')) as [{ readonly link: string }];
     for (const [at, peer] of others.entries()) peer.start(['join', link, ...own(at + 1)]);
     await until(() => {
-      peakGB = Math.max(peakGB, ...peers.map(peakOf));
+      peakGB = Math.max(peakGB, ...peers.map(({ pid }) => (pid ? residentGB(pid) : 0)));
       return peers.every(({ hasEnded }) => hasEnded) || undefined;
     });
     await Promise.all(peers.map((peer) => peer.ended()));

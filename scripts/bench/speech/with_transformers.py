@@ -15,9 +15,9 @@ from pathlib import Path
 
 import jiwer
 import numpy as np
-import soundfile
 import torch
 import transformers
+from transformers.pipelines.audio_utils import ffmpeg_read
 
 RATE, BATCH, TOKENS_MAX = 16_000, 4, 200
 
@@ -25,7 +25,7 @@ RATE, BATCH, TOKENS_MAX = 16_000, 4, 200
 def clips_of(*folders):
     """Their samples and text."""
     return [
-        (soundfile.read(Path(folder, row["file_name"]), dtype="float32")[0], row["text"])
+        (ffmpeg_read(Path(folder, row["file_name"]).read_bytes(), RATE), row["text"])
         for folder in folders
         for row in csv.DictReader(Path(folder, "metadata.csv").read_text("utf8").splitlines())
     ]
@@ -63,14 +63,13 @@ def score(folder, test, language=None):
 
 
 def exports(folder, test):
-    """Also writes the long file, and its text."""
+    """The long file has no pauses between its clips."""
     from pywhispercpp.model import Model
 
     clips = clips_of(test)
     language = json.loads(Path(folder, "generation_config.json").read_text())["language"][2:-2]
     cpp = Model(str(Path(folder, "ggml-model.bin")), language=language, n_threads=1, print_progress=False)
     long, texts = np.concatenate([samples for samples, _ in clips]), [text for _, text in clips]
-    soundfile.write(Path(folder).with_name("long.wav"), long, RATE)
     whole = [" ".join(texts)]
 
     def by_cpp(samples):

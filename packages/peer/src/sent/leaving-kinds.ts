@@ -44,8 +44,6 @@ const certificate = 'run epoch opened view choice block signers signatures rekey
 const opening =
   'run epoch opened fork height attempt listed rekeys authority signatures.peer signatures.signature';
 
-const heardLanguage = "of a speech model: the language that it detects in the founder's clips";
-
 /** Each kind of outgoing message, with its fields by how they depend on the training data. */
 export const leavingKinds = {
   contribution: {
@@ -236,34 +234,34 @@ export const leavingKinds = {
       ].join(' '),
       unprotected: 'data.language data.marks.language',
     },
-    notes: {
-      'data.language': heardLanguage,
-      'data.marks.language': heardLanguage,
-      ...Object.fromEntries(
-        [
-          'columns.name',
-          'columns.categories',
-          'columns.center',
-          'columns.scale',
-          'columns.missing',
-          'patient',
-          'label.missing',
-          'label.nonnegative',
-          'label.classes',
-          'label.multiLabel',
-          'label.center',
-          'label.scale',
-          'survival.times',
-          'survival.horizon',
-          'survival.duration.center',
-          'survival.duration.scale',
-          'survival.duration.missing',
-        ].map((field) => [
-          `data.${field}`,
-          "inferred from the founder's table unless it passes --schema, which --privacy requires",
-        ]),
-      ),
-    },
+    notes: Object.fromEntries([
+      ...['data.language', 'data.marks.language'].map((field): [string, string] => [
+        field,
+        "of a speech model: the language that it detects in the founder's clips",
+      ]),
+      ...[
+        'columns.name',
+        'columns.categories',
+        'columns.center',
+        'columns.scale',
+        'columns.missing',
+        'patient',
+        'label.missing',
+        'label.nonnegative',
+        'label.classes',
+        'label.multiLabel',
+        'label.center',
+        'label.scale',
+        'survival.times',
+        'survival.horizon',
+        'survival.duration.center',
+        'survival.duration.scale',
+        'survival.duration.missing',
+      ].map((field): [string, string] => [
+        `data.${field}`,
+        "inferred from the founder's table unless it passes --schema, which --privacy requires",
+      ]),
+    ]),
   },
   graph: {
     what: 'the model graph, without weights',
