@@ -131,15 +131,7 @@ export async function bench(options: readonly string[]): Promise<object> {
       ? resolve(values.murmur)
       : installInto(at('installed'), packInto(at('packed')), at('npm'));
     const python = values.python ?? installPeft(at('python'));
-    await promisify(execFile)(python, [
-      '-m',
-      'pip',
-      'install',
-      '--quiet',
-      'jiwer',
-
-      'pywhispercpp',
-    ]);
+    await promisify(execFile)(python, ['-m', 'pip', 'install', '--quiet', 'jiwer', 'pywhispercpp']);
     const figures: Record<string, object> = {};
     for (const [index, name] of names.entries()) {
       figures[name] = await measure({

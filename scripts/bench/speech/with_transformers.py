@@ -6,6 +6,7 @@ peft MODEL OUT LANGUAGE EPOCHS SEED SITE…   LoRA with PEFT and its usual paddi
 """
 
 import csv
+import io
 import json
 import random
 import sys
@@ -27,7 +28,7 @@ def clips_of(*folders):
     return [
         (ffmpeg_read(Path(folder, row["file_name"]).read_bytes(), RATE), row["text"])
         for folder in folders
-        for row in csv.DictReader(Path(folder, "metadata.csv").read_text("utf8").splitlines())
+        for row in csv.DictReader(io.StringIO(Path(folder, "metadata.csv").read_text("utf8")))
     ]
 
 
