@@ -64,6 +64,18 @@ function filledWindow(
   return { sounds, tokens, isTimed };
 }
 
+/** Half of all prompts fill their half of the context, as whisper.cpp's do from a long file's second or third window on. */
+function drawPrompt(anyText: () => readonly number[], marks: Marks, random: Random): number[] {
+  const length = Math.min(1 + random.below(windowTokens), windowTokens / 2);
+  const stride = windowPositions / 10;
+  const prompt: number[] = [];
+  for (let at = 0; prompt.length < length; at = (at + stride) % windowPositions) {
+    const start = marks.noTimestamps + 1 + at;
+    prompt.push(start, ...anyText(), start + stride);
+  }
+  return prompt;
+}
+
 /** `anyText` gives the tokens of some clip. Decoders put the last window's text before the next, and must not copy it. */
 export function drawWindow(
   next: () => Utterance,
@@ -81,12 +93,9 @@ export function drawWindow(
     marks,
     random,
   );
-  if (!window.isTimed || !has('prompted')) return window;
-  const timed = (text: readonly number[], at: number): number[] => {
-    const start = marks.noTimestamps + 1 + at * (windowPositions / 10);
-    return [start, ...text, start + windowPositions / 10];
-  };
-  return { ...window, earlier: Array.from({ length: 1 + random.below(8) }, anyText).flatMap(timed) };
+  return window.isTimed && has('prompted')
+    ? { ...window, earlier: drawPrompt(anyText, marks, random) }
+    : window;
 }
 
 /** Without `random`, each silent row stands for equally many positions. */
