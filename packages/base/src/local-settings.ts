@@ -17,6 +17,10 @@ const textSettings = {
   answerField: z.string().min(1).nullish(),
   /** Whose replies are learned from chat exports. By default the owner of each export, or else whoever wrote most. */
   speaker: z.string().min(1).nullish(),
+  /** Columns of translations, each with its language. They apply to the files that have all of them. */
+  languages: z.record(z.string().min(1), z.string().min(1)).nullish(),
+  /** Leaves out the mail that the owner received. */
+  sentMail: z.literal(true).nullish(),
 };
 
 /** Only an absolute path may contain a line break. */

@@ -127,6 +127,13 @@ export const withStore = (command: Command): Command =>
 export const withJson = (command: Command): Command =>
   command.option('--json', 'print JSON, one object per line', false);
 
+function parseLanguages(text: string): Record<string, string> {
+  const columns = text.split(',').map((each) => each.split('=').map((word) => word.trim()));
+  if (columns.length < 2 || columns.some((words) => words.length !== 2 || words.includes('')))
+    throw new InvalidArgumentError('Expected at least two columns, such as source=English,target=Kichwa.');
+  return Object.fromEntries(columns);
+}
+
 /** A flag is its setting's key in kebab case, so commander's options contain the settings. */
 const textOptions = (): Record<keyof TextSettings, Option> => ({
   field: new Option(
@@ -146,6 +153,11 @@ const textOptions = (): Record<keyof TextSettings, Option> => ({
     'whose replies to train on in Telegram, WhatsApp, Discord and Slack exports (default: the owner ' +
       'of the export, or else the most active speaker)',
   ),
+  languages: new Option(
+    '--languages <columns>',
+    'columns of translations and their languages, such as source=English,target=Kichwa (default: detected by name)',
+  ).argParser(parseLanguages),
+  sentMail: new Option('--sent-mail', 'of mailboxes, train only on the mail that you sent'),
 });
 
 function collectPattern(text: string, earlier: readonly string[] | undefined): string[] {

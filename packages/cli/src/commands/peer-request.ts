@@ -15,7 +15,7 @@ function servingOf({ untilEnd, json }: PeerOptions): Pick<PeerRequest, 'serves'>
 const orNone = <Value>(value: Value | false): Value | null => (value === false ? null : value);
 
 const removedColumnsOf = (
-  options: { readonly [Key in keyof TextSettings]?: string | false | undefined },
+  options: { readonly [Key in keyof TextSettings]?: unknown },
 ): Partial<PeerRequest> => ({
   ...(options.field === false && { field: null }),
   ...(options.field === false &&
