@@ -122,7 +122,7 @@ virtualTest('a new peer is asked once, and a flag changes the saved answer', (t)
     });
     assert.match(
       (await joinOnce(link, { data: ['many.jsonl'] })).notices,
-      /--memorize makes no study material: the data exceed 500 conversations\./,
+      /memorizing makes no study material: the data exceed 500 conversations\./,
     );
     assert.match((await joinOnce(link, { memorize: false })).notices, /already learned .* stays/);
     assert.deepEqual(await joinOnce(link, { onReview: assert.fail }), {

@@ -24,6 +24,7 @@ export {
   whyOff,
 } from './combinations.ts';
 export { noPattern, patternsOf, problemOfPatterns } from './file-patterns.ts';
+export { type Advice, adviceIn, withHint } from './hint.ts';
 export { type ImageResize, imageResizeInWords, imageResizeOf, imageResizeSchema } from './image-resize.ts';
 export { maskedParametersMax, maskedTraffic } from './masked-size.ts';
 export { problemOfFields, replacingFields } from './named-fields.ts';

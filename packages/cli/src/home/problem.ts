@@ -1,4 +1,5 @@
 /** The library's messages for people without a terminal. */
+import { adviceIn } from '@murmuration/base/internal';
 import type { Problem } from '@murmuration/page/internal';
 
 /** By an error's class, code and message; the first match counts. */
@@ -13,23 +14,9 @@ const codes: readonly (readonly [RegExp, Problem['code']])[] = [
   [/^\w+ (no-documents|no-text|too-little-text|too-little-data|bad-data-path|no-data):/, 'text'],
 ];
 
-const rewordings: readonly (readonly [RegExp, string])[] = [
-  [/^(Warning|Note): /, ''],
-  [/\bPass --privacy\./g, 'Choose differential privacy.'],
-  [/(?<=\b(?:of|with|without|use) )--privacy(?![\w-]| \S+=)/g, 'differential privacy'],
-  [/(?<=^|, and )--memorize(?= )/g, 'memorizing'],
-  [/(?<=^|despite )--no-memorize/g, 'training without memorizing'],
-  [/^--exclude(?= .* matches no file)/, 'The exclusion'],
-  [/Start with --exclude and its new path, .*/, 'Review the files, and untick it again.'],
-  [/(?<=Cannot read )--data(?=:)/, 'the files'],
-  [/(?<=Check )`murmur status`/, 'the dashboard'],
-  [/, or pass the link to `murmur doctor`(?=\.)/, ''],
-  [/ \(--replay 0 turns that off\)/, ''],
-];
-
-/** Rewords known phrases. Any other flag or command stays: its clause may be the warning, the cause or the only remedy. */
+/** Without its level and its hint. */
 export const inHomeWords = (message: string): string =>
-  rewordings.reduce((text, [phrase, plain]) => text.replace(phrase, plain), message);
+  adviceIn(message).problem.replace(/^(Warning|Note): /, '');
 
 export class HomeProblem extends Error {
   readonly code: Problem['code'];

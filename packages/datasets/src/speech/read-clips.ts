@@ -1,6 +1,6 @@
 /** The audio of clips, and what makes one unusable. */
 import { EngineError } from '@murmuration/base';
-import { isSilent, speechRate, windowSamples } from '@murmuration/base/internal';
+import { isSilent, speechRate, windowSamples, withHint } from '@murmuration/base/internal';
 import { decodeAudio } from './decode-audio.ts';
 import { charactersPerSecondMax, namedClipsMax } from './defaults.ts';
 import { type Clip, nameOfClip, type SkippedClip } from './find-clips.ts';
@@ -78,7 +78,7 @@ export function skippedInWords(skipped: readonly SkippedClip[]): readonly string
   const others = skipped.length - namedClipsMax;
   return [
     ...skipped.slice(0, namedClipsMax).map(({ name, reason }) => `skipped ${name}: ${reason}.`),
-    ...(others > 0 ? [`skipped ${others} more, which \`murmur data show\` lists.`] : []),
+    ...(others > 0 ? [withHint(`skipped ${others} more`, '`murmur data show` lists them.')] : []),
   ];
 }
 

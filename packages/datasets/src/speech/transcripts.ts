@@ -1,4 +1,5 @@
 /** The files that say what is spoken: tables, subtitles and ELAN. Each parser gets text in NFC, with `\n`. */
+import { withHint } from '@murmuration/base/internal';
 import { DomUtils, parseDocument } from 'htmlparser2';
 import Papa from 'papaparse';
 import { beginsWithRecord, rowsOfJson } from '../documents/formats/json-rows.ts';
@@ -58,7 +59,10 @@ export function clipsOfTable(
   if (!listed.some((row) => row[file] && isFile(row[file]))) return [];
   if (spoken < 0)
     throw new LeftOut(
-      `it has no column "${field ?? 'text'}". Pass --field with one of: ${header.join(', ')}`,
+      withHint(
+        `it has no column "${field ?? 'text'}", only ${header.join(', ')}`,
+        'Pass --field with one of them',
+      ),
     );
   return listed.map((row) => ({
     file: row[file] ?? '',
@@ -112,7 +116,10 @@ export function readElan(
   const chosen = choices.find((some) => some.some(({ tier }) => annotationsIn(tier).length > 0));
   if (!chosen)
     throw new LeftOut(
-      `it has no tier ${field ? `"${field}"` : 'with transcripts'}. Pass --field with one of: ${tiers.map(({ name }) => name).join(', ')}`,
+      withHint(
+        `it has no tier ${field ? `"${field}"` : 'with transcripts'}, only ${tiers.map(({ name }) => name).join(', ')}`,
+        'Pass --field with one of them',
+      ),
     );
   const cues = new Map<string, Cue & { readonly tier: string }>();
   for (const { tier, name } of chosen)

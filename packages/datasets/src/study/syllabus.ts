@@ -1,5 +1,7 @@
 /** Decides what a peer studies, by measured tokens. The plan, the review and the peer all ask here. */
+
 import { createRandom, KiB } from '@murmuration/base';
+import { withHint } from '@murmuration/base/internal';
 import { clozeOf, type Item, isPassage, shortAnswers, turnsOf } from '@murmuration/recipe/ingredients';
 import { effort, namedFilesMax, passageLength, studied } from './defaults.ts';
 import { type Encoding, encoderOf } from './encode-exchange.ts';
@@ -70,9 +72,9 @@ function obstacleIn(entries: readonly Entry[], context: number): string | undefi
 function beyondBudget(rest: readonly string[], begun: ReadonlySet<string>): string {
   const names = rest.slice(0, namedFilesMax).map((path) => (begun.has(path) ? `the rest of ${path}` : path));
   const more = rest.length > names.length ? `, and the ${rest.length - names.length} files after that` : '';
-  return (
-    `The data exceed the time budget of study material. Not trained on: ${names.join(', ')}${more}. ` +
-    'Name the important files first in --data, leave others out with --exclude, or give them to another peer.'
+  return withHint(
+    `The data exceed the time budget of study material. Not trained on: ${names.join(', ')}${more}.`,
+    'Name the important files first in --data, leave others out with --exclude, or give them to another peer.',
   );
 }
 
@@ -81,7 +83,7 @@ export async function readSyllabus(init: StudyFiles & Encoding): Promise<Syllabu
   const { memorize, context } = init;
   const { files, unread } = await readStudyTexts(init, memorize ? studied.readBytesMax : studied.bytesMax);
   if (!memorize && unread.length > 0)
-    return `the data exceed ${studied.bytesMax / KiB} KiB, and --memorize was not chosen`;
+    return `the data exceed ${studied.bytesMax / KiB} KiB, and memorizing was not chosen`;
   const texts = files.flatMap(({ path, texts }) => texts.map((text) => ({ path, text })));
   if (texts.filter(({ text }) => text[0]?.turns).length > studied.conversationsMax)
     return `the data exceed ${studied.conversationsMax} conversations`;

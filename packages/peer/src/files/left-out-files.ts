@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { withHint } from '@murmuration/base/internal';
 import {
   type ChosenFiles,
   compareSelection,
@@ -39,6 +40,8 @@ export function leftOutWarnings(store: Pick<Settings, 'getSetting'>, chosen: Cho
 }
 
 const inWords = ({ old, path, count }: Lapse): string =>
-  `An exclusion has stopped applying: ${old} was left out, and its text may now be in ${path}` +
-  `${count > 1 ? `, or another of ${count} new or changed files` : ''}. ` +
-  'Start with --exclude and its new path, or with --confirm-data to train on the files as they are.';
+  withHint(
+    `An exclusion has stopped applying: ${old} was left out, and its text may now be in ${path}` +
+      `${count > 1 ? `, or another of ${count} new or changed files` : ''}. Exclude it again, or confirm the files.`,
+    'Start with --exclude and its new path, or with --confirm-data to train on the files as they are.',
+  );

@@ -1,4 +1,5 @@
 /** Whether a machine can take a role in a run, and if not, what it can do instead. */
+
 import {
   processesBytes,
   type Role,
@@ -7,6 +8,7 @@ import {
   roleNeeds,
   sizesOfRun,
 } from '@murmuration/base';
+import { withHint } from '@murmuration/base/internal';
 import { machineMemory } from '@murmuration/machine';
 import { diskOf, folderBytes } from '@murmuration/store';
 import { memoryShareMax } from '../defaults.ts';
@@ -104,11 +106,12 @@ export function misfitInWords(
     of === 'memory' ? 'use a machine with more memory' : 'free some space or pass --store with a larger disk';
   const remedy =
     choices.length > 0
-      ? `Pass ${choices.join(', or ')}; or ${more}`
-      : `${more[0]?.toUpperCase()}${more.slice(1)}`;
-  return (
+      ? `Pass ${choices.join(', or ')}; or ${more}.`
+      : `${more[0]?.toUpperCase()}${more.slice(1)}.`;
+  return withHint(
     `${role ? activities[role] : 'storing its weights'} needs at least ${gigabytes(neededBytes)} of ` +
-    `${of === 'memory' ? 'memory' : 'disk space'}, and ${gigabytes(availableBytes)} are available. ${remedy}.`
+      `${of === 'memory' ? 'memory' : 'disk space'}, and ${gigabytes(availableBytes)} are available.`,
+    remedy,
   );
 }
 

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cid, dataSettingsOf, type RunConfig, second } from '@murmuration/base';
-import { fineTunesText, splitSeedOf } from '@murmuration/base/internal';
+import { fineTunesText, splitSeedOf, withHint } from '@murmuration/base/internal';
 import { checkTexts } from '@murmuration/datasets';
 import { noValidation } from '@murmuration/datasets/internal';
 import { removeTree } from '@murmuration/files';
@@ -86,8 +86,10 @@ async function visit(
   } catch (error) {
     if (!silence.signal.aborted) throw error;
     throw new PeerError(
-      `Cannot fetch the run's settings: no peer answered for ${previewSilenceMs / second} s. ` +
-        'Ask the founder to start its peer, or pass the link to `murmur doctor`.',
+      withHint(
+        `Cannot fetch the run's settings: no peer answered for ${previewSilenceMs / second} s. Ask the founder to start its peer.`,
+        'Pass the link to `murmur doctor`.',
+      ),
       { code: 'unreachable' },
     );
   } finally {

@@ -45,7 +45,7 @@ export function audienceOf({
   return closed ? 'closed' : 'strangers';
 }
 
-export const noReplay = 'the run does not fine-tune a language model with replay (--replay 0 turns that off)';
+export const noReplay = 'the run does not fine-tune a language model with replay';
 
 async function reviewStudy(
   config: PeerConfigInput,
@@ -54,7 +54,7 @@ async function reviewStudy(
   const { data: paths = [], role, privacy } = config;
   const without = (obstacle: string): DataReview => ({ audience, files: paths, obstacle });
   if (paths.length === 0 || role === 'observer') return without('this peer does not train');
-  if (privacy) return without('--privacy turns study material off');
+  if (privacy) return without('differential privacy turns study material off');
   if (!replays) return without(noReplay);
   const {
     material,

@@ -1,4 +1,5 @@
 import { type DataSettings, dataSettingsOf } from '@murmuration/base';
+import { withHint } from '@murmuration/base/internal';
 import { type ProtectedPath, protectedPathIn } from '@murmuration/budget';
 import type { PeerConfigInput } from '../peer-config.ts';
 import { readPolicy } from '../policy/policy.ts';
@@ -40,7 +41,13 @@ export async function protectionWarnings(config: PeerConfigInput): Promise<reado
   if (!reason) return [];
   return [
     privacy
-      ? `${reason}, so its privacy budget may be spent. Check \`murmur status\` of the peer that trained on it.`
-      : `${reason}, so the peer will refuse to train on it. Pass --privacy.`,
+      ? withHint(
+          `${reason}, so its privacy budget may be spent.`,
+          'Check `murmur status` of the peer that trained on it.',
+        )
+      : withHint(
+          `${reason}, so the peer will refuse to train on it without differential privacy.`,
+          'Pass --privacy.',
+        ),
   ];
 }

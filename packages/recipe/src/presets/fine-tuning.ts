@@ -89,7 +89,7 @@ export const privateExamplesMin = 500;
 export const fewPrivacyUnits: { readonly below: number; readonly warning: string } = {
   below: 1_000,
   warning:
-    'With fewer than 1,000 privacy units, --privacy teaches a language model little, and its noise still damages general abilities. ' +
+    'With fewer than 1,000 privacy units, differential privacy teaches a language model little, and its noise still damages general abilities. ' +
     'In a simulation of three peers at ε = 8, a task reached 14 % accuracy with 300 records each, 46 % with 1,000, ' +
     'and 61 % with 2,000. A real run stayed ten points below the simulation.',
 };

@@ -9,7 +9,7 @@ const patternMarks = /[*?[{]/;
  * The paths of an option so that they mean the same in every folder, since a peer remembers them. Throws `RunError`
  * `bad-option` where nothing is.
  */
-export function settledDataPaths(paths: readonly string[], option = '--data'): string[] {
+export function settledDataPaths(paths: readonly string[], option = 'the data'): string[] {
   const missing = paths.find((path) => !patternMarks.test(path) && !existsSync(path));
   if (missing !== undefined)
     throw new RunError(`Cannot read ${option}: there is no file or folder at ${missing}`, {

@@ -1,21 +1,25 @@
 /** Notices for an owner whose choice about memorizing is missing, has changed, or makes no study material. */
+import { withHint } from '@murmuration/base/internal';
 import type { PeerConfigInput, PeerEvent } from '@murmuration/peer';
 import { lapsedConsent, noReplay } from '@murmuration/peer/internal';
 import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 
 export const idleMemorize = (replays: boolean, obstacle: string): string =>
-  `Warning: --memorize makes no study material: ${replays ? obstacle : noReplay}. It still tags text for generative replay, so that others can draw it from the model.`;
+  `Warning: memorizing makes no study material: ${replays ? obstacle : noReplay}. It still tags text for generative replay, so that others can draw it from the model.`;
 
-const unchosen =
-  'Warning: the model learns to recite your data, because this peer has no saved choice. Pass --memorize to ' +
-  'confirm that, or --no-memorize to teach only language, style and skill.';
+const unchosen = withHint(
+  'Warning: the model learns to recite your data, because this peer has no saved choice.',
+  'Pass --memorize to confirm that, or --no-memorize to teach only language, style and skill.',
+);
 
 const withdrawn =
-  'Note: --no-memorize applies from now on. What the model has already learned of your data stays in it, and in every copy.';
+  'Note: the model does not memorize your data from now on. What it has already learned of them stays in it, and in every copy.';
 
-const lapsed =
-  'Note: saving --no-memorize, because --privacy replaced your earlier --memorize. Pass --memorize to choose it again.';
+const lapsed = withHint(
+  'Note: memorizing stays off, because differential privacy replaced that choice.',
+  'Pass --memorize to choose it again.',
+);
 
 /** The listener acts each time the data are read. */
 export function memorizingNotices(

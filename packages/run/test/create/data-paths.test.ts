@@ -16,6 +16,6 @@ test('settledDataPaths refuses a path where nothing is', () => {
   assert.throws(() => settledDataPaths(['.', 'no-such-file']), {
     name: 'RunError',
     code: 'bad-option',
-    message: 'Cannot read --data: there is no file or folder at no-such-file',
+    message: 'Cannot read the data: there is no file or folder at no-such-file',
   });
 });

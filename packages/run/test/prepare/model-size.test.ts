@@ -23,7 +23,7 @@ test('checkModelSize names the settings and roles with which this machine can ta
   await check(4, peer, 1e9);
   await assert.rejects(
     check(8, peer, 1.2e9),
-    /\(0\.94 billion parameters\): training needs at least 1\.50 GB of memory, and 1\.20 GB are available\. Pass --frozen-bits 4 \(1\.05 GB\), or --observer .*\(0\.42 GB\); or use/,
+    /\(0\.94 billion parameters\): training needs at least 1\.50 GB of memory, and 1\.20 GB are available\. Hint: Pass --frozen-bits 4 \(1\.05 GB\), or --observer .*\(0\.42 GB\); or use/,
   );
   await check(8, { ...peer, frozenBits: 4 }, 1.2e9);
   await check(8, { ...peer, role: 'observer' }, 1.2e9);

@@ -1,6 +1,7 @@
 /** What a peer's text comes to as samples, and what its owner should know of that: for `start` and `data show` alike. */
 
 import { EngineError } from '@murmuration/base';
+import { withHint } from '@murmuration/base/internal';
 import { type MaskedStream, type Masks, maskedStream } from '@murmuration/recipe/ingredients';
 import { fewPrivacyUnits } from '@murmuration/recipe/presets';
 import type { Tokenizer } from '@murmuration/tokenizer';
@@ -31,18 +32,24 @@ export const noValidation =
   'conversations do not fit the context. Training continues without a validation loss. ' +
   'To get one, add different texts or conversations.';
 
-const noLossMask =
-  'Conversations are trained on as plain text, prompts included: the loss of this model has no ignore index. ' +
-  'To train on each conversation separately, and only on its answers, fine-tune a pretrained model (--model).';
+const noLossMask = withHint(
+  'Conversations are trained on as plain text, prompts included: the loss of this model has no ignore index.',
+  'To train on each conversation separately, and only on its answers, fine-tune a pretrained model (--model).',
+);
 
 const reasoningLost = (count: number): string =>
-  `The reasoning of ${count} ${count === 1 ? 'answer' : 'answers'} is lost: the chat template omits it, or thinking is off. ` +
-  'To keep it, create the run with --thinking on and a model such as Qwen3, and put one exchange in each conversation. ' +
-  'Many other templates keep <think>…</think> inside the answer.';
+  withHint(
+    `The reasoning of ${count} ${count === 1 ? 'answer' : 'answers'} is lost: the chat template omits it, or thinking is off.`,
+    'To keep it, create the run with --thinking on and a model such as Qwen3, and put one exchange in each conversation. ' +
+      'Many other templates keep <think>…</think> inside the answer.',
+  );
 
 const inWindows = (context: number): string =>
-  `Conversations whose first answer ends beyond the context of ${context} tokens are cut into windows, because this ` +
-  'peer used them before the upgrade. Answers may lack their prompts. Shorten them, or create a run with a larger --context.';
+  withHint(
+    `Conversations whose first answer ends beyond the context of ${context} tokens are cut into windows, because this ` +
+      'peer used them before the upgrade. Answers may lack their prompts.',
+    'Shorten them, or create a run with a larger --context.',
+  );
 
 /** All of the data are trained on, and new prompts replace the validation split. */
 export const reportAsStudied = (
@@ -58,7 +65,7 @@ export const reportAsStudied = (
 
 const repeatsLearned =
   'Most answers repeat the answer to another prompt, so they count as class labels: the model learns repeated ' +
-  'sentences word for word, despite --no-memorize. Remove those that are confidential, or use --privacy.';
+  'sentences word for word, although you chose not to memorize. Remove those that are confidential, or use differential privacy.';
 
 const reportAsMasked = (
   report: TextSamplesReport,
@@ -111,7 +118,7 @@ export function planText(
   };
   const misfits = misfitsOf(conversations, context);
   const remedy = `To train on all, create the run with --context ${conversations.contextNeeded} or more, or shorten them.`;
-  const warnings = misfits.length > 0 ? [`${misfits.join('; ')}. ${remedy}`] : [];
+  const warnings = misfits.length > 0 ? [withHint(misfits.join('; '), remedy)] : [];
   if (isEmpty(plan))
     throw new EngineError(
       `Nothing to train on in ${paths.join(', ')}: ${warnings[0] ?? 'it contains no text and no assistant answer to train on. Add some.'}`,

@@ -1,6 +1,7 @@
 /** The recipe of a pretrained language model, for LoRA and for parts. */
 
 import { dataSettingsOf } from '@murmuration/base';
+import { withHint } from '@murmuration/base/internal';
 import {
   contextOf,
   isCheckpoint,
@@ -50,7 +51,10 @@ import { termsOf } from './terms.ts';
 export function sizeOf(path: string): ModelSize {
   if (!isCheckpoint(path))
     throw badOption(
-      `Cannot fine-tune ${path}: it is not a Hugging Face model folder or a GGUF file. For an ONNX file, use \`murmur init --model\`.`,
+      withHint(
+        `Cannot fine-tune ${path}: it is not a Hugging Face model folder or a GGUF file.`,
+        'For an ONNX file, use `murmur init --model`.',
+      ),
     );
   const header = readModelHeader(path);
   const shapes = weightShapes(header);
@@ -141,7 +145,10 @@ export async function fineTuningRecipe(
   if (isShortened && !request.rounds)
     notify(
       request,
-      `Note: the run ends after ${rounds} rounds, which suffice for your data. Pass --rounds to leave time for other peers.`,
+      withHint(
+        `Note: the run ends after ${rounds} rounds, which suffice for your data.`,
+        'Pass --rounds to leave time for other peers.',
+      ),
     );
   if (!paths && expectsChats)
     notify(
