@@ -217,7 +217,10 @@ function probeRows(
 const speechRows = ({ data }: RunConfig): Rows =>
   data.kind === 'speech'
     ? {
-        language: [`Whisper's token "${data.language}"`, 'a language that it lacks borrows the nearest'],
+        language: [
+          `Whisper's token "${data.language}"`,
+          'the most likely for the clips; any token can learn any language',
+        ],
         privacy: speechPrivacyParts,
         result: ['transcripts are drafts to correct'],
       }

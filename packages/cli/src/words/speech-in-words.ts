@@ -26,7 +26,7 @@ export function speechParagraphs(result: EvaluatedData): readonly string[] {
   ].filter((paragraph) => typeof paragraph === 'string');
 }
 
-export function clipsInWords({ clips, tests, tiers }: DescribedClips): readonly string[] {
+export function clipsInWords({ clips, tests, tiers, warnings }: DescribedClips): readonly string[] {
   const seconds = clips.reduce((sum, clip) => sum + clip.seconds, 0);
   const recordings = new Set(clips.map(({ path }) => path)).size;
   return [
@@ -34,5 +34,6 @@ export function clipsInWords({ clips, tests, tiers }: DescribedClips): readonly 
     ...(tests > 0 ? [`Left out as the test set: ${counted(tests, 'clip')}`] : []),
     ...(tiers.length > 0 ? [`ELAN tiers (--field chooses another): ${tiers.join(', ')}`] : []),
     ...(clips[0] ? [`The first transcript: ${clips[0].text}`] : []),
+    ...warnings.map((warning) => `Warning: ${warning}`),
   ];
 }

@@ -9,8 +9,10 @@ function encodingOf(bytes: Uint8Array): string {
   return 'utf-8';
 }
 
+const western = (bytes: Buffer): string => new TextDecoder('windows-1252').decode(bytes);
+
 /** A short text in the encodings that spreadsheets and editors write, with `\n`. Throws `ImagesError` `no-labels`. */
-export function readText(path: string, bytesMax: number): string {
+export function readText(path: string, bytesMax: number, decodeCodePage = western): string {
   const { size } = statSync(path);
   if (size > bytesMax)
     throw new ImagesError(`${path}: the file is too large (${size} bytes). The limit is ${bytesMax} bytes.`, {
@@ -23,7 +25,7 @@ export function readText(path: string, bytesMax: number): string {
   try {
     text = new TextDecoder(encoding, { fatal: encoding === 'utf-8' }).decode(bytes);
   } catch {
-    text = new TextDecoder('windows-1252').decode(bytes);
+    text = decodeCodePage(bytes);
   }
   return text.replaceAll(/\r\n?/g, '\n').normalize('NFC');
 }

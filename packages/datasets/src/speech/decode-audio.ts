@@ -62,6 +62,15 @@ function mixed([first = new Float32Array(), ...others]: Decoded['channelData']):
   return sum;
 }
 
+/** WAV's decoder fails on floats that follow the header in its piece, unless they happen to be aligned. */
+function headerApart(bytes: Buffer): readonly Uint8Array[] {
+  if (bytes.toString('latin1', 0, 4) === 'RIFF')
+    for (let at = 12; at + 8 <= bytes.length; at += 8 + 2 * Math.ceil(bytes.readUInt32LE(at + 4) / 2))
+      if (bytes.toString('latin1', at, at + 4) === 'data')
+        return [bytes.subarray(0, at + 8), new Uint8Array(bytes.subarray(at + 8))];
+  return [bytes];
+}
+
 async function* decodeWith(decoder: Decoder, path: string, start: number): AsyncGenerator<Float32Array> {
   let resample: ReturnType<typeof createResampler> | undefined;
   function* converted(decoded: Decoded | undefined): Generator<Float32Array> {
@@ -73,7 +82,7 @@ async function* decodeWith(decoder: Decoder, path: string, start: number): Async
   }
   try {
     for await (const bytes of createReadStream(path, { start, highWaterMark: audioPieceBytes }))
-      yield* converted(decoder.decode(bytes));
+      for (const piece of headerApart(bytes)) yield* converted(decoder.decode(piece));
     yield* converted(decoder.flush?.());
     if (resample) yield resample(undefined);
   } finally {

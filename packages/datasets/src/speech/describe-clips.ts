@@ -9,6 +9,7 @@ export interface DescribedClips {
   /** Clips that their table puts into the test set. */
   readonly tests: number;
   readonly tiers: readonly string[];
+  readonly warnings: readonly string[];
   readonly skipped: readonly SkippedClip[];
 }
 
@@ -25,5 +26,11 @@ export async function describeClips(
     clips.push({ ...clip, seconds: samples.length / speechRate });
     onShare?.(clips.length / wanted.length);
   }
-  return { clips, tests: found.clips.length - wanted.length, tiers: found.tiers, skipped };
+  return {
+    clips,
+    tests: found.clips.length - wanted.length,
+    tiers: found.tiers,
+    warnings: found.warnings,
+    skipped,
+  };
 }

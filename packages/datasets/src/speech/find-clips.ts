@@ -1,12 +1,14 @@
 /** Pairs recordings with their transcripts, in any layout. It opens no recording. */
+
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { EngineError } from '@murmuration/base';
+import { withHint } from '@murmuration/base/internal';
 import { findFiles, pathOfFound } from '../documents/selection/find-files.ts';
 import { engineErrorOf } from '../errors.ts';
-import { readText } from '../images/read-text.ts';
 import { audioName } from './decode-audio.ts';
-import { clipsMax, transcriptBytesMax } from './defaults.ts';
+import { clipsMax } from './defaults.ts';
+import { createTranscriptReader, type TranscriptReader } from './transcript-reader.ts';
 import { type Cue, clipsOfTable, cuesOfSubtitles, readElan } from './transcripts.ts';
 
 export interface Clip {
@@ -30,6 +32,8 @@ export interface FoundClips {
   readonly skipped: readonly SkippedClip[];
   /** The ELAN tiers that were read. */
   readonly tiers: readonly string[];
+  /** Guesses that may give wrong transcripts. */
+  readonly warnings: readonly string[];
 }
 
 export const nameOfClip = ({ path, start }: Clip): string =>
@@ -83,12 +87,16 @@ class Search {
   readonly clips: Clip[] = [];
   readonly skipped: SkippedClip[] = [];
   readonly tiers = new Set<string>();
+  /** Those that could have been meant instead. */
+  readonly otherTiers = new Set<string>();
   /** The file that has each recording's transcript, by the recording's path without its extension. */
   readonly #sources = new Map<string, string>();
   readonly #folders = new Folders();
   readonly #field: string | undefined;
+  readonly #reader: TranscriptReader;
 
-  constructor(field: string | undefined) {
+  constructor(field: string | undefined, reader: TranscriptReader) {
+    this.#reader = reader;
     this.#field = field;
   }
 
@@ -99,31 +107,33 @@ class Search {
     if (validated && path !== validated && !isNamed) return;
     const recordingOf = (written: string): string | undefined => this.#folders.recording(folder, written);
     const listedIn = (table: string) =>
-      clipsOfTable(
-        readText(table, transcriptBytesMax),
-        (written) => recordingOf(written) !== undefined,
-        this.#field,
-      );
+      clipsOfTable(this.#reader.read(table), (written) => recordingOf(written) !== undefined, this.#field);
     this.#attempt(path, () => {
       const tests = path === validated && this.#folders.named(folder, 'test.tsv');
       const tested = new Set(tests ? listedIn(tests).map(({ file }) => file) : []);
       const isTestTable = !isNamed && stemOf(basename(path)) === 'test';
-      for (const { file, text, isTest } of listedIn(path)) {
+      for (const { file, isTest, problem, ...spoken } of listedIn(path)) {
         const recording = recordingOf(file);
-        if (!recording) this.skipped.push({ name: join(folder, file), reason: 'the file is missing' });
-        else if (this.#claim(recording, path))
-          this.#add({ path: recording, text, isTest: isTest || isTestTable || tested.has(file) });
+        const skip = (reason: string): number => this.skipped.push({ name: join(folder, file), reason });
+        const isAgain = recording && this.#sources.get(stemOf(recording)) === path;
+        if (!recording) skip('the file is missing');
+        else if (!isAgain && !this.#claim(recording, path)) continue;
+        else if (problem) skip(problem);
+        else if (isAgain && spoken.start === undefined)
+          skip('only its first row is used. For several, add the columns start and end');
+        else this.#add({ path: recording, ...spoken, isTest: isTest || isTestTable || tested.has(file) });
       }
     });
   }
 
   takeCues(path: string): void {
     this.#attempt(path, () => {
-      const text = readText(path, transcriptBytesMax);
+      const text = this.#reader.read(path);
       const {
         cues,
         media = [],
         tiers = [],
+        otherTiers = [],
       }: Partial<ReturnType<typeof readElan>> & { cues: readonly Cue[] } = /\.eaf$/i.test(path)
         ? readElan(text, this.#field)
         : { cues: cuesOfSubtitles(text) };
@@ -134,8 +144,11 @@ class Search {
       if (!recording) throw new Error('no recording of the same name is beside it');
       if (cues.length === 0) throw new Error('it has no timed text');
       if (!this.#claim(recording, path))
-        throw new Error(`${basename(this.#sources.get(stemOf(recording)) ?? '')} is used instead`);
+        throw new Error(
+          `${basename(this.#sources.get(stemOf(recording)) ?? '')} is used instead. If that is a translation, move it away`,
+        );
       for (const tier of tiers) this.tiers.add(tier);
+      for (const tier of otherTiers) this.otherTiers.add(tier);
       for (const cue of cues.toSorted((one, other) => one.start - other.start))
         this.#add({ path: recording, ...cue });
     });
@@ -150,7 +163,7 @@ class Search {
     if (!beside) this.skipped.push({ name: path, reason: 'it has no transcript' });
     else if (!textName.test(beside)) this.takeCues(beside);
     else if (this.#claim(path, beside))
-      this.#attempt(beside, () => this.#add({ path, text: readText(beside, transcriptBytesMax) }));
+      this.#attempt(beside, () => this.#add({ path, text: this.#reader.read(beside) }));
   }
 
   #claim(recording: string, source: string): boolean {
@@ -193,25 +206,36 @@ function filesIn(paths: readonly string[]): readonly string[] {
 export const findRecordings = (paths: readonly string[]): readonly string[] =>
   filesIn(paths).filter((path) => audioName.test(path) || paths.includes(path));
 
-/** `field` names a table's column, or a tier of ELAN. Throws `EngineError` `bad-data-path`. */
+/** `field` names a table's column, a tier of ELAN, or the language in a subtitle file's name. Throws `EngineError` `bad-data-path`. */
 export function findClips(given: readonly string[], field?: string): FoundClips {
   const paths = given.map((path) => resolve(path));
   const files = filesIn(paths);
-  const search = new Search(field);
-  const byLength = (one: string, other: string): number => one.length - other.length;
+  const reader = createTranscriptReader(
+    files.filter((path) => [tableName, cuesName, textName].some((name) => name.test(path))),
+  );
+  const search = new Search(field, reader);
+  const rankOf = (path: string): number => (stemOf(path).endsWith(`.${field}`) ? 0 : path.length);
   if (paths.some((path) => files.includes(path)) || files.some((path) => audioName.test(path))) {
     for (const path of files.filter((each) => tableName.test(each)))
       search.takeTable(path, paths.includes(path));
-    for (const path of files.filter((each) => cuesName.test(each)).sort(byLength)) search.takeCues(path);
+    for (const path of files
+      .filter((each) => cuesName.test(each))
+      .sort((one, other) => rankOf(one) - rankOf(other)))
+      search.takeCues(path);
     for (const path of files.filter((each) => audioName.test(each))) search.takeRecording(path);
   }
-  const { clips, skipped, tiers } = search;
+  const { clips, skipped, tiers, otherTiers } = search;
   if (clips.length > clipsMax)
     throw new EngineError(
       `Cannot use ${given.join(', ')}: it has ${clips.length} clips, and the limit is ${clipsMax}. Pass fewer.`,
       { code: 'bad-data-path' },
     );
-  return { clips, skipped, tiers: [...tiers] };
+  const ofTiers = withHint(
+    `The transcripts are from the tier ${[...tiers].join(', ')}, not from ${[...otherTiers].join(', ')}. A translation would be learned as if it were spoken.`,
+    'Choose the tier with --field.',
+  );
+  const warnings = [...reader.warnings(), ...(otherTiers.size > 0 ? [ofTiers] : [])];
+  return { clips, skipped, tiers: [...tiers], warnings };
 }
 
 /** Whether the paths are mostly about speech: a folder of notes may have a recording, too. */

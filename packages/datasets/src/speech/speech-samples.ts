@@ -57,7 +57,11 @@ async function readSpeech(from: SampleFiles, { marks }: SettingsOf<'speech'>): P
     if (split.training.length === 0) throw noClips(paths, skipped);
     return {
       ...split,
-      report: { count: clips.length, isSpeech: true as const, warnings: skippedInWords(skipped) },
+      report: {
+        count: clips.length,
+        isSpeech: true as const,
+        warnings: [...found.warnings, ...skippedInWords(skipped)],
+      },
     };
   }
   const own = paths.length > 0 ? await openOwn() : undefined;
@@ -86,7 +90,7 @@ async function readSpeech(from: SampleFiles, { marks }: SettingsOf<'speech'>): P
       yield heard;
     }
     if (isEmpty) throw noClips(data, skipped);
-    request.onRemarks?.({ warnings: skippedInWords(skipped) });
+    request.onRemarks?.({ warnings: [...found.warnings, ...skippedInWords(skipped)] });
   }
 
   async function* batchesFor(request: EvaluationRequest): AsyncGenerator<EvaluationBatch> {

@@ -5,6 +5,7 @@ import Papa from 'papaparse';
 import { beginsWithRecord, rowsOfJson } from '../documents/formats/json-rows.ts';
 import { excelDelimiter } from '../documents/formats/table-rows.ts';
 import { LeftOut } from '../errors.ts';
+import { audioName } from './decode-audio.ts';
 
 /** A stretch of a recording, in seconds. */
 export interface Cue {
@@ -13,11 +14,12 @@ export interface Cue {
   readonly text: string;
 }
 
-export interface ListedClip {
+export interface ListedClip extends Partial<Cue> {
   /** As the table has it. */
   readonly file: string;
   readonly text: string;
   readonly isTest: boolean;
+  readonly problem?: string;
 }
 
 const fileNames = [/^(audio|wav)?[ _-]?(file)?[ _-]?(name|path)?$/i, /^(clip|recording|id)$/i];
@@ -52,11 +54,13 @@ export function clipsOfTable(
     patterns.map((pattern) => header.findIndex((name) => name && pattern.test(name))).find((at) => at >= 0) ??
     -1;
   const hasHeader = !isFile(header[0] ?? '');
-  const file = hasHeader ? columnOf(fileNames) : 0;
+  const listed = rows.slice(Number(hasHeader));
+  const hasFiles = (at: number): boolean => listed.some((row) => row[at] && isFile(row[at]));
+  const hasExtension = (cell: string): boolean => audioName.test(cell) && isFile(cell);
+  const file = [hasHeader ? columnOf(fileNames) : 0, listed[0]?.findIndex(hasExtension) ?? -1].find(hasFiles);
+  if (file === undefined) return [];
   const named = field === undefined ? columnOf(textNames) : header.indexOf(field);
   const [spoken, split] = hasHeader ? [named, columnOf([/^split$/i])] : [1, -1];
-  const listed = rows.slice(Number(hasHeader));
-  if (!listed.some((row) => row[file] && isFile(row[file]))) return [];
   if (spoken < 0)
     throw new LeftOut(
       withHint(
@@ -64,10 +68,18 @@ export function clipsOfTable(
         'Pass --field with one of them',
       ),
     );
+  const [start, end] = [columnOf([/^(start|begin)([ _]time)?$/i]), columnOf([/^end([ _]time)?$/i])];
+  const width = hasHeader
+    ? header.length
+    : listed.reduce((least, row) => Math.min(least, Math.max(2, row.length)), Infinity);
   return listed.map((row) => ({
     file: row[file] ?? '',
     text: row[spoken] ?? '',
     isTest: /^test$/i.test(row[split] ?? ''),
+    ...(row[start] && row[end] && { start: secondsOf(row[start]), end: secondsOf(row[end]) }),
+    ...(row.slice(width).some(Boolean) && {
+      problem: 'its row has too many cells. Put a text with commas in quotation marks',
+    }),
   }));
 }
 
@@ -94,7 +106,7 @@ const otherTier = /transl|tradu|gloss|gls|note|comment|^(ft|ref|id)(?![a-z])/i;
 export function readElan(
   text: string,
   field?: string,
-): { readonly cues: readonly Cue[]; readonly media: readonly string[]; readonly tiers: readonly string[] } {
+): { readonly cues: readonly Cue[] } & Readonly<Record<'media' | 'tiers' | 'otherTiers', readonly string[]>> {
   const document = parseDocument(text, { xmlMode: true });
   const all = (name: string, within: Parameters<typeof DomUtils.getElementsByTagName>[1] = document) =>
     DomUtils.getElementsByTagName(name, within);
@@ -122,6 +134,7 @@ export function readElan(
       ),
     );
   const cues = new Map<string, Cue & { readonly tier: string }>();
+  const others = new Set<string>();
   for (const { tier, name } of chosen)
     for (const annotation of annotationsIn(tier)) {
       const timed = byId.get(annotation.attribs.ANNOTATION_REF) ?? annotation.attribs;
@@ -131,6 +144,7 @@ export function readElan(
       ];
       const [key, spoken] = [`${start} ${end}`, DomUtils.textContent(annotation).trim()];
       if (spoken && !cues.has(key)) cues.set(key, { start, end, text: spoken, tier: name });
+      else if (spoken && !field) others.add(name);
     }
   const urls = all('MEDIA_DESCRIPTOR').flatMap(({ attribs }) =>
     [attribs.RELATIVE_MEDIA_URL ?? [], attribs.MEDIA_URL ?? []].flat(),
@@ -139,5 +153,6 @@ export function readElan(
     cues: [...cues.values()],
     media: urls,
     tiers: [...new Set(cues.values().map(({ tier }) => tier))],
+    otherTiers: [...others],
   };
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
+import iconv from 'iconv-lite';
 import { writeFiles } from '../../../../test/image-files.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { toneOf, wavOf } from '../../../../test/tones.ts';
@@ -44,6 +45,10 @@ const layouts = {
     'list.csv': utf16(
       `sep=;\nField trip, 2024;;\n\nSpeaker;Transcription;File\nx;"${first.replaceAll('"', '""')}";C:\\rec\\A.wav\n;;\ny;${second};b\n`,
     ),
+  },
+  'a table with times, and its own name for the file column': {
+    'talk.wav': whole,
+    'talk.csv': `Dosya,start,end,text\ntalk.wav,0.5,1.5,"${first.replaceAll('"', '""')}"\ntalk.wav,00:02,00:04,${second}\n`,
   },
   'JSON lines': {
     'a.wav': one,
@@ -121,6 +126,56 @@ test('a field chooses the tier, and a wrong one is answered with the choices', a
   assert.match(
     findClips([folder], 'English').skipped[0].reason,
     /no tier "English".*Kichwa, Castellano, notes/,
+  );
+});
+
+test('a guess between transcripts is reported, and a field settles it', async (t) => {
+  const tiers = await folderOf(t, layouts['ELAN with translations']);
+  assert.match(findClips([tiers]).warnings.join(), /tier Kichwa, not from Castellano/);
+  assert.deepEqual(findClips([tiers], 'Kichwa').warnings, []);
+  const cue = (text) => `1\n00:00:00,500 --> 00:00:01,500\n${text}\n`;
+  const subtitles = await folderOf(t, {
+    'talk.wav': whole,
+    'talk.en.srt': cue('yes'),
+    'talk.tr.srt': cue('evet'),
+  });
+  assert.match(findClips([subtitles]).skipped[0].reason, /talk.en.srt is used instead/);
+  assert.equal(findClips([subtitles], 'tr').clips[0].text, 'evet');
+});
+
+test('a row is named rather than cut short or dropped', async (t) => {
+  const table = 'file_name,text\na.wav,Yes, she came\nb.wav,one\nb.wav,two\n';
+  const { clips, skipped } = findClips([
+    await folderOf(t, { 'a.wav': one, 'b.wav': two, 'metadata.csv': table }),
+  ]);
+  assert.deepEqual(
+    clips.map(({ text }) => text),
+    ['one'],
+  );
+  assert.match(skipped.map(({ reason }) => reason).join(), /too many cells.*only its first row/);
+});
+
+test('transcripts in a code page are decoded together', async (t) => {
+  const texts = [
+    'İki öğrenci ırmakta yüzüyor',
+    'Büyük annem sabah ekmek getirdi',
+    'Çocuklar dışarıda şarkı söylüyor',
+    'Yağmur başladı ve biz eve gittik',
+    'Şu kapıyı açar mısın',
+  ];
+  const files = texts.flatMap((text, at) => [
+    [`${at}.wav`, one],
+    [`${at}.txt`, iconv.encode(text, 'windows-1254')],
+  ]);
+  const { clips, warnings } = findClips([await folderOf(t, Object.fromEntries(files))]);
+  assert.deepEqual(
+    clips.map(({ text }) => text),
+    texts,
+  );
+  assert.deepEqual(warnings, []);
+  assert.match(
+    findClips([await folderOf(t, Object.fromEntries(files.slice(2, 4)))]).warnings.join(),
+    /1\.txt is not UTF-8/,
   );
 });
 

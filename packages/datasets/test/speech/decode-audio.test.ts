@@ -26,6 +26,23 @@ for (const format of ['mp3', 'flac', 'opus', 'ogg', 'wav'])
     assert.ok(dot(samples, chirp) / Math.sqrt(dot(samples, samples) * dot(chirp, chirp)) > 0.99);
   });
 
+test('decodeAudio reads floats that are not aligned in their WAV file', async (t) => {
+  const path = join(temporaryFolder(t), 'float.wav');
+  const long = joined([chirp, chirp]);
+  const header = Buffer.from(`RIFF....WAVEfmt \x12\0\0\0${'\0'.repeat(18)}data....`, 'latin1');
+  const fields = {
+    4: 38 + long.byteLength,
+    20: 0x1_0003,
+    24: 16_000,
+    28: 64_000,
+    32: 0x20_0004,
+    42: long.byteLength,
+  };
+  for (const [at, value] of Object.entries(fields)) header.writeUInt32LE(value, Number(at));
+  writeFileSync(path, Buffer.concat([header, new Uint8Array(long.buffer)]));
+  assert.deepEqual(await decoded(path), long);
+});
+
 for (const rate of [8_000, 11_025, 44_100, 48_000, 44_101])
   test(`createResampler keeps a tone at ${rate} Hz, in pieces of any size`, () => {
     const [resample, tone] = [createResampler(rate, 16_000), toneOf(1_000, 1, rate)];

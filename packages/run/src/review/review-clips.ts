@@ -28,7 +28,7 @@ export async function reviewClips(
   field: string | undefined,
   onShare: (share: number) => void,
 ): Promise<FilesReview> {
-  const { clips, skipped } = await describeClips(paths, field, onShare);
+  const { clips, skipped, warnings } = await describeClips(paths, field, onShare);
   if (clips.length < 2) throw noClips(paths, skipped);
   const passages: FilesReview['passages'][number][] = [];
   for await (const { clip, samples } of readClips(spreadOver(clips, playedClips), () => undefined))
@@ -44,5 +44,6 @@ export async function reviewClips(
     audioSeconds: clips.reduce((sum, { seconds }) => sum + seconds, 0),
     moved: [],
     passages,
+    warnings,
   };
 }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { conflictIn, unpredicted, weightsSeedOf } from '@murmuration/base/internal';
+import { conflictIn, unpredicted, weightsSeedOf, withHint } from '@murmuration/base/internal';
 import { type Checkpoint, openCheckpoint, readConfig } from '@murmuration/checkpoints';
 import { isSpeechModel, speechGraphOf, vocabularyOf } from '@murmuration/checkpoints/internal';
 import { findClips, holdsClips, noClips, readClips, spreadOver } from '@murmuration/datasets/internal';
@@ -11,6 +11,7 @@ import type { TokenizerSource } from '@murmuration/tokenizer';
 import { detectLanguage } from '@murmuration/writer/internal';
 import { generationThreads } from '../../chat/chosen-model.ts';
 import { settledDataPaths } from '../../create/data-paths.ts';
+import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { resolveModel, trainingUse } from '../../create/resolve-model.ts';
 import { withAdapterOverrides } from '../../create/training-request.ts';
@@ -30,7 +31,8 @@ async function matches({ model, data = [], signal }: Request): Promise<boolean> 
 }
 
 /** Some clips from all over the data. */
-async function sampledClips({ data, field }: Request): Promise<readonly Float32Array[]> {
+async function sampledClips(request: Request): Promise<readonly Float32Array[]> {
+  const { data, field } = request;
   if (!data) return [];
   const found = findClips(settledDataPaths(data), field ?? undefined);
   const [sounds, skipped]: [Float32Array[], (typeof found.skipped)[number][]] = [[], [...found.skipped]];
@@ -39,6 +41,15 @@ async function sampledClips({ data, field }: Request): Promise<readonly Float32A
     for await (const { samples } of readClips(sounds.length > 0 ? [] : clips, (each) => skipped.push(each)))
       if (sounds.push(samples) === speechDefaults.detectedClips) break;
   if (sounds.length === 0 || usable.length < 2) throw noClips(data, skipped);
+  for (const warning of found.warnings) notify(request, `Warning: ${warning}`);
+  if (skipped.length > 0)
+    notify(
+      request,
+      withHint(
+        `Note: ${usable.length} clips have a transcript, and some files are skipped.`,
+        '`murmur data show` lists them.',
+      ),
+    );
   return sounds;
 }
 

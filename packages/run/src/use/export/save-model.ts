@@ -71,7 +71,7 @@ async function checkpointOf(
     throw refused(
       `Cannot export a ${taskKindOf(run.data).replaceAll('-', ' ')} in this format. Export a folder for ` +
         (run.data.kind === 'speech'
-          ? 'transformers and whisper.cpp, without --onnx or --ollama'
+          ? 'transformers and whisper.cpp, as with `murmur export our-model`'
           : 'transformers (without --adapter, --onnx or --ollama), or an ONNX file such as model.onnx'),
     );
   const beside = state.checkpoint({ adapters: 'beside' });
