@@ -15,6 +15,9 @@ export const stretchBytes: number = 1 * MiB;
 /** Files of weights are no larger, unless one weight is: so many web servers and file systems take them. */
 export const weightsBytesMax: number = 5_000_000_000;
 
+/** Entries of one level that are listed in another program's folder of models. */
+export const listedEntriesMax = 2_000;
+
 /** A model's card or licence beyond it is not read. */
 export const cardBytesMax: number = 1 * MiB;
 

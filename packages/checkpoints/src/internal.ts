@@ -2,8 +2,12 @@
 
 export { architectureKindOf, mlpNames } from './check-header.ts';
 export { withMeanPooling } from './encoders/mean-pooling.ts';
+export { entriesBelow } from './files/entries-below.ts';
 export { carriedFilesOf, openGraphless } from './files/folder/graphless.ts';
 export { openFolderWeights } from './files/folder/open-folder.ts';
+export { isGguf } from './files/gguf/read-gguf.ts';
+export { languageModelSizeAt } from './files/language-model-size.ts';
+export { ollamaModelsIn } from './files/ollama-models.ts';
 export { fixedRotaryLength } from './graph-of.ts';
 export { decoderGraphOf } from './packed-graph-of.ts';
 export { saveGraphless } from './saving/save-folder.ts';

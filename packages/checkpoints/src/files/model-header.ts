@@ -3,7 +3,7 @@ import type { CheckpointTensor, ModelHeader } from '../checkpoint.ts';
 import { checkNotQuantized, folderHeader } from './folder/open-folder.ts';
 import { storedTensorsIn } from './folder/read-safetensors.ts';
 import { ggufHeader } from './gguf/open-gguf.ts';
-import { ggufIn, readGguf } from './gguf/read-gguf.ts';
+import { ggufIn, isGguf, readGguf } from './gguf/read-gguf.ts';
 import { openCheckpoint } from './open-checkpoint.ts';
 import { type FileBytes, withFile } from './storage/file-bytes.ts';
 import { readJsonObject } from './storage/read-json.ts';
@@ -29,5 +29,5 @@ export function readConfig(path: string, name: string): ModelHeader['config'] {
 export function readModelHeader(path: string): ModelHeader {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found?.isDirectory()) return folderHeader(path);
-  return found?.isFile() && /\.gguf$/i.test(path) ? withFile(path, ggufHeaderIn) : openCheckpoint(path);
+  return found?.isFile() && isGguf(path) ? withFile(path, ggufHeaderIn) : openCheckpoint(path);
 }

@@ -1,7 +1,7 @@
 /** A model that somebody talks to while it may still learn. */
 
 import { statSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, extname } from 'node:path';
 import { mergeAdapters } from '@murmuration/autodiff';
 import {
   type Checkpoint,
@@ -114,7 +114,7 @@ async function openFile(file: string, { threads, exact }: Computing): Promise<Ne
     return { tokenizer, writer: createWriter(model, tokenizer) };
   };
   const model = await ready();
-  const name = statSync(file).isDirectory() ? modelNameOf(file) : basename(file);
+  const name = statSync(file).isDirectory() || !extname(file) ? modelNameOf(file) : basename(file);
   return { name, newest: async () => model, close: () => model.writer.close() };
 }
 

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '@murmuration/base';
 import { openCheckpoint } from '@murmuration/checkpoints';
+import { isGguf } from '@murmuration/checkpoints/internal';
 import type { Model } from '@murmuration/onnx';
 import {
   byteTokenizer,
@@ -18,7 +19,7 @@ export type TokenizerChoice = string | undefined;
 /** The tokenizer that was chosen, unless it is bytes. Throws `TokenizerError`. */
 export function readTokenizer(choice: TokenizerChoice): TokenizerSource | undefined {
   if (choice === undefined || choice === 'bytes') return undefined;
-  return /\.gguf$/i.test(choice) ? openCheckpoint(choice).tokenizer : readTokenizerFiles(choice);
+  return isGguf(choice) ? openCheckpoint(choice).tokenizer : readTokenizerFiles(choice);
 }
 
 /** A model that knows more tokens than this has learned others than bytes. */

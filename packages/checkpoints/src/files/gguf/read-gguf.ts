@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import type { CheckpointTensor } from '../../checkpoint.ts';
 import { CheckpointError } from '../../errors.ts';
 import { checkPointer } from '../storage/check-pointer.ts';
@@ -27,6 +28,16 @@ const magic = 0x46554747;
 const versions = [2, 3];
 const dimensionsMax = 4;
 const defaultAlignment = 32;
+
+/** Whether a path is named as a GGUF file, or begins like one. Ollama's files have no extension. */
+export function isGguf(path: string): boolean {
+  if (/\.gguf$/i.test(path)) return true;
+  try {
+    return statSync(path).isFile() && withFile(path, (file) => new HeaderCursor(file).uint32() === magic);
+  } catch {
+    return false;
+  }
+}
 
 /**
  * Reads the header of a GGUF file: https://github.com/ggml-org/ggml/blob/master/docs/gguf.md

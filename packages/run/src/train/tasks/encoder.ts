@@ -1,4 +1,5 @@
 import { dataSettingsOf } from '@murmuration/base';
+import { isGguf } from '@murmuration/checkpoints/internal';
 import { findTextColumn } from '@murmuration/datasets';
 import { encoderDefaults, encoderPresets } from '@murmuration/recipe/presets';
 import { settledDataPaths } from '../../create/data-paths.ts';
@@ -29,7 +30,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
     throw badOption(
       `Cannot fine-tune ${model} as a classifier: name the column to predict with --label COLUMN.`,
     );
-  if (/\.(onnx|gguf)$/i.test(model))
+  if (/\.onnx$/i.test(model) || isGguf(model))
     throw badOption(
       `Cannot use --label with ${model}: a text classifier starts from the Hugging Face name or folder of an encoder. ` +
         'For a table of numbers and categories, omit the model.',

@@ -4,14 +4,17 @@ import type { GgufTokenizer } from './tokens.ts';
 import { readTokens } from './tokens.ts';
 import { usualSplits, wordSplits } from './word-splits.ts';
 
+/** How the file's tokenizer splits words. */
+export const splitNameIn = (metadata: Metadata): string =>
+  metadata.optionalText('tokenizer.ggml.pre') ?? usualSplits[metadata.text('general.architecture')] ?? 'none';
+
 /**
  * Merges of bytes, as in GPT-2 and all that follow it.
  *
  * @throws CheckpointError `unknown-architecture` if it is not known how the tokenizer splits words
  */
 export function readByteLevel(metadata: Metadata): GgufTokenizer {
-  const architecture = metadata.text('general.architecture');
-  const name = metadata.optionalText('tokenizer.ggml.pre') ?? usualSplits[architecture] ?? 'none';
+  const name = splitNameIn(metadata);
   const split = Object.hasOwn(wordSplits, name) ? wordSplits[name] : undefined;
   if (!split)
     throw new CheckpointError(

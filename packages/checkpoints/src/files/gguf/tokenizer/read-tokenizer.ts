@@ -1,9 +1,10 @@
 import { createTokenizerSource, type TokenizerSource } from '@murmuration/tokenizer';
 import { CheckpointError } from '../../../errors.ts';
 import type { Metadata } from '../metadata.ts';
-import { readByteLevel } from './byte-level.ts';
+import { readByteLevel, splitNameIn } from './byte-level.ts';
 import { readSentencePieces } from './sentence-pieces.ts';
 import type { GgufTokenizer } from './tokens.ts';
+import { wordSplits } from './word-splits.ts';
 
 /** By `tokenizer.ggml.model`. */
 const kinds: Readonly<Record<string, (metadata: Metadata) => GgufTokenizer>> = {
@@ -18,6 +19,12 @@ const namedTokens = {
   unk_token: 'tokenizer.ggml.unknown_token_id',
   pad_token: 'tokenizer.ggml.padding_token_id',
 };
+
+/** Whether `readTokenizer` supports the file's tokenizer, without the time that building it takes. */
+export function hasKnownTokenizer(metadata: Metadata): boolean {
+  const kind = metadata.optionalText('tokenizer.ggml.model') ?? 'none';
+  return kind === 'gpt2' ? Object.hasOwn(wordSplits, splitNameIn(metadata)) : Object.hasOwn(kinds, kind);
+}
 
 /**
  * The tokenizer of a GGUF file as a `tokenizer.json`, with what stands beside one.
