@@ -25,6 +25,21 @@ test('a GGUF file of Gemma 3 has the RoPE settings of each kind of layer', async
   assert.deepEqual(decoderIn(openCheckpoint(path)).layers, decoderIn({ config }).layers);
 });
 
+test('saveGguf takes a Llama config without num_key_value_heads', async (t) => {
+  const { checkpoint } = readFixture('llama');
+  const { num_key_value_heads: _, ...config } = checkpoint.config;
+  const tensors = new Map(
+    [...checkpoint.tensors].map(([name, tensor]) => [
+      name,
+      checkpoint.tensors.get(name.replace(/[kv]_proj/, 'q_proj')) ?? tensor,
+    ]),
+  );
+  const path = join(temporaryFolder(t), 'model.gguf');
+  await saveGguf(path, { ...checkpoint, config, tensors }, { storage: 'float32' });
+  const keys = 'model.layers.0.self_attn.k_proj.weight';
+  assert.deepEqual(openCheckpoint(path).tensors.get(keys)?.read(), tensors.get(keys)?.read());
+});
+
 /** All that decides the logits. */
 function computed(checkpoint: Checkpoint): unknown {
   const { nodes, initializers } = graphOf(checkpoint).graph;

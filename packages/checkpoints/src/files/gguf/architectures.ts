@@ -54,8 +54,8 @@ const llama: Architecture = {
   layers: 'model.layers',
   layerNames: { ...blockNames, ...normsBefore },
   restores: {
-    attn_q: halvesOfHeads('num_attention_heads'),
-    attn_k: halvesOfHeads('num_key_value_heads'),
+    attn_q: halvesOfHeads('heads'),
+    attn_k: halvesOfHeads('keyHeads'),
   },
   config: llamaConfig,
 };

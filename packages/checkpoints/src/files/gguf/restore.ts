@@ -1,5 +1,6 @@
 import type { Checkpoint } from '../../checkpoint.ts';
 import { CheckpointError } from '../../errors.ts';
+import { decoderIn } from '../../graph-of.ts';
 
 /** Takes back what llama.cpp's converter did to a weight. */
 export interface Restore {
@@ -68,9 +69,9 @@ export const transposed: Restore = rearranged(
 );
 
 /** Llama turns the first half of a head's channels with the second; llama.cpp has each such pair side by side. */
-export const halvesOfHeads = (headCount: 'num_attention_heads' | 'num_key_value_heads'): Restore =>
+export const halvesOfHeads = (headCount: 'heads' | 'keyHeads'): Restore =>
   rearranged(sameShape, (shape, config) => ({
-    rows: (shape[0] as number) / (config[headCount] as number) / 2,
+    rows: (shape[0] as number) / decoderIn({ config })[headCount] / 2,
     columns: 2,
     stretch: widthOf(shape),
   }));
