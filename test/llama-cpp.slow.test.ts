@@ -9,18 +9,17 @@ import {
   type Checkpoint,
   type CheckpointAdapter,
   type CheckpointTensor,
-  graphOf,
   mergePart,
   openCheckpoint,
   saveGguf,
   saveGgufAdapters,
 } from '@murmuration/checkpoints';
-import { runGraph, tokensTensor } from '../packages/checkpoints/test/graphs/run-graph.ts';
 import { withTrainedPart } from '../packages/checkpoints/test/parts/trained-part.ts';
 import { folderOf, readFixture, temporaryFolder } from '../packages/checkpoints/test/setting.ts';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
 import { condaPackage } from '../scripts/conda-package.ts';
 import { startLlamaServer } from './llama-server.ts';
+import { logProbabilitiesOf } from './log-probabilities.ts';
 
 const { bin, skip } = condaPackage('llama.cpp');
 
@@ -107,7 +106,7 @@ async function murmur(...words: string[]): Promise<void> {
 }
 
 describe('llama.cpp', { skip }, () => {
-  for (const name of 'llama llama3 qwen2 qwen3 gemma2 gemma3 phi3 gpt2 gptneox olmo2 olmo3 smollm3 granite'.split(
+  for (const name of 'llama llama3 qwen2 qwen3 gemma2 gemma3 phi3 gpt2 gptneox olmo2 olmo3 smollm3 granite qwen35 ministral3 gemma4 gemma4-k-eq-v'.split(
     ' ',
   ))
     test(`computes the merged model from the base and the adapters: ${name}`, async (t) => {
@@ -121,19 +120,44 @@ describe('llama.cpp', { skip }, () => {
       await assertAdapts(folder, 0.002);
     });
 
+  // llama.cpp reads Gemma's GELU from a table in float16.
+  for (const [name, errorMax] of Object.entries({
+    qwen35: 1e-4,
+    ministral3: 1e-4,
+    gemma4: 5e-3,
+    'gemma4-k-eq-v': 5e-3,
+  }))
+    test(`computes our logits from the export of a run: ${name}`, async (t) => {
+      const folder = folderOf(t, readFixture(name));
+      const checkpoint = openCheckpoint(folder);
+      const store = ['--store', join(temporaryFolder(t), 'run')];
+      await murmur(
+        'init',
+        ...store,
+        '--model',
+        folder,
+        '--train',
+        'lora',
+        '--frozen-bits',
+        '32',
+        '--context',
+        '16',
+      );
+      await murmur('export', join(folder, 'own.gguf'), '--dtype', 'float32', ...store);
+      const error = distance(
+        await logProbabilities(join(folder, 'own.gguf')),
+        await logProbabilitiesOf(checkpoint, prompt),
+      );
+      assert.ok(error < errorMax, `${error}`);
+    });
+
   test('computes a trunk with a part as a dense model', async (t) => {
     const folder = folderOf(t, readFixture('llama'));
     const path = withTrainedPart(openCheckpoint(folder), 32);
     await saveGguf(join(folder, 'path.gguf'), mergePart(path), { storage: 'float32' });
-    const logProbabilitiesOf = async (checkpoint: Checkpoint) => {
-      const { logits } = await runGraph(graphOf(checkpoint), { tokens: tokensTensor([prompt]) });
-      const last = logits.slice(-logits.length / prompt.length);
-      const normalizer = Math.log(last.reduce((sum, logit) => sum + Math.exp(logit), 0));
-      return new Map([...last].map((logit, id) => [id, logit - normalizer]));
-    };
     const theirs = await logProbabilities(join(folder, 'path.gguf'));
-    assert.ok(distance(theirs, await logProbabilitiesOf(openCheckpoint(folder))) > 0.05);
-    assert.ok(distance(theirs, await logProbabilitiesOf(path)) < 1e-3);
+    assert.ok(distance(theirs, await logProbabilitiesOf(openCheckpoint(folder), prompt)) > 0.05);
+    assert.ok(distance(theirs, await logProbabilitiesOf(path, prompt)) < 1e-3);
   });
 
   test('applies the adapters in the exports of a run that has trained, in float16', async (t) => {

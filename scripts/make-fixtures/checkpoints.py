@@ -27,6 +27,7 @@ from conversion import ModelBase, get_model_class
 from conversion.base import TextModel
 from safetensors.numpy import save
 from tokenizers import AddedToken, Regex, Tokenizer, decoders, models, normalizers, pre_tokenizers, trainers
+from transformers.models.qwen3_5.tokenization_qwen3_5 import PRETOKENIZE_REGEX as QWEN35
 
 root = Path(__file__).parents[2]
 target = root / "packages/checkpoints/test/fixtures"
@@ -169,6 +170,17 @@ YARN_IF_FULL = {
     "sliding_attention": {"rope_type": "default", "rope_theta": 500000.0},
 }
 MULTIPLIERS = {"embedding_multiplier": 3.0, "residual_multiplier": 0.25, "attention_multiplier": 0.125, "logits_scaling": 2.0}
+LINEAR = {"linear_key_head_dim": 8, "linear_value_head_dim": 8, "linear_num_key_heads": 2, "linear_num_value_heads": 6}
+GROWING = {"rope_type": "yarn", "rope_theta": 100.0, "factor": 16.0, "original_max_position_embeddings": 3}
+GROWING |= {"beta_fast": 32.0, "beta_slow": 1.0, "mscale": 1.0, "mscale_all_dim": 1.0, "llama_4_scaling_beta": 0.5}
+GEMMA4 = FOUR | {"head_dim": 8, "global_head_dim": 16, "sliding_window": 4, "layer_types": 2 * ["sliding_attention", "full_attention"]}
+# As in E2B, and as in 31B.
+SHARED = {"num_kv_shared_layers": 2, "use_double_wide_mlp": True, "hidden_size_per_layer_input": 8, "final_logit_softcapping": 30.0}
+K_EQ_V = {"attention_k_eq_v": True, "num_global_key_value_heads": 1, "hidden_size_per_layer_input": 0}
+
+UPPER, LOWER = r"[\p{Lu}\p{Lt}\p{Lm}\p{Lo}\p{M}]", r"[\p{Ll}\p{Lm}\p{Lo}\p{M}]"
+TEKKEN = rf"[^\r\n\p{{L}}\p{{N}}]?{UPPER}*{LOWER}+|[^\r\n\p{{L}}\p{{N}}]?{UPPER}+{LOWER}*"
+TEKKEN += r"|\p{N}| ?[^\s\p{L}\p{N}]+[\r\n/]*|\s*[\r\n]+|\s+(?!\S)|\s+"
 
 qwen = byte_level(CL100K.replace("{1,3}", ""), normalizers.NFC())
 neox = byte_level(None, normalizers.NFC())
@@ -199,8 +211,12 @@ MODELS = {
     "smollm3": ("SmolLM3", FOUR | {"pad_token_id": None}, byte_level(CL100K), "dbrx"),
     "granite": ("Granite", SMALL | MULTIPLIERS, byte_level(CL100K), "dbrx"),
     "lfm2": ("Lfm2", SMALL | {"layer_types": ["conv", "full_attention"], "block_multiple_of": 8}, byte_level(CL100K, ignore_merges=True), "llama-bpe"),
+    "ministral3": ("Ministral3", SMALL | {"head_dim": 8, "pad_token_id": None, "rope_parameters": GROWING}, byte_level(TEKKEN, ignore_merges=True), "tekken"),
+    "qwen35": ("Qwen3_5", FOUR | LINEAR | {"head_dim": 32, "tie_word_embeddings": True}, byte_level(QWEN35, normalizers.NFC()), "qwen35"),
+    "gemma4": ("Gemma4", GEMMA4 | SHARED, sentence_pieces("GemmaTokenizer"), None),
+    "gemma4-k-eq-v": ("Gemma4", GEMMA4 | K_EQ_V, sentence_pieces("GemmaTokenizer"), None),
 }
-CONFIGS = {"Gemma3": "Gemma3TextConfig"}
+CONFIGS = {"Gemma3": "Gemma3TextConfig", "Gemma4": "Gemma4TextConfig", "Qwen3_5": "Qwen3_5TextConfig"}
 
 
 def save_model(folder: Path, name: str, settings: dict, dtype: torch.dtype) -> None:
@@ -208,6 +224,7 @@ def save_model(folder: Path, name: str, settings: dict, dtype: torch.dtype) -> N
     config = getattr(transformers, CONFIGS.get(name, f"{name}Config"))(
         # Models have more rows than tokens, so that their number divides well.
         vocab_size=len(tokenizer) + 3,
+        **({"vocab_size_per_layer_input": len(tokenizer) + 3} if name == "Gemma4" else {}),
         bos_token_id=tokenizer.bos_token_id,
         eos_token_id=tokenizer.eos_token_id,
         **settings,
@@ -223,6 +240,10 @@ def convert(folder: Path, settings: dict, split: str | None) -> None:
     """As convert_hf_to_gguf.py does it; it knows tokenizers by tokens that they give, which ours do not."""
     TextModel.get_vocab_base_pre = lambda *_: split
     kind = get_model_class(ModelBase.load_hparams(folder, False)["architectures"][0])
+    # As with --no-mtp: `transformers` saves no layers for multi-token prediction.
+    kind.no_mtp = True
+    # Newer converters join projections of Qwen3.5, which the llama.cpp of our tests cannot load.
+    kind._SHARED_INPUT_MERGES = ()
     model = kind(folder, gguf.LlamaFileType.MOSTLY_F16, folder / "model.gguf")
     # `transformers` has new names for some settings, which the converter does not know.
     model.hparams = settings | model.hparams

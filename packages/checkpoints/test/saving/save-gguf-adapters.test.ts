@@ -47,3 +47,12 @@ test('saveGgufAdapters refuses a model without adapters, and an adapter of a tie
     message: /tied.*Export a folder/,
   });
 });
+
+test('saveGgufAdapters refuses the adapter of Gemma 4 that llama.cpp would ignore', async (t) => {
+  const folder = folderOf(t, readFixture('gemma4'));
+  const adapters = [adapterOf('model.per_layer_model_projection.weight', 2)];
+  await assert.rejects(saveGgufAdapters(join(folder, 'lora.gguf'), { ...openCheckpoint(folder), adapters }), {
+    code: 'unfit',
+    message: /Export the whole model/,
+  });
+});

@@ -8,7 +8,10 @@ import { readGguf } from '../../src/files/gguf/read-gguf.ts';
 import { byteTokenizerSource, graphOf, openCheckpoint, saveGguf } from '../../src/index.ts';
 import { folderOf, readFixture, temporaryFolder } from '../setting.ts';
 
-const architectures = 'llama llama3 qwen2 qwen3 gemma2 gemma3 phi3 gpt2 gptneox olmo2'.split(' ');
+const architectures =
+  'llama llama3 qwen2 qwen3 gemma2 gemma3 phi3 gpt2 gptneox olmo2 qwen35 ministral3 gemma4 gemma4-k-eq-v'.split(
+    ' ',
+  );
 
 describe("saveGguf writes what llama.cpp's own converter does", () => {
   for (const name of architectures)

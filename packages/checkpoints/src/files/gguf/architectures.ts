@@ -3,19 +3,31 @@ import {
   type Config,
   gemma2Config,
   gemma3Config,
+  gemma4Config,
   gpt2Config,
   gptNeoxConfig,
   graniteConfig,
   lfm2Config,
   llamaConfig,
+  ministral3Config,
   olmo2Config,
   phi3Config,
   qwen2Config,
   qwen3Config,
+  qwen35Config,
   smollm3Config,
 } from './configs.ts';
 import type { Gguf } from './read-gguf.ts';
-import { halvesOfHeads, headsTogether, kernels, lessOne, type Restore, transposed } from './restore.ts';
+import {
+  decayRates,
+  halvesOfHeads,
+  headsTogether,
+  kernels,
+  lessOne,
+  type Restore,
+  transposed,
+  valueHeads,
+} from './restore.ts';
 
 /** The names of `transformers` by those of llama.cpp, without `.weight` and `.bias`. */
 type Names = Readonly<Record<string, string>>;
@@ -25,6 +37,8 @@ export interface Architecture {
   /** What stands before a layer's number. */
   readonly layers: string;
   readonly layerNames: Names;
+  /** Whole names within a layer, where the two do not end alike. */
+  readonly oddNames?: Names;
   /** What to do to the weights of these names of llama.cpp. */
   readonly restores?: Readonly<Record<string, Restore>>;
   config(gguf: Gguf): Config;
@@ -86,11 +100,66 @@ const gemma2: Architecture = {
   config: gemma2Config,
 };
 
+const gemma4: Architecture = {
+  names: {
+    ...decoderNames,
+    per_layer_token_embd: 'model.embed_tokens_per_layer',
+    per_layer_model_proj: 'model.per_layer_model_projection',
+    per_layer_proj_norm: 'model.per_layer_projection_norm',
+  },
+  layers: 'model.layers',
+  layerNames: {
+    ...gemma2.layerNames,
+    ...normsOfHeads,
+    inp_gate: 'per_layer_input_gate',
+    proj: 'per_layer_projection',
+    post_norm: 'post_per_layer_input_norm',
+  },
+  oddNames: { 'layer_output_scale.weight': 'layer_scalar' },
+  config: gemma4Config,
+};
+
+const qwen35: Architecture = {
+  names: decoderNames,
+  layers: 'model.layers',
+  layerNames: {
+    ...blockNames,
+    ...normsOfHeads,
+    attn_norm: 'input_layernorm',
+    post_attention_norm: 'post_attention_layernorm',
+    attn_qkv: 'linear_attn.in_proj_qkv',
+    attn_gate: 'linear_attn.in_proj_z',
+    ssm_alpha: 'linear_attn.in_proj_a',
+    ssm_beta: 'linear_attn.in_proj_b',
+    ssm_conv1d: 'linear_attn.conv1d',
+    ssm_norm: 'linear_attn.norm',
+    ssm_out: 'linear_attn.out_proj',
+  },
+  oddNames: { ssm_a: 'linear_attn.A_log', 'ssm_dt.bias': 'linear_attn.dt_bias' },
+  restores: {
+    output_norm: lessOne,
+    attn_norm: lessOne,
+    post_attention_norm: lessOne,
+    attn_q_norm: lessOne,
+    attn_k_norm: lessOne,
+    attn_qkv: valueHeads('channel'),
+    attn_gate: valueHeads('channel'),
+    ssm_alpha: valueHeads('head'),
+    ssm_beta: valueHeads('head'),
+    ssm_conv1d: { ...valueHeads('channel'), shape: kernels.shape },
+    ssm_out: valueHeads('channel', 'columns'),
+    ssm_a: decayRates,
+    'ssm_dt.bias': valueHeads('head'),
+  },
+  config: qwen35Config,
+};
+
 /** By `general.architecture`. */
 export const architectures: Readonly<Record<string, Architecture>> = {
   llama,
   qwen2,
   qwen3: { ...qwen2, layerNames: { ...qwen2.layerNames, ...normsOfHeads }, config: qwen3Config },
+  qwen35,
   olmo2: { ...qwen2, layerNames: { ...blockNames, ...normsAfter, ...normsOfHeads }, config: olmo2Config },
   gemma2,
   gemma3: {
@@ -99,6 +168,8 @@ export const architectures: Readonly<Record<string, Architecture>> = {
     restores: { ...gemma2.restores, attn_q_norm: lessOne, attn_k_norm: lessOne },
     config: gemma3Config,
   },
+  gemma4,
+  mistral3: { ...llama, config: ministral3Config },
   phi3: {
     ...qwen2,
     layerNames: {

@@ -40,13 +40,13 @@ function readCommon({ gguf: { metadata, tensors } }: Model): Config {
   };
 }
 
-function readDecoder(model: Model): Config {
+function readDecoder(model: Model, scaling: Config | undefined | false = readScaling(model)): Config {
   const heads = model.number('attention.head_count');
-  const scaling = readScaling(model);
   return {
     ...readCommon(model),
     hidden_size: model.number('embedding_length'),
-    intermediate_size: model.number('feed_forward_length'),
+    intermediate_size:
+      model.optionalByLayer('feed_forward_length')?.[0] ?? model.number('feed_forward_length'),
     num_hidden_layers: model.number('block_count'),
     num_attention_heads: heads,
     num_key_value_heads:
@@ -186,6 +186,46 @@ export function qwen3Config(gguf: Gguf): Config {
   };
 }
 
+/** llama.cpp has one width for the keys and the values of linear attention. */
+export function qwen35Config(gguf: Gguf): Config {
+  const model = modelOf(gguf);
+  const config = readDecoder(model);
+  return {
+    model_type: 'qwen3_5_text',
+    architectures: ['Qwen3_5ForCausalLM'],
+    ...config,
+    hidden_act: 'silu',
+    partial_rotary_factor: model.number('rope.dimension_count') / (config.head_dim as number),
+    full_attention_interval: model.optionalNumber('full_attention_interval') ?? 4,
+    linear_conv_kernel_dim: model.number('ssm.conv_kernel'),
+    linear_key_head_dim: model.number('ssm.state_size'),
+    linear_value_head_dim: model.number('ssm.state_size'),
+    linear_num_key_heads: model.number('ssm.group_count'),
+    linear_num_value_heads: model.number('ssm.time_step_rank'),
+  };
+}
+
+/** llama.cpp takes YaRN's `mscale` to be 1. */
+export function ministral3Config(gguf: Gguf): Config {
+  const model = modelOf(gguf);
+  const { rope_theta: theta, rope_scaling: scaling, ...config } = readDecoder(model);
+  return {
+    model_type: 'ministral3',
+    architectures: ['Ministral3ForCausalLM'],
+    ...config,
+    hidden_act: 'silu',
+    rope_parameters: {
+      rope_type: 'default',
+      rope_theta: theta,
+      ...(scaling as Config | undefined),
+      original_max_position_embeddings: model.number('rope.scaling.original_context_length'),
+      llama_4_scaling_beta: model.number('attention.temperature_scale'),
+      mscale: 1,
+      mscale_all_dim: model.number('rope.scaling.yarn_log_multiplier'),
+    },
+  };
+}
+
 /** Olmo 3 is an Olmo 2 whose layers look back through a window, all but every fourth. */
 export function olmo2Config(gguf: Gguf): Config {
   const model = modelOf(gguf);
@@ -267,6 +307,44 @@ export function gemma3Config(gguf: Gguf): Config {
     final_logit_softcapping: model.optionalNumber('final_logit_softcapping') ?? null,
     sliding_window: window ?? config.max_position_embeddings,
     sliding_window_pattern: window === undefined ? 1 : 6,
+  };
+}
+
+/** In `rope_freqs` of Gemma 4, the divisor of a frequency that is 0. */
+export const stillDivisor = 1e30;
+
+export function gemma4Config(gguf: Gguf): Config {
+  const model = modelOf(gguf);
+  const { rope_theta: theta, ...config } = readDecoder(model, false);
+  const slides = gguf.metadata.optionalFlags('gemma4.attention.sliding_window_pattern') ?? [];
+  const full = slides.indexOf(false);
+  const divisors = listOf(gguf.tensors.get('rope_freqs.weight'));
+  const share = divisors.filter((divisor) => divisor === 1).length / divisors.length;
+  if (full < 0 || !share || divisors.some((divisor) => divisor !== 1 && divisor < stillDivisor))
+    throw unsupported(gguf, 'Gemma 4 with these layer types or RoPE frequencies');
+  return {
+    model_type: 'gemma4_text',
+    architectures: ['Gemma4ForCausalLM'],
+    ...config,
+    hidden_activation: 'gelu_pytorch_tanh',
+    head_dim: model.number('attention.key_length_swa'),
+    global_head_dim: config.head_dim,
+    num_global_key_value_heads: model.optionalByLayer('attention.head_count_kv')?.[full] ?? null,
+    attention_k_eq_v: !gguf.tensors.has(`blk.${full}.attn_v.weight`),
+    num_kv_shared_layers: model.optionalNumber('attention.shared_kv_layers') ?? 0,
+    use_double_wide_mlp: new Set(model.optionalByLayer('feed_forward_length')).size > 1,
+    hidden_size_per_layer_input: model.number('embedding_length_per_layer_input'),
+    vocab_size_per_layer_input: config.vocab_size,
+    final_logit_softcapping: model.optionalNumber('final_logit_softcapping') || null,
+    sliding_window: model.number('attention.sliding_window'),
+    layer_types: slides.map((is) => (is ? 'sliding_attention' : 'full_attention')),
+    rope_parameters: {
+      full_attention: { rope_type: 'proportional', rope_theta: theta, partial_rotary_factor: share },
+      sliding_attention: {
+        rope_type: 'default',
+        rope_theta: model.optionalNumber('rope.freq_base_swa') ?? 10_000,
+      },
+    },
   };
 }
 

@@ -6,7 +6,8 @@ export class HeaderCursor {
   /** Bytes that are read. */
   position = 0;
   private readonly file: FileBytes;
-  private readonly text = new TextDecoder();
+  /** Some of Gemma's tokens begin with a byte order mark. */
+  private readonly text = new TextDecoder('utf-8', { ignoreBOM: true });
   /** The bytes that are in memory, and the same for numbers. */
   private stretch = new Uint8Array(0);
   private view = new DataView(this.stretch.buffer);

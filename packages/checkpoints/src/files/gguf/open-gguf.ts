@@ -58,9 +58,11 @@ const weightPattern = /^(?:blk\.(?<layer>\d+)\.)?(?<part>\w+|shortconv\.\w+)\.(?
 
 /** Its name in `transformers`, and in llama.cpp without its layer. */
 function findWeight(
-  { names, layers, layerNames }: Architecture,
+  { names, layers, layerNames, oddNames = {} }: Architecture,
   given: string,
 ): { readonly name: string; readonly part: string } | undefined {
+  const [, index, odd = ''] = /^blk\.(\d+)\.(.+)$/.exec(given) ?? [];
+  if (Object.hasOwn(oddNames, odd)) return { part: odd, name: `${layers}.${index}.${oddNames[odd]}` };
   const { layer, part = '', kind } = weightPattern.exec(given)?.groups ?? {};
   const known = layer === undefined ? names : layerNames;
   if (!Object.hasOwn(known, part)) return undefined;

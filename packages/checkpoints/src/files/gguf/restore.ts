@@ -8,6 +8,8 @@ export interface Restore {
   values: Rearrange;
   /** What the converter did. */
   convert: Rearrange;
+  /** It reorders a matrix's inputs, not its outputs. */
+  readonly ofInputs?: true;
 }
 
 type Rearrange = (
@@ -95,4 +97,36 @@ export const kernels: Restore = {
     rest.length === 1 ? [channels, 1, ...rest] : [channels, ...rest.slice(1)],
   values: (values) => values,
   convert: (values) => values,
+};
+
+/**
+ * Qwen3.5 has the value heads of each key head together; llama.cpp has the first of every key head first. The values
+ * are the last rows of a weight, or its columns, and a head has one of them or one for each channel.
+ */
+export function valueHeads(unit: 'head' | 'channel', along: 'rows' | 'columns' = 'rows'): Restore {
+  const reordering =
+    (isBack: boolean): Rearrange =>
+    (values, shape, config) => {
+      const { linear } = decoderIn({ config }).layers.find((layer) => layer.linear) ?? {};
+      if (!linear) return values;
+      const { heads, keyHeads, valueWidth } = linear;
+      const others = along === 'rows' ? values.length / (shape[0] as number) : 1;
+      const stretch = (unit === 'head' ? 1 : valueWidth) * others;
+      const [rows, columns] = isBack ? [heads / keyHeads, keyHeads] : [keyHeads, heads / keyHeads];
+      const start = along === 'rows' ? Math.max(values.length - heads * stretch, 0) : 0;
+      const reordered = values.slice();
+      reordered.set(transposeEach(values.subarray(start), { rows, columns, stretch }), start);
+      return reordered;
+    };
+  const ofInputs = along === 'columns' && ({ ofInputs: true } as const);
+  return { shape: sameShape, values: reordering(true), convert: reordering(false), ...ofInputs };
+}
+
+const byHead = valueHeads('head');
+
+/** Qwen3.5 has the logarithm of each head's rate of decay; llama.cpp has the negative rate. */
+export const decayRates: Restore = {
+  shape: sameShape,
+  values: (...weight) => byHead.values(...weight).map((rate) => Math.log(-rate)),
+  convert: (...weight) => byHead.convert(...weight).map((logarithm) => -Math.exp(logarithm)),
 };

@@ -1,5 +1,6 @@
 /** LoRA adapters as llama.cpp's `convert_lora_to_gguf.py` writes them, and as its `--lora` reads them. */
 import type { Checkpoint, CheckpointAdapter, CheckpointTensor } from '../../checkpoint.ts';
+import { CheckpointError } from '../../errors.ts';
 import { architectureOf } from '../../graph-of.ts';
 import { checkAdapters, rankOf, turned } from '../save-adapters.ts';
 import { usualForm } from '../usual-form.ts';
@@ -33,11 +34,17 @@ export async function saveGgufAdapters(
   const tensors = adapters.flatMap((adapter): [string, GgufTensor][] => {
     if (!weights.has(adapter.weight)) throw unfit('a LoRA adapter of a head that is tied to the embedding');
     const { place, part, restore } = placeOf(adapter.weight, name, config);
+    if (part === 'per_layer_model_proj')
+      throw new CheckpointError(
+        `Cannot export LoRA adapters to GGUF: llama.cpp ignores the adapter of ${adapter.weight}. Export the whole model instead.`,
+        { code: 'unfit' },
+      );
     const b = scaled(turned(adapter.b), alphaOf(adapter) / alpha);
-    // Where llama.cpp reorders a weight's outputs, it needs those of B in that order. B is transposed already.
-    const ofOutputs = inputsFirst ? undefined : restore;
+    // Where llama.cpp reorders a weight's inputs or outputs, it needs those of A or B in that order. B is transposed already.
+    const ofInputs = restore?.ofInputs && restore;
+    const ofOutputs = inputsFirst || ofInputs ? undefined : restore;
     return [
-      [`${place}.lora_a`, converted(turned(adapter.a), { part, storage, config, restore: undefined })],
+      [`${place}.lora_a`, converted(turned(adapter.a), { part, storage, config, restore: ofInputs })],
       [`${place}.lora_b`, converted(b, { part, storage, config, restore: ofOutputs })],
     ];
   });

@@ -1,8 +1,10 @@
 import type { Checkpoint, CheckpointTensor } from '../../checkpoint.ts';
 import { CheckpointError } from '../../errors.ts';
 import { architectures } from '../../files/gguf/architectures.ts';
+import { stillDivisor } from '../../files/gguf/configs.ts';
 import { createMetadata, type MetadataValue } from '../../files/gguf/metadata.ts';
 import { architectureOf, decoderIn } from '../../graph-of.ts';
+import { parametersOf } from '../../graphs/rotary.ts';
 import { createSettings } from '../../graphs/settings.ts';
 import { encodings } from '../encodings.ts';
 import { marksOf } from '../settings-files.ts';
@@ -27,8 +29,9 @@ export interface SaveGgufOptions {
 /** `general.file_type` of llama.cpp. */
 const fileTypes = { float32: 0, float16: 1, q8_0: 7, bfloat16: 32 } as const;
 
-/** Whether GGUF files are written for this `model_type`. */
-export const hasGgufForm = (type: string): boolean => Object.hasOwn(forms, type);
+/** Whether GGUF files are written for this `model_type`, or for the decoder of this multimodal one. */
+export const hasGgufForm = (type: string): boolean =>
+  [type, `${type}_text`, type.replace(/^mistral3$/, 'ministral3')].some((each) => Object.hasOwn(forms, each));
 
 export function formOf({ model_type: type }: Checkpoint['config']): (typeof forms)[string] {
   const form = forms[String(type)];
@@ -54,14 +57,17 @@ export function generalValues(
   };
 }
 
-/** By what the frequencies of positions are divided: in Llama 3, and in Phi 3 for short texts and for long ones. */
+/** By what the frequencies of positions are divided: in Llama 3, in Gemma 4's full attention, and in Phi 3 for short texts and for long ones. */
 function positionFactors(checkpoint: Checkpoint, theta: number): ReadonlyMap<string, GgufTensor> {
   const settings = createSettings(checkpoint.config);
-  const scaling = settings.part('rope_scaling') ?? settings.part('rope_parameters');
-  const { frequencies = [] } = decoderIn(checkpoint).layers[0]?.rotary ?? {};
-  const ofLlama3 = frequencies.map((frequency, pair) => theta ** (-pair / frequencies.length) / frequency);
+  const scaling = parametersOf(settings, 'full_attention');
+  const { frequencies = [] } = decoderIn(checkpoint).layers.at(-1)?.rotary ?? {};
+  const divisors = frequencies.map((frequency, pair) =>
+    Math.min(theta ** (-pair / frequencies.length) / frequency, stillDivisor),
+  );
+  const isDivided = ['llama3', 'proportional'].includes(scaling?.optionalText('rope_type') ?? '');
   const lists = {
-    rope_freqs: scaling?.optionalText('rope_type') === 'llama3' ? ofLlama3 : undefined,
+    rope_freqs: isDivided ? divisors : undefined,
     rope_factors_long: scaling?.optionalNumbers('long_factor'),
     rope_factors_short: scaling?.optionalNumbers('short_factor'),
   };
@@ -141,6 +147,6 @@ export async function saveGguf(
   const rows = tensors.get('token_embd.weight')?.shape[0] ?? 0;
   const tokenizer =
     checkpoint.tokenizer &&
-    tokenizerValues(checkpoint.tokenizer, rows, marksOf(plain).bos_token_id ?? undefined);
+    tokenizerValues(checkpoint.tokenizer, rows, marksOf(plain).bos_token_id ?? undefined, form.name);
   await writeGguf(path, { ...values, ...tokenizer }, tensors, signal);
 }

@@ -83,6 +83,75 @@ const gemma3 = (decoder: Decoder, settings: Settings): Values => ({
   ),
 });
 
+function gemma4(decoder: Decoder, settings: Settings): Values {
+  const { layers, headWidth } = decoder;
+  const own = layers.filter(({ keysFrom }) => keysFrom === undefined).length;
+  // llama.cpp takes shared keys from the last two layers that have their own.
+  if (layers.slice(own).some(({ keysFrom, window }) => keysFrom !== own - (window ? 2 : 1)))
+    throw unfit('this order of layers with shared keys and values');
+  const fullWidth = layers.at(-1)?.sizes?.headWidth;
+  const byLayer = (size: 'innerWidth' | 'keyHeads'): GgufValue => {
+    const all = layers.map(({ sizes = decoder }) => sizes[size]);
+    return new Set(all).size === 1 ? (all[0] as number) : all;
+  };
+  return {
+    ...gemma3(decoder, settings),
+    feed_forward_length: byLayer('innerWidth'),
+    embedding_length_per_layer_input: decoder.layerEmbeddingWidth ?? 0,
+    // Without it, llama.cpp caps the logits at 30.
+    final_logit_softcapping: new Decimal(decoder.logitMax ?? 0),
+    'attention.head_count_kv': byLayer('keyHeads'),
+    'attention.key_length': fullWidth,
+    'attention.value_length': fullWidth,
+    'attention.key_length_swa': headWidth,
+    'attention.value_length_swa': headWidth,
+    'attention.shared_kv_layers': layers.length - own,
+    'attention.sliding_window_pattern': layers.map(({ window }) => window !== undefined),
+    'rope.dimension_count': fullWidth,
+    'rope.dimension_count_swa': headWidth,
+  };
+}
+
+function qwen35(decoder: Decoder, settings: Settings): Values {
+  const { linear, taps } = decoder.layers.find((layer) => layer.linear) ?? {};
+  const values = common(decoder, settings);
+  const pairs = Number(values['rope.dimension_count']) / 2;
+  return {
+    ...values,
+    // The frequencies take turns among the three axes of an image. In a text, all three have the token's position.
+    'rope.dimension_sections': [...[0, 1, 2].map((axis) => Math.ceil((pairs - axis) / 3)), 0],
+    full_attention_interval: decoder.layers.findIndex((layer) => !layer.linear) + 1,
+    'ssm.conv_kernel': taps,
+    'ssm.state_size': linear?.keyWidth,
+    'ssm.group_count': linear?.keyHeads,
+    'ssm.time_step_rank': linear?.heads,
+    'ssm.inner_size': linear && linear.heads * linear.valueWidth,
+  };
+}
+
+function ministral3(decoder: Decoder, settings: Settings): Values {
+  const values = common(decoder, settings);
+  const beta = optional(decoder.queryGrowth?.beta);
+  // Ollama computes no other magnitudes of YaRN than these two.
+  const mscale = new Decimal(
+    parametersOf(settings, 'full_attention')?.optionalNumber('mscale_all_dim') ? 1 : 0,
+  );
+  return {
+    ...values,
+    'attention.temperature_scale': beta,
+    'rope.scaling.original_context_length': decoder.queryGrowth?.period,
+    'rope.scaling.yarn_log_multiplier': mscale,
+    // llama.cpp does not read it.
+    'rope.scaling.yarn_attn_factor': undefined,
+    // The same settings by Ollama's keys.
+    'rope.scaling_beta': beta,
+    'rope.scaling.mscale': mscale,
+    'rope.scaling.mscale_all_dim': mscale,
+    'rope.scaling.beta_fast': values['rope.scaling.yarn_beta_fast'],
+    'rope.scaling.beta_slow': values['rope.scaling.yarn_beta_slow'],
+  };
+}
+
 const granite = (decoder: Decoder, settings: Settings): Values => ({
   ...common(decoder, settings),
   embedding_scale: new Decimal(settings.number('embedding_multiplier')),
@@ -126,6 +195,8 @@ export const forms: Readonly<Record<string, Form>> = {
   mistral: { name: 'llama', values: common },
   qwen2: { name: 'qwen2', values: common },
   qwen3: { name: 'qwen3', values: common },
+  qwen3_5_text: { name: 'qwen35', values: qwen35 },
+  ministral3: { name: 'mistral3', values: ministral3 },
   olmo2: { name: 'olmo2', values: common },
   olmo3: { name: 'olmo2', values: withWindow },
   smollm3: { name: 'smollm3', values: common },
@@ -135,6 +206,7 @@ export const forms: Readonly<Record<string, Form>> = {
   phi3: { name: 'phi3', values: phi3 },
   gemma2: { name: 'gemma2', values: withWindow },
   gemma3_text: { name: 'gemma3', values: gemma3 },
+  gemma4_text: { name: 'gemma4', values: gemma4 },
   gpt2: {
     name: 'gpt2',
     values: (decoder, settings) => ({

@@ -24,11 +24,20 @@ interface Place {
 
 /** @param name As `general.architecture` has it. */
 export function placeOf(given: string, name: string, config: Checkpoint['config']): Place {
-  const { names, layers, layerNames, restores = {} } = architectures[name] as (typeof architectures)[string];
+  const {
+    names,
+    layers,
+    layerNames,
+    oddNames = {},
+    restores = {},
+  } = architectures[name] as (typeof architectures)[string];
   const { heads } = architectureOf(config).weights;
   const layerPattern = new RegExp(`^${layers.replaceAll('.', '\\.')}\\.(\\d+)\\.(.+)$`);
   const partOf = (known: Readonly<Record<string, string>>, wanted: string): string | undefined =>
     Object.keys(known).find((part) => known[part] === wanted);
+  const [, index, whole = ''] = layerPattern.exec(given) ?? [];
+  const odd = partOf(oddNames, whole);
+  if (odd !== undefined) return { place: `blk.${index}.${odd}`, part: odd, restore: restores[odd] };
   const [, stem = given, kind = ''] = /^(.*)\.(weight|bias)$/.exec(given) ?? [];
   const [, layer, inner = ''] = layerPattern.exec(stem) ?? [];
   const ofAll = heads.includes(stem) ? 'output' : partOf(names, stem);

@@ -1,7 +1,7 @@
 /** A `tokenizer.json` as llama.cpp has it: the counterpart of `files/gguf/tokenizer`. */
 import type { TokenizerSource } from '@murmuration/tokenizer';
 import { CheckpointError } from '../../errors.ts';
-import { wordSplits } from '../../files/gguf/tokenizer/word-splits.ts';
+import { plainPattern, wordSplits } from '../../files/gguf/tokenizer/word-splits.ts';
 import { endsOf, tokenizerSettings } from '../tokenizer-files.ts';
 import { Decimal, type GgufValue } from './write-gguf.ts';
 
@@ -40,7 +40,7 @@ function stepsOf(step: Json | null | undefined): readonly string[] {
   if (step.type === 'ByteLevel') return [`bytes ${step.use_regex ?? true} ${step.add_prefix_space ?? false}`];
   if (step.type === 'Digits') return [`digits ${step.individual_digits}`];
   if (step.type !== 'Split') return [JSON.stringify(step)];
-  const pattern = JSON.stringify(step.pattern);
+  const pattern = plainPattern(JSON.stringify(step.pattern));
   // The known patterns with this ending match every character, so removing what they do not match removes nothing.
   const keepsAll =
     step.behavior === 'Removed' && step.invert === true && pattern.endsWith(String.raw`|\\s+"}`);
@@ -116,11 +116,13 @@ const beginsWithSpace = (json: TokenizerJson): boolean =>
  *
  * @param rows Of the embedding.
  * @param begin The BOS token, where the tokenizer names none.
+ * @param architecture As `general.architecture` has it.
  */
 export function tokenizerValues(
   source: TokenizerSource,
   rows: number,
   begin: number | undefined,
+  architecture: string,
 ): Readonly<Record<string, GgufValue | undefined>> {
   const json = jsonOf(source);
   const { model } = json;
@@ -134,6 +136,8 @@ export function tokenizerValues(
   };
   // Without a named EOS token, the end of an answer is what must stop generation.
   const end = source.specialTokens?.eos_token === undefined ? answerEnd : idOf('eos_token');
+  const merges = (): readonly string[] => (model.merges ?? []).map((merge) => pairOf(merge).join(' '));
+  const isGemma4 = architecture === 'gemma4' && model.byte_fallback && !beginsWithSpace(json);
   const kind = model.byte_fallback
     ? {
         'tokenizer.ggml.model': 'llama',
@@ -144,10 +148,15 @@ export function tokenizerValues(
     : {
         'tokenizer.ggml.model': 'gpt2',
         'tokenizer.ggml.pre': splitNameOf(json),
-        'tokenizer.ggml.merges': (model.merges ?? []).map((merge) => pairOf(merge).join(' ')),
+        'tokenizer.ggml.merges': merges(),
       };
   return {
     ...kind,
+    ...(isGemma4 && {
+      'tokenizer.ggml.model': 'gemma4',
+      'tokenizer.ggml.pre': undefined,
+      'tokenizer.ggml.merges': merges(),
+    }),
     'tokenizer.ggml.tokens': texts,
     'tokenizer.ggml.token_type': types,
     'tokenizer.ggml.bos_token_id': idOf('bos_token') ?? begin,

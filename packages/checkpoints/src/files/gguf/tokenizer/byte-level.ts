@@ -23,12 +23,14 @@ export function readByteLevel(metadata: Metadata): GgufTokenizer {
         'tokenizer.json.',
       { code: 'unknown-architecture', path: metadata.path, split: name },
     );
+  // The vocabularies that murmur trains split words as Qwen3.5 does, but do not normalize.
+  const isQwen35 = metadata.text('general.architecture') === 'qwen35';
   const { ids, added } = readTokens(metadata, { spell: (text) => text, isNormalized: false });
   return {
     begins: split.begins ?? false,
     json: {
       added_tokens: added,
-      normalizer: split.normalizer ?? null,
+      normalizer: split.normalizer ?? (isQwen35 ? { type: 'NFC' } : null),
       pre_tokenizer: { type: 'Sequence', pretokenizers: split.steps },
       decoder: { type: 'ByteLevel', add_prefix_space: true, trim_offsets: true, use_regex: true },
       model: {
@@ -42,7 +44,7 @@ export function readByteLevel(metadata: Metadata): GgufTokenizer {
 }
 
 /** The space between them is not the first character. */
-function splitMerge(merge: string): readonly [left: string, right: string] {
+export function splitMerge(merge: string): readonly [left: string, right: string] {
   const space = merge.indexOf(' ', 1);
   return [merge.slice(0, space), merge.slice(space + 1)];
 }

@@ -10,6 +10,7 @@ import { wordSplits } from './word-splits.ts';
 const kinds: Readonly<Record<string, (metadata: Metadata) => GgufTokenizer>> = {
   gpt2: readByteLevel,
   llama: readSentencePieces,
+  gemma4: readSentencePieces,
 };
 
 /** What templates of conversations call tokens, and the keys under which files have their numbers. */

@@ -1,4 +1,5 @@
 import type { Metadata } from '../metadata.ts';
+import { splitMerge } from './byte-level.ts';
 import type { GgufTokenizer } from './tokens.ts';
 import { readTokens } from './tokens.ts';
 
@@ -36,7 +37,10 @@ export function readSentencePieces(metadata: Metadata): GgufTokenizer {
         fuse_unk: true,
         byte_fallback: true,
         vocab: Object.fromEntries(ids),
-        merges: findMerges(ids, rankOf(metadata)),
+        merges:
+          metadata.text('tokenizer.ggml.model') === 'gemma4'
+            ? metadata.texts('tokenizer.ggml.merges').map(splitMerge)
+            : findMerges(ids, rankOf(metadata)),
       },
     },
   };

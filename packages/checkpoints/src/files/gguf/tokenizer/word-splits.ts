@@ -36,6 +36,11 @@ const eachDigit = { type: 'Digits', individual_digits: true };
 const composed = { type: 'NFC' };
 
 const endings = "(?i:'s|'t|'re|'ve|'m|'ll|'d)";
+const spelledEndings = "(?:'[sS]|'[tT]|'[rR][eE]|'[vV][eE]|'[mM]|'[lL][lL]|'[dD])";
+
+/** One spelling of patterns that differ only in how they ignore the case of English endings. */
+export const plainPattern = (pattern: string): string => pattern.replace(spelledEndings, endings);
+
 const spaces = String.raw`\s*[\r\n]+|\s+(?!\S)|\s+`;
 const signs = String.raw` ?[^\s\p{L}\p{N}]+[\r\n]*`;
 const wordsWithNumbers = (number: string): string =>
@@ -61,7 +66,7 @@ const o200k: WordSplit = { steps: splitBy(casedWords(upTo3Digits, `${endings}?`)
 
 /** That of Qwen 3.5, and of the vocabularies that murmur makes: marks belong to their letters. */
 const wordsWithMarks = [
-  "(?:'[sS]|'[tT]|'[rR][eE]|'[vV][eE]|'[mM]|'[lL][lL]|'[dD])",
+  spelledEndings,
   String.raw`[^\r\n\p{L}\p{N}]?[\p{L}\p{M}]+`,
   oneDigit,
   String.raw` ?[^\s\p{L}\p{M}\p{N}]+[\r\n]*`,
