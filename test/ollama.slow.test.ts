@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import { openCheckpoint } from '@murmuration/checkpoints';
+import { openCheckpoint, saveOllama } from '@murmuration/checkpoints';
+import { languageModelSizeAt, ollamaModelsIn } from '@murmuration/checkpoints/internal';
 import { openTokenizer } from '@murmuration/tokenizer';
 import { promptOfTurns } from '@murmuration/writer';
 import { folderOf, readFixture, temporaryFolder } from '../packages/checkpoints/test/setting.ts';
@@ -20,6 +21,7 @@ import {
 } from '../packages/cli/test/murmur-process.ts';
 import { condaPackage } from '../scripts/conda-package.ts';
 import { type LocalServer, startServer } from './local-server.ts';
+import { logProbabilitiesOf } from './log-probabilities.ts';
 
 const { bin, skip } = condaPackage('ollama');
 
@@ -168,14 +170,66 @@ describe('Ollama', { skip }, () => {
       assert.deepEqual(context.slice(0, own.length), own);
     });
 
+  // Ollama computes these in its own engine, which reads settings under other keys than llama.cpp.
+  for (const model of ['qwen35', 'ministral3', 'gemma4', 'gemma4-k-eq-v'])
+    test(`has our tokens and our logits: ${model}`, async (t) => {
+      const checkpoint = openCheckpoint(folderOf(t, readFixture(model)));
+      const folder = temporaryFolder(t);
+      await saveOllama(folder, checkpoint, { storage: 'float32' });
+      await create(model, folder);
+      const prompt = 'Once upon a time,\n\n12 birds and';
+      const options = { ...greedy.options, num_predict: 1 };
+      // Only a token that is a whole character has its probabilities in the answer.
+      const asked = {
+        model,
+        prompt,
+        raw: true,
+        format: 'json',
+        logprobs: true,
+        top_logprobs: 20,
+        ...greedy,
+        options,
+      };
+      const answer = await server.post('/api/generate', asked);
+      const tokenizer = openTokenizer(openCheckpoint(join(folder, 'model.gguf')).tokenizer);
+      const tokens = [tokenizer.begin ?? [], ...openTokenizer(checkpoint.tokenizer).encode(prompt)].flat();
+      assert.equal(answer.prompt_eval_count, tokens.length);
+      // Ollama's sliding window has one token more than that of transformers and llama.cpp.
+      const { sliding_window: window } = checkpoint.config;
+      const config = { ...checkpoint.config, ...(window && { sliding_window: window + 1 }) };
+      const ours = [...(await logProbabilitiesOf({ ...checkpoint, config }, tokens)).values()].sort(
+        (a, b) => b - a,
+      );
+      const errors = answer.logprobs[0].top_logprobs.map(({ logprob }, rank) =>
+        Math.abs(logprob - ours[rank]),
+      );
+      // Its cache of keys and values has float16.
+      assert.ok(errors.length === 20 && Math.max(...errors) < 0.02, `${errors}`);
+    });
+
   test('continues a text with a model that has no chat template', async (t) => {
     const folder = temporaryFolder(t);
     const store = ['--store', join(folder, 'run')];
     await murmur('init', ...store, '--width', '32', '--layers', '1', '--heads', '2', '--context', '64');
-    await murmur('export', join(folder, 'exported'), '--ollama', '--dtype', 'q8_0', ...store);
+    const { stdout } = await runMurmur(
+      'export',
+      join(folder, 'exported'),
+      '--ollama',
+      '--dtype',
+      'q8_0',
+      ...store,
+    );
+    assert.match(stdout, /lms import --copy .*model\.gguf.*ollama create common-model -f .*Modelfile/s);
     await create('bytes', join(folder, 'exported'));
     const options = { ...greedy.options, num_predict: 1 };
     const answer = await server.post('/api/generate', { model: 'bytes', prompt: 'Once', ...greedy, options });
     assert.equal(answer.prompt_eval_count, 1 + 'Once'.length);
+    const stored = ollamaModelsIn(join(home, '.ollama', 'models')).find(
+      ({ name }) => name === 'bytes:latest',
+    );
+    assert.equal(
+      languageModelSizeAt(stored.path).vocabulary,
+      openCheckpoint(join(folder, 'exported', 'model.gguf')).config.vocab_size,
+    );
   });
 });

@@ -16,6 +16,7 @@ import { withDownloads } from '../terminal/download-bars.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
+import { nextStepsInWords, nextStepsOf } from '../words/next-steps.ts';
 import { withBest, withJson, withStore } from './options.ts';
 import { partOption } from './part-option.ts';
 import { havePersonal, type PersonalChoice, personalOption, withConsent } from './personal-option.ts';
@@ -137,6 +138,8 @@ async function runExport(path: string, options: ExportCommandOptions): Promise<v
     );
     if (options.json) console.log(JSON.stringify(saved));
     else for (const line of savedInWords(saved)) sayWrapped(line, 0);
+    const steps = nextStepsOf(kind, path, saved.name);
+    if (steps && !options.json) console.log(nextStepsInWords(steps));
     const run =
       options.json || kind !== 'transformers'
         ? undefined

@@ -1,10 +1,10 @@
 /** Exports the newest model as the dashboard asks. It runs in the worker. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { ExportFormat } from '@murmuration/page';
 import { exportedRound, type SaveModelOptions, saveModel } from '@murmuration/run';
 import { Refusal } from '@murmuration/web';
 import { quoted } from '../words/command-line.ts';
+import { nextStepsOf } from '../words/next-steps.ts';
 
 export interface ExportRequest {
   readonly format: ExportFormat;
@@ -34,21 +34,6 @@ function kindOf({ format, path }: ExportRequest): SaveModelOptions['kind'] {
   return /\.gguf$/i.test(path) ? 'gguf-adapter' : 'peft';
 }
 
-/** Ollama takes up to 80 letters, digits and a few signs. */
-const ollamaNameOf = (name: string): string =>
-  name
-    .toLowerCase()
-    .match(/[a-z0-9][a-z0-9._]*/g)
-    ?.join('-')
-    .slice(0, 80) ?? 'murmuration';
-
-/** The shell command that uses an export. */
-function nextCommand({ format, path }: ExportRequest, name: string): string | undefined {
-  if (format === 'gguf') return `llama-cli -m ${quoted(path)}`;
-  if (format === 'ollama') return `ollama create ${ollamaNameOf(name)} -f ${quoted(join(path, 'Modelfile'))}`;
-  return undefined;
-}
-
 /** Replaces nothing but an earlier export, and that only with `replaces`. */
 export async function saveAsked(
   directory: string,
@@ -67,8 +52,9 @@ export async function saveAsked(
         { status: 409 },
       );
     const { round, name } = await saveModel({ directory, path, kind, signal });
-    const next = nextCommand(request, name);
-    return { path, round: `${round}`, ...(next && { next }) };
+    const steps = nextStepsOf(kind, path, name);
+    const next = steps && (steps.ollamaCreate ?? `llama-cli -m ${quoted(path)}`);
+    return { path, round: `${round}`, ...(next && { next }), ...steps };
   } catch (error) {
     throw toldOf(path, error);
   }

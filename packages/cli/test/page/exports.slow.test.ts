@@ -48,6 +48,10 @@ test('/do/export writes each format that it offers, and names the command that u
       JSON.stringify(body),
     );
     assert.ok(existsSync(written));
+    if (format === 'adapter') continue;
+    assert.ok(existsSync(body.gguf));
+    assert.deepEqual(split(body.lmStudioImport), ['lms', 'import', '--copy', body.gguf]);
+    assert.equal(body.modelfile, format === 'ollama' ? modelfile : undefined);
   }
   const direct = join(scratch, 'direct.gguf');
   await saveModel({ directory: store, path: direct, kind: 'gguf' });
