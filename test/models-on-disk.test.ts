@@ -129,7 +129,9 @@ test('modelsOnDisk skips what is incomplete, damaged, unsupported or no language
 test('a run from a file of Ollama is named after the model, not after a hash or a path', async (t) => {
   const home = newHome(t);
   const root = join(home, '.ollama/models');
-  const model = pull(root, 'registry.ollama.ai/library/tiny/0.6b', edited({ Qwen3: '/u/me' }));
+  const bytes = edited({ Qwen3: '/u/me' });
+  const model = pull(root, 'registry.ollama.ai/library/diary/latest', bytes, { from: 'tiny:0.6b' });
+  pull(root, 'registry.ollama.ai/library/tiny/0.6b', bytes, { from: model });
   assert.ok(isCheckpoint(model));
   assert.equal(openCheckpoint(model).origin?.name, 'tiny-0.6b');
   const plan = await planTraining({

@@ -37,7 +37,8 @@ export function ollamaModelsIn(folder: string): readonly OllamaModel[] {
     if (adapter || typeof digest !== 'string' || !/^sha256:[0-9a-f]{64}$/.test(digest)) return [];
     const [host, owner, model, tag] = relative(manifests, manifest).split(sep);
     const name = `${host}/${owner}/${model}:${tag}`.replace(/^registry\.ollama\.ai\/(library\/)?/, '');
-    const isDerived = weights?.from !== undefined;
+    // `from` is another model's name, or the file's own path in a model that was imported.
+    const isDerived = typeof weights?.from === 'string' && !weights.from.includes(digest.slice(-64));
     return [{ name, path: join(folder, 'blobs', digest.replace(':', '-')), isDerived }];
   });
   return models.sort((a, b) => Number(a.isDerived) - Number(b.isDerived));
