@@ -86,6 +86,9 @@ export const nestedFieldsMax = 3;
 export const textLettersMin = 20;
 /** That field has so many times the letters of any other one. An abstract has 8 to 15 times those of its title. */
 export const textLeadMin = 4;
+/** Columns that a review offers, and the length of the example beside each: one line of a form. */
+export const offeredColumnsMax = 30;
+export const exampleCharacters = 80;
 /** To see whether a field is learned, so much of so many of its texts is looked for: the time stays linear. */
 export const comparedCharacters = 100;
 export const comparedTextsMax = 16;

@@ -32,6 +32,19 @@ export class DocumentsError extends FactError<DocumentsErrorCode> {}
 /** Thrown by readers: a file without text that can be read. The message is the reason that people are told. */
 export class LeftOut extends Error {}
 
+/** What an owner has to name: the languages of columns, or the columns of prompt, answer or text. */
+export type Question = 'languages' | 'columns';
+
+/** Thrown by readers: a file that can be read once its owner has answered. */
+export class Ambiguous extends LeftOut {
+  readonly question: Question;
+
+  constructor(question: Question, reason: string) {
+    super(reason);
+    this.question = question;
+  }
+}
+
 /** Thrown by readers: a file that is too large to be read at once. */
 export class TooLong extends LeftOut {}
 

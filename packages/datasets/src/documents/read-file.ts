@@ -135,13 +135,14 @@ async function takeTexts(
     throw new Withheld('only credentials, hidden or discarded text', options.findings);
   if (bytes === 0) throw new LeftOut('contains no text');
   const skipped = options.rows.end();
-  const { dropped, unread, keptField } = options.rows;
+  const { dropped, unread, keptField, languages } = options.rows;
   const { listed, counts, warnings } = options.findings;
   return {
     ...mark,
     documents,
     bytes,
     ...(speakers && { speakers }),
+    ...(languages.size > 0 && { translated: [...languages] }),
     ...(skipped && { skipped }),
     ...(dropped.length > 0 && { dropped }),
     ...(unread.size > 0 && { unread: [...unread] }),

@@ -1,13 +1,14 @@
 import { basename } from 'node:path';
 import { textSettingsOf } from '@murmuration/base';
 import { problemOfFields } from '@murmuration/base/internal';
-import { DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
+import { Ambiguous, DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
+import { columnExamples } from './column-examples.ts';
 import { Findings, Withheld } from './content/findings.ts';
 import type { ReadingOptions } from './formats/reading.ts';
 import { isTooMany, RowCheck } from './formats/row-check.ts';
 import { Progress } from './progress.ts';
 import { readFile, readFolder } from './read-file.ts';
-import type { DocumentsReport } from './report.ts';
+import type { DocumentsReport, LeftFile } from './report.ts';
 import { ReportWriter } from './report-writer.ts';
 import { type FilePath, isFilePath, pathOfFound } from './selection/find-files.ts';
 import { type FoundTexts, findTexts } from './selection/find-texts.ts';
@@ -17,14 +18,22 @@ import { sourceOf } from './source/source-file.ts';
 import { unpack } from './source/unpack.ts';
 import type { FileMark, ReadFile, TextTaker } from './text-taker.ts';
 
+const badRowsMaxOf = ({ units, badRowsMax }: ReadingOptions): number | undefined => (units ? 1 : badRowsMax);
+
+interface FoundFile {
+  readonly name: string;
+  readonly isIncluded: boolean;
+  readonly rows: RowCheck;
+}
+
 /** Gives what the taker recalls of a file, or else hands it all texts of the file. */
 async function recallOrRead(
   file: DiskFile | SlackFolder,
-  { name, isIncluded }: { readonly name: string; readonly isIncluded: boolean },
+  { name, isIncluded, rows }: FoundFile,
   taker: TextTaker,
   { units, signal, inherits, ...settings }: ReadingOptions,
 ): Promise<ReadFile> {
-  const badRowsMax = units ? 1 : settings.badRowsMax;
+  const badRowsMax = badRowsMaxOf({ ...settings, units });
   const text = textSettingsOf(settings);
   const mark: FileMark = {
     path: name,
@@ -41,7 +50,8 @@ async function recallOrRead(
     signal,
     isStudied: settings.isStudied,
     isInherited: inherits?.(name),
-    rows: new RowCheck(badRowsMax),
+    isSurveyed: settings.isSurveyed,
+    rows,
     isAsReleased: settings.isAsReleased,
     findings: new Findings(mark.isIncluded ?? settings.isAsReleased),
   };
@@ -54,6 +64,8 @@ async function recallOrRead(
   });
   return await readFile(await unpack(source, file.size), mark, taker, options);
 }
+
+type Repair = Pick<LeftFile, 'columns' | 'question'>;
 
 /** Reads file after file, and knows what texts there were. */
 class Reading {
@@ -78,10 +90,12 @@ class Reading {
     const isFile = isFilePath(path);
     const name = pathOfFound(path);
     const isIncluded = this.#found.isIncluded(name, !isFile);
+    const rows = new RowCheck(badRowsMaxOf(this.#options));
     let file: DiskFile | SlackFolder | undefined;
     try {
       file = isFile ? new DiskFile(path, (bytes) => this.#progress.reach(bytes)) : path;
-      this.#keep(await recallOrRead(file, { name, isIncluded }, this.#taker, this.#options), name);
+      const read = await recallOrRead(file, { name, isIncluded, rows }, this.#taker, this.#options);
+      this.#keep(read, name, await this.#repairOf(name, rows));
     } catch (error) {
       const { signal } = this.#options;
       if (error instanceof TakerFailed && !signal?.aborted) throw error.cause;
@@ -89,7 +103,7 @@ class Reading {
         throw new DocumentsError(`Cannot use ${name}: ${error.message}`, { code: 'no-unit', path: name });
       this.#taker.drop();
       signal?.throwIfAborted();
-      this.report.leave(name, reasonOf(error));
+      this.report.leave(name, reasonOf(error), await this.#repairOf(name, rows, error));
       if (error instanceof Withheld) this.report.addFindings(name, error);
     } finally {
       if (file instanceof DiskFile) await file.close();
@@ -97,14 +111,22 @@ class Reading {
     await this.#progress.finish(file?.size ?? 0);
   }
 
-  #keep(read: ReadFile, name: string): void {
+  async #repairOf(path: string, { sample = [] }: RowCheck, error?: unknown): Promise<Repair | undefined> {
+    if (!this.#options.isSurveyed || error instanceof Withheld) return undefined;
+    const columns = await columnExamples(sample, basename(path));
+    if (columns.length === 0) return undefined;
+    return { columns, ...(error instanceof Ambiguous && { question: error.question }) };
+  }
+
+  #keep(file: ReadFile, name: string, repair: Repair | undefined): void {
+    const read = repair ? { ...file, ...repair } : file;
     const double = this.#options.units ? undefined : this.#known.get(read.digest);
     this.#known.set(read.digest, double ?? name);
     try {
       if (double === undefined) this.report.add(read, this.#taker.keep(read));
       else {
         this.#taker.drop(read);
-        this.report.leave(name, `same text as ${double}`);
+        this.report.leave(name, `same text as ${double}`, repair);
       }
     } catch (cause) {
       throw new TakerFailed('', { cause });

@@ -3,8 +3,8 @@ import { DocumentsError, heldReason } from '../errors.ts';
 import { formats } from './formats/formats.ts';
 import type { LeftFile } from './report.ts';
 
-/** Behind a colon stands what differs from file to file, or what people can do. */
-const kindOf = (reason: string): string => reason.replace(/(; there are)?: .*/s, '');
+/** Behind a colon or a full stop stands what differs from file to file, or what people can do. */
+const kindOf = (reason: string): string => reason.replace(/(; there are)?[:.] .*/s, '');
 
 /** How often each reason occurs, the most frequent first: `3 × hidden`, `1 × an archive: unpack it`. */
 export function countReasons(left: readonly LeftFile[]): string[] {

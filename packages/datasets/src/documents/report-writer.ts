@@ -20,8 +20,8 @@ function fieldWarnings(files: readonly ReadFile[]): readonly string[] {
     const fields = `text fields that are not trained on: ${unread.map((name) => JSON.stringify(name)).join(', ')}`;
     const answer = JSON.stringify(unread.find(isClassField) ?? unread[0]);
     return keptField === undefined
-      ? `${fields}. To learn ${answer} as the answer, pass \`--prompt-field NAME --answer-field ${answer}\`. ` +
-          'Or merge a field into the text, or beside a prompt name it "context" or "reasoning".'
+      ? `${fields}. Merge a field into the text, or beside a prompt name it "context" or "reasoning". ` +
+          `To learn ${answer} as the answer, pass \`--prompt-field NAME --answer-field ${answer}\`.`
       : `this peer keeps training on ${JSON.stringify(keptField)}, as before the upgrade${unread.length > 0 ? `; ${fields}` : ''}. ` +
           `Choose with --field, or a pair with ${pairRemedy}.`;
   });
@@ -79,8 +79,8 @@ export class ReportWriter {
     for (const finding of findings) if (this.#admits(finding)) this.#findings.push({ path, ...finding });
   }
 
-  leave(path: string, reason: string): void {
-    this.#left.push({ path, reason });
+  leave(path: string, reason: string, repair?: Pick<LeftFile, 'columns' | 'question'>): void {
+    this.#left.push({ path, reason, ...repair });
   }
 
   get written(): DocumentsReport {

@@ -1,11 +1,16 @@
 /** What was read, what was left out and why: for people, and for programs as JSON. */
+import type { Question } from '../errors.ts';
 import type { Finding, FindingCounts } from './content/findings.ts';
-import type { ChatSpeakers } from './text-taker.ts';
+import type { ChatSpeakers, ColumnExample } from './text-taker.ts';
 
 /** A file that nothing is learned from, or rows of one. */
 export interface LeftFile {
   readonly path: string;
   readonly reason: string;
+  /** Only from `surveyFiles`: the text columns of a table. */
+  readonly columns?: readonly ColumnExample[];
+  /** Only from `surveyFiles`: what would repair it. */
+  readonly question?: Question;
 }
 
 export interface Amount {

@@ -14,8 +14,11 @@ export interface TextSurvey extends Pick<DocumentsReport, 'findings' | 'findingC
   readonly uncheckedFiles?: number;
 }
 
+/** `languages` are those that it was read in, and not the setting. */
+type SurveyedFile = Omit<ReadFile, 'languages' | 'translated'> & { readonly languages?: readonly string[] };
+
 interface FileSurvey extends DocumentsReport {
-  readonly read: readonly ReadFile[];
+  readonly read: readonly SurveyedFile[];
   /** The paths of the files beyond `bytesMax`. */
   readonly unchecked: readonly string[];
 }
@@ -32,17 +35,17 @@ export async function surveyFiles(
     bytes += size;
     return 'files';
   });
-  const read: ReadFile[] = [];
+  const read: SurveyedFile[] = [];
   const taker: TextTaker = {
     recall: () => undefined,
     take() {},
-    keep(file) {
-      read.push(file);
+    keep({ languages: _, translated, ...file }) {
+      read.push({ ...file, ...(translated && { languages: translated }) });
       return 0;
     },
     drop() {},
   };
-  const report = await readFound({ ...found, files, bytes }, taker, options);
+  const report = await readFound({ ...found, files, bytes }, taker, { ...options, isSurveyed: true });
   return { ...report, read, unchecked: unchecked.map(pathOfFound) };
 }
 

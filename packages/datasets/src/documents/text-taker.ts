@@ -61,6 +61,12 @@ export interface ChatSpeakers {
   readonly count: number;
 }
 
+/** A text column, by the name that `field` and `languages` take, with one short cell that has no secret. */
+export interface ColumnExample {
+  readonly name: string;
+  readonly example: string;
+}
+
 /** What a file's texts were, all together: plain data, to be kept as JSON. */
 export interface ReadFile extends FileMark {
   /** What people call its kind. */
@@ -77,6 +83,10 @@ export interface ReadFile extends FileMark {
   /** The field that is learned only because it was before an upgrade. */
   readonly keptField?: string;
   readonly speakers?: ChatSpeakers;
+  /** The languages of translations, as their instructions name them. */
+  readonly translated?: readonly string[];
+  /** Only from `surveyFiles`: the text columns of a table. */
+  readonly columns?: readonly ColumnExample[];
   /** Its first credentials, hidden texts and personal data. */
   readonly findings?: readonly Finding[];
   readonly findingCounts?: FindingCounts;

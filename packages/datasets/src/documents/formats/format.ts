@@ -13,6 +13,7 @@ export interface FormatOptions extends TextSettings {
   /** As in `ReadingOptions`. */
   readonly isAsReleased?: boolean | undefined;
   readonly isStudied?: boolean | undefined;
+  readonly isSurveyed?: boolean | undefined;
   /** Is told of broken rows. */
   readonly rows: RowCheck;
   readonly findings: Findings;

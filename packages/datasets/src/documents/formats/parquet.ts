@@ -1,7 +1,7 @@
 import zlib, { brotliDecompressSync, gunzipSync } from 'node:zlib';
 import type { Compressors, SchemaTree } from 'hyparquet';
 import { documentBytesMax, sampledRecords } from '../../defaults.ts';
-import { LeftOut, WithoutUnit } from '../../errors.ts';
+import { Ambiguous, LeftOut, WithoutUnit } from '../../errors.ts';
 import { isConversationField, isTaskField } from '../conversations/conversation.ts';
 import { isMarkField } from '../conversations/marks.ts';
 import { isClassField, pairCompanions } from '../conversations/named-pair.ts';
@@ -143,9 +143,11 @@ export const parquet: Format = {
       }
       return textsOfRecords(counted(recordsOf(file, [...read]), rows, owner), options);
     }
+    const candidates = children.filter(mayHaveText);
+    if (options.isSurveyed && candidates.length > 0) rows.sample = await firstOf(recordsOf(file, candidates));
     const named = learnedFields(options).map((name) => {
       const column = columnOf(name);
-      if (!column) throw new LeftOut(missing(name));
+      if (!column) throw new Ambiguous('columns', missing(name));
       return column;
     });
     if (named.length > 0) {
@@ -156,7 +158,6 @@ export const parquet: Format = {
       yield* textsIn([...named, ...children.filter(({ element }) => isRelated(element.name))]);
       return;
     }
-    const candidates = children.filter(mayHaveText);
     if (candidates.length === 0) throw new LeftOut('no text columns');
     const first = await firstOf(recordsOf(file, candidates));
     const found = textFieldsOf(first);
@@ -167,7 +168,7 @@ export const parquet: Format = {
         (isSideField(name) && names.some(isTaskField)) ||
         (units && isTextName(name) && candidates.some((each) => each.element.name === name)),
     );
-    if (columns.length === 0) throw new LeftOut(withoutText);
+    if (columns.length === 0) throw new Ambiguous('columns', withoutText);
     if (found.some(isTextName))
       rows.noteUnread(names.filter((name) => isClassField(name) && name !== owner?.element.name));
     yield* textsIn(columns, first);

@@ -27,6 +27,8 @@ export interface ReadingOptions extends DataSettings, SelectionOptions {
   readonly isAsReleased?: boolean | undefined;
   /** For study material, in which a table's notes begin with the name of their row. */
   readonly isStudied?: boolean | undefined;
+  /** Whether the results have `columns` and `question`. They quote the data, so they are never stored. */
+  readonly isSurveyed?: boolean | undefined;
   /** Told often enough for a progress bar. */
   onProgress?(progress: ReadingProgress): void;
   /** Ends the reading, which then rejects with the signal's reason. */

@@ -8,7 +8,7 @@ import {
   textLeadMin,
   textLettersMin,
 } from '../../defaults.ts';
-import { LeftOut, WithoutUnit } from '../../errors.ts';
+import { Ambiguous, LeftOut, WithoutUnit } from '../../errors.ts';
 import {
   conversationIn,
   isAnswerIn,
@@ -101,8 +101,9 @@ export const flattened = (record: FileRecord, depth = 0): FileRecord =>
   );
 
 const textMaybeIn = (field: string): LeftOut =>
-  new LeftOut(
-    `no recognized text field: try \`--field ${/\s/.test(field) ? JSON.stringify(field) : field}\`, or ${pairRemedy}`,
+  new Ambiguous(
+    'columns',
+    `no recognized text field. Try \`--field ${/\s/.test(field) ? JSON.stringify(field) : field}\`, or ${pairRemedy}`,
   );
 
 /** Text within other fields counts where it is called so. Throws `LeftOut` if people have to say that it is one. */
@@ -113,7 +114,7 @@ function nestedTextFieldOf(records: readonly FileRecord[]): string | undefined {
 }
 
 /** Why a table or a list is left out. */
-export const withoutText: string = `numbers and short values: name the text field "text", "content" or "messages", or pass ${pairRemedy}`;
+export const withoutText: string = `numbers and short values: name the text field "text", "content" or "messages". Or pass ${pairRemedy}`;
 
 /** What a field says, also one within others: `data.text`. */
 export function valueIn(record: FileRecord, field: string): unknown {
@@ -192,9 +193,10 @@ const without = (record: FileRecord, fields: readonly string[]): FileRecord =>
 function namedText(fields: readonly string[]): TextOf {
   const [field, isPair] = [fields.at(-1) as string, fields.length > 1];
   if (field.split('.').some((name) => isRejectedField(name) && /reject|preferred/i.test(name)))
-    throw new LeftOut(
-      `the field "${field}" contains rejected answers, which are never trained on: ` +
-        (isPair ? 'choose another `--answer-field`' : 'omit `--field`'),
+    throw new Ambiguous(
+      'columns',
+      `the field "${field}" contains rejected answers, which are never trained on. ` +
+        (isPair ? 'Choose another `--answer-field`' : 'Omit `--field`'),
     );
   if (!isPair) return (record) => namedFieldIn(record, field);
   return (record) => {
@@ -235,14 +237,16 @@ function chooseText(
     return text;
   }
   if (fields.length > 1)
-    throw new LeftOut(
+    throw new Ambiguous(
+      'columns',
       `several text fields: ${fields
         .map((name) => rows.shown(name))
         .join(', ')
         .slice(0, shownNamesMax)}. ` + `Choose one with \`--field\`, or a pair with ${pairRemedy}`,
     );
   if (lacksAnswers)
-    throw new LeftOut(
+    throw new Ambiguous(
+      'columns',
       `the field "${rows.shown(found)}" contains questions, but no answer field was recognized. ` +
         `Choose a pair of ${shownNamesIn(first, rows).join(', ').slice(0, shownNamesMax)} with ${pairRemedy}, or one with \`--field\``,
     );
@@ -351,16 +355,17 @@ export async function* textsOfRecords(
     }
   };
   /** Why the file is left out, if no record turns out to have a text. */
-  let whyEmpty = new LeftOut(withoutText);
+  let whyEmpty: LeftOut = new Ambiguous('columns', withoutText);
   let missing: string | undefined;
   const choose = (): void => {
     const first = waiting.map(({ record }) => record);
+    rows.sample ??= first;
     const unitField = requiredFieldOf(units);
     if (unitField !== undefined && first.every((record) => unitIn(record, unitField) === undefined))
       throw new WithoutUnit(fieldMissing(unitField, shownNamesIn(first, rows)));
     missing = named.find((field) => first.every((record) => valueIn(record, field) === undefined));
     if (missing !== undefined) {
-      whyEmpty = new LeftOut(fieldMissing(missing, shownNamesIn(first, rows)));
+      whyEmpty = new Ambiguous('columns', fieldMissing(missing, shownNamesIn(first, rows)));
       if (!units) throw whyEmpty;
     }
     const isOwn = units !== undefined && named.length === 0;

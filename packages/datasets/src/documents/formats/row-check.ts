@@ -1,6 +1,7 @@
 import { dataDefaults } from '@murmuration/base';
 import { shownNamesMax, unreadFieldsMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
+import type { Fields } from '../conversations/fields.ts';
 import type { DroppedRows, SkippedRows } from '../text-taker.ts';
 
 export const skippedInWords = ({ count, of, first }: SkippedRows): string =>
@@ -25,6 +26,9 @@ export class RowCheck {
   /** As in `ReadFile`. */
   readonly unread: Set<string> = new Set();
   keptField: string | undefined;
+  readonly languages: Set<string> = new Set();
+  /** The first records, with all text columns. */
+  sample: readonly Fields[] | undefined;
   /** A table's first row, if it may be a record. */
   doubtfulHeader: readonly string[] = [];
   #good = 0;

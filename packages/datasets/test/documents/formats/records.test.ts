@@ -147,7 +147,7 @@ test('json finds text within other fields, or says how to name it', async (t) =>
   assert.deepEqual((await readAs(t, 'a.json', JSON.stringify(nested[0]))).texts, [texts[0]]);
   assert.deepEqual((await readAs(t, 'a.json', JSON.stringify({ response: { docs: rows } }))).texts, texts);
   const unnamed = rows.map(({ id, text }) => ({ id, data: { remark: text } }));
-  assert.match(await reasonFor(t, 'a.jsonl', lines(unnamed)), /try `--field data\.remark`/);
+  assert.match(await reasonFor(t, 'a.jsonl', lines(unnamed)), /Try `--field data\.remark`/);
 });
 
 test('json reads a list of messages, and those of ChatGPT, as a conversation', async (t) => {
