@@ -30,7 +30,7 @@ export interface UnitChoice {
   isChosen(draw: number): boolean;
   /** Whether each text is a unit by itself, which saves memory. Such a text is there once, however often it occurs. */
   readonly areTexts: boolean;
-  /** Whether each text is a unit by itself, though the mark of its content may be another. */
+  /** Whether each record is a unit by itself, though the mark of its content may be another. */
   readonly hasAliases?: boolean;
 }
 
@@ -67,6 +67,8 @@ export function chooseUnits(
   const aliases = new BigUint64Array(hasAliases ? count : 0);
   const begins = areTexts ? parts.begins : new Float64Array(count + 1);
   let [unitCount, textCount, length, bytes, textTokens] = [0, 0, 0, 0, 0];
+  /** Of the last unit, with aliases: a record that occurs twice is there once. */
+  const taken = new Set<bigint | undefined>();
   for (const index of risingOrder(all)) {
     const mark = all[index] as bigint;
     if (unitCount === 0 || marks[unitCount - 1] !== mark) {
@@ -74,7 +76,9 @@ export function chooseUnits(
       if (hasAliases) aliases[unitCount] = contents[index] as bigint;
       begins[unitCount] = length;
       unitCount++;
-    } else if (areTexts || hasAliases || contents[index] === mark) continue;
+      taken.clear();
+    } else if (areTexts || taken.has(contents[index]) || contents[index] === mark) continue;
+    if (hasAliases) taken.add(contents[index]);
     parts.starts[textCount] = starts[index] as number;
     parts.begins[textCount] = length;
     textCount++;

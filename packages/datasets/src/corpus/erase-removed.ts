@@ -23,13 +23,13 @@ type Line = StoredFile<string>;
 
 const columnNames: readonly string[] = [...splitColumns, ...unitColumns];
 
-function isUnchanged({ path, size, modifiedMs }: FileMark): boolean {
+function isUnchanged({ path, size, modifiedMs, alignedWith = [] }: FileMark): boolean {
   try {
     const stats = statSync(path);
     const now = stats.isDirectory()
       ? slackFolderAt(path, true)
       : { size: stats.size, modifiedMs: stats.mtimeMs };
-    return now?.size === size && now.modifiedMs === modifiedMs;
+    return now?.size === size && now.modifiedMs === modifiedMs && alignedWith.every(isUnchanged);
   } catch {
     return false;
   }

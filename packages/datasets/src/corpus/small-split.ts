@@ -37,9 +37,8 @@ function chooseHeldOut(segments: readonly SeenSegment[], share: number, document
   const distinct = new Set(segments.map(({ draw }) => draw)).size;
   const wanted = share * distinct;
   const least = Math.min(documents, distinct) < splitDocumentsMin ? 0 : 1;
-  return segments
-    .filter((segment) => !isRepeated(segment))
-    .map(({ draw }) => draw)
+  // The directions of a translation share a draw.
+  return [...new Set(segments.filter((segment) => !isRepeated(segment)).map(({ draw }) => draw))]
     .sort((left, right) => left - right)
     .slice(0, wanted < 1 ? least : Math.round(wanted));
 }

@@ -4,7 +4,7 @@ import type { TextPiece } from '../documents/text-taker.ts';
 /** What stays of a text however programs save it: another form of letters, or other spaces, make no other text. */
 export const lettersOf = (text: string): string => text.normalize('NFC').replace(/\s+/g, '');
 
-/** Equal where a text names no unit, and so is one by itself, unless it shares its identity. */
+/** Equal where a text names no unit, and so is one by itself, unless it shares its identity or has a group. */
 export interface TextDigests {
   readonly unit: Buffer;
   readonly content: Buffer;
@@ -27,10 +27,11 @@ export class TextMarker {
     const content = this.#digest(piece);
     if (!content) return undefined;
     this.reset();
-    const { unit, sharesIdentity, ownIdentity, bytes } = piece;
-    const own = sharesIdentity
-      ? hash('sha256', lettersOf(ownIdentity ?? this.#decoder.decode(bytes)), 'buffer')
-      : content;
+    const { unit, sharesIdentity, ownIdentity, group, bytes } = piece;
+    const own =
+      sharesIdentity || group
+        ? hash('sha256', group ?? lettersOf(ownIdentity ?? this.#decoder.decode(bytes)), 'buffer')
+        : content;
     return {
       content,
       unit: unit === undefined ? own : hash('sha256', `${this.#unitField}=${unit}`, 'buffer'),

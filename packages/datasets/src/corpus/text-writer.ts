@@ -76,9 +76,9 @@ export class TextWriter implements FileWriter {
     this.#training = new TokenWriter(init.columns.training, init.tokenizer);
   }
 
-  take({ bytes, isContinued = false, turns }: TextPiece): void {
+  take({ bytes, isContinued = false, turns, group }: TextPiece): void {
     if (turns) {
-      if (bytes.length > 0) this.#takeConversation(bytes, turns);
+      if (bytes.length > 0) this.#takeConversation(bytes, turns, group);
       return;
     }
     this.#cutter.take(bytes, !isContinued, (all, start, end) => {
@@ -159,9 +159,9 @@ export class TextWriter implements FileWriter {
     this.#takeText(text, () => linesOfText(text));
   }
 
-  #takeText(text: Uint8Array, linesOf: () => readonly Line[]): void {
+  #takeText(text: Uint8Array, linesOf: () => readonly Line[], drawnBy = text): void {
     const { tokenizer, small } = this.#init;
-    const drawn = this.#draw(text, linesOf);
+    const drawn = this.#draw(drawnBy, linesOf);
     const passage = small?.hasPassages ? encodePassage(text, tokenizer) : undefined;
     if (drawn.isHeldOut) {
       this.#endRun();
@@ -181,15 +181,16 @@ export class TextWriter implements FileWriter {
   }
 
   /** A conversation is on one side as a whole: half of one says nothing. Without a chat template it is plain text. */
-  #takeConversation(text: Uint8Array, turns: readonly Turn[]): void {
+  #takeConversation(text: Uint8Array, turns: readonly Turn[], group: string | undefined): void {
     if (this.#known > 0) {
       this.#known--;
       return;
     }
     this.#counts.conversations++;
+    const drawnBy = group === undefined ? text : Buffer.from(group);
     const encoded = encodeConversation(turns, this.#init);
     if (!encoded) {
-      this.#takeText(text, () => linesOfConversation(turns));
+      this.#takeText(text, () => linesOfConversation(turns), drawnBy);
       this.#endText();
       return;
     }
@@ -200,7 +201,7 @@ export class TextWriter implements FileWriter {
       this.#counts.segments++;
       return;
     }
-    const drawn = this.#draw(text, () => linesOfConversation(turns));
+    const drawn = this.#draw(drawnBy, () => linesOfConversation(turns));
     if (drawn.isHeldOut)
       this.#holdOut(text, { ...drawn, kind: 'conversation', follows: false }, () => encoded);
     else this.#writeSpan('conversation', encoded);

@@ -52,6 +52,7 @@ const isSame = (stored: FileMark, mark: FileMark): boolean =>
   stored.size === mark.size &&
   stored.modifiedMs === mark.modifiedMs &&
   stored.isIncluded === mark.isIncluded &&
+  isDeepStrictEqual(stored.alignedWith, mark.alignedWith) &&
   isDeepStrictEqual(textSettingsOf(stored), textSettingsOf(mark));
 
 const firstLineOf = (making: Making): string => JSON.stringify({ version: formatVersion, ...making });

@@ -20,6 +20,8 @@ export interface TextPiece {
   readonly sharesIdentity?: boolean;
   /** What tells it from those, where that is not `bytes`. */
   readonly ownIdentity?: string;
+  /** Equal for the conversations that one record makes: they are on one side of the split, and one privacy unit. */
+  readonly group?: string;
   /** Whose it is, where people named a field for that: texts with the same value belong together. */
   readonly unit?: string;
 }
@@ -31,6 +33,8 @@ export interface FileMark extends TextSettings {
   readonly modifiedMs: number;
   /** Whether its owner includes it on purpose, with credentials and hidden text. */
   readonly isIncluded?: true;
+  /** The files of its parallel corpus, whose text is in its examples. */
+  readonly alignedWith?: readonly Pick<FileMark, 'path' | 'size' | 'modifiedMs'>[];
 }
 
 /** Rows of a file that were skipped because they are broken. */
@@ -82,6 +86,8 @@ export interface ReadFile extends FileMark {
   readonly unread?: readonly string[];
   /** The field that is learned only because it was before an upgrade. */
   readonly keptField?: string;
+  /** It is not read as translations or subtitles, since it was not before an upgrade. */
+  readonly isKept?: true;
   readonly speakers?: ChatSpeakers;
   /** The languages of translations, as their instructions name them. */
   readonly translated?: readonly string[];

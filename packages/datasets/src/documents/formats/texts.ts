@@ -49,12 +49,14 @@ export class TextBatch {
       turns,
       identity,
       sharesIdentity,
+      group,
       unit,
       number,
     }: {
       readonly turns?: readonly Turn[] | undefined;
       readonly identity?: string | undefined;
       readonly sharesIdentity?: boolean;
+      readonly group?: string;
       readonly unit?: string;
       readonly number?: number;
     } = {},
@@ -66,10 +68,11 @@ export class TextBatch {
     if (start > 0) this.#bytes[this.#size] = lineFeed;
     this.#size = start + this.#bytes.write(normal, start);
     if (turns)
-      this.#turns.set(
-        this.#ends.length,
-        identity === undefined ? { turns } : { turns, identity, ...(sharesIdentity && { sharesIdentity }) },
-      );
+      this.#turns.set(this.#ends.length, {
+        turns,
+        ...(identity !== undefined && { identity, ...(sharesIdentity && { sharesIdentity }) }),
+        ...(group !== undefined && { group }),
+      });
     if (unit !== undefined) this.#units[this.#ends.length] = unit;
     if (number !== undefined) this.#numbers.push(number);
     this.#ends.push(this.#size);

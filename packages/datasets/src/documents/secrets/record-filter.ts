@@ -76,7 +76,8 @@ export function* filterRecords(texts: Texts, count: number, filtering: Filtering
     if (!changed) continue;
     if (index > next) yield between(next, index);
     next = index + 1;
-    if (changed === nothing) continue;
+    // A translation may have the same secret in a language that no detector knows.
+    if (changed === nothing || known?.group) continue;
     const { bytes: rest, ...parts } = changed;
     const marked = filtering.hasUnits && {
       identity: known?.identity ?? text.toString(),
