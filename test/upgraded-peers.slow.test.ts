@@ -1,6 +1,6 @@
 /** A peer that ran before an upgrade runs after it, on data that a new peer is refused for. */
 import assert from 'node:assert/strict';
-import { cpSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { PeerEvent } from '@murmuration/peer';
 import { describeTexts, evaluate } from '@murmuration/run';
@@ -19,7 +19,11 @@ test(
     const at = unpack(t, '2af499b/two-columns');
     const warning = /keeps training on "english".*not trained on: "german".*--field/;
     assert.match(readIn(await resume(at)).training.warnings.join(), warning);
-    cpSync(at('data/pairs.csv'), at('data/more.csv'));
+    // Under the names of their languages, a new file's columns would be read as translations.
+    const unnamed = readFileSync(at('data/pairs.csv'), 'utf8')
+      .replace('english', 'one')
+      .replace('german', 'other');
+    writeFileSync(at('data/more.csv'), unnamed);
     const { training, left } = readIn(await resume(at));
     assert.match(training.warnings.join(), warning);
     assert.match(left[0].reason, /^several text fields/);
@@ -28,7 +32,8 @@ test(
       warning,
     );
     await evaluate({ directory: at('peer'), data: [at('data')] });
-    cpSync(at('data'), at('other'), { recursive: true });
+    mkdirSync(at('other'));
+    writeFileSync(at('other/pairs.csv'), unnamed);
     for (const _ of [1, 2]) await assert.rejects(resume(at, { data: 'other' }), /several text fields/);
   },
 );

@@ -86,6 +86,12 @@ export const nestedFieldsMax = 3;
 export const textLettersMin = 20;
 /** That field has so many times the letters of any other one. An abstract has 8 to 15 times those of its title. */
 export const textLeadMin = 4;
+/** So many languages of a record make 12 examples. The 200 of FLORES would make 39,800. */
+export const pairedLanguagesMax = 4;
+/** Cells that recur more often on average are categories. Under a language's name, a sentence may have several translations. */
+export const cellRepeatsMax = { named: 10, unnamed: 2 } as const;
+/** Subtitles without punctuation are cut into paragraphs at a pause, or at this length. */
+export const spokenParagraph = { pauseSeconds: 2, charactersMax: 400 } as const;
 /** Columns that a review offers, and the length of the example beside each: one line of a form. */
 export const offeredColumnsMax = 30;
 export const exampleCharacters = 80;
@@ -276,7 +282,9 @@ export const knownShareMax = 0.5;
 // corpus/
 
 /** Raised when what is in the files changes: those of another version are read again. */
-export const formatVersion = 5;
+export const formatVersion = 6;
+/** Earlier ones read translations and subtitles as any other file. */
+export const translatingVersion = 6;
 
 /** The same for text by units alone. */
 export const unitFormatVersion = 3;

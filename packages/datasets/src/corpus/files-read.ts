@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { writeWholeFile } from '@murmuration/files';
+import { formatVersion, translatingVersion } from '../defaults.ts';
 import type { ReadFile } from '../documents/text-taker.ts';
 
 /** Has the form of an index, and names the files of stores that were made anew. */
@@ -14,9 +15,10 @@ const erasedSize = -1;
 export const isErased = ({ size }: ReadFile): boolean => size === erasedSize;
 
 /** What stays of a file whose tokens are gone: that the model was trained on it. */
-export const withoutText = ({ path, format }: ReadFile): ReadFile => ({
+export const withoutText = ({ path, format, isKept }: ReadFile): ReadFile => ({
   path,
   format,
+  ...(isKept && { isKept }),
   size: erasedSize,
   modifiedMs: 0,
   documents: 0,
@@ -34,13 +36,12 @@ function fileIn(line: string): ReadFile[] {
 }
 
 function filesIn(indexes: readonly string[]): ReadFile[] {
-  const files = indexes.filter(existsSync).flatMap((index) =>
-    readFileSync(index, 'utf8')
-      .split('\n')
-      // The first line says how they were made, and the last one may be half.
-      .slice(1, -1)
-      .flatMap(fileIn),
-  );
+  const files = indexes.filter(existsSync).flatMap((index) => {
+    // The first line says how they were made, and the last one may be half.
+    const [making = '', ...lines] = readFileSync(index, 'utf8').split('\n').slice(0, -1);
+    const isEarlier = Number(/^\{"version":(\d+)/.exec(making)?.[1] ?? 0) < translatingVersion;
+    return lines.flatMap(fileIn).map((file): ReadFile => (isEarlier ? { ...file, isKept: true } : file));
+  });
   // One store may have erased an earlier version of a file that another one has read since.
   const erasedFirst = [...files.filter(isErased), ...files.filter((file) => !isErased(file))];
   return [...new Map(erasedFirst.map((file) => [file.path, file])).values()];
@@ -51,7 +52,9 @@ export function keepFilesRead(store: string): void {
   const [earlier, index] = [join(dirname(store), earlierName), join(store, 'index.jsonl')];
   if (!existsSync(index)) return;
   const lines = filesIn([earlier, index]).map((file) => `${JSON.stringify({ file: withoutText(file) })}\n`);
-  writeWholeFile(earlier, `{}\n${lines.join('')}`, { temporary: `${earlier}.partial` });
+  writeWholeFile(earlier, `{"version":${formatVersion}}\n${lines.join('')}`, {
+    temporary: `${earlier}.partial`,
+  });
 }
 
 /** All files that were read into a folder, as they were read last; absent where it has no tokens. */

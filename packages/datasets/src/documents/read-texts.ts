@@ -6,6 +6,7 @@ import { columnExamples } from './column-examples.ts';
 import { Findings, Withheld } from './content/findings.ts';
 import type { ReadingOptions } from './formats/reading.ts';
 import { isTooMany, RowCheck } from './formats/row-check.ts';
+import { AlignedFiles, unpacked } from './open-files.ts';
 import { Progress } from './progress.ts';
 import { readFile, readFolder } from './read-file.ts';
 import type { DocumentsReport, LeftFile } from './report.ts';
@@ -14,9 +15,8 @@ import { type FilePath, isFilePath, pathOfFound } from './selection/find-files.t
 import { type FoundTexts, findTexts } from './selection/find-texts.ts';
 import { DiskFile } from './source/disk-file.ts';
 import type { SlackFolder } from './source/slack-folder.ts';
-import { sourceOf } from './source/source-file.ts';
-import { unpack } from './source/unpack.ts';
 import type { FileMark, ReadFile, TextTaker } from './text-taker.ts';
+import { type Alignment, alignmentsOf } from './translations/aligned-files.ts';
 
 const badRowsMaxOf = ({ units, badRowsMax }: ReadingOptions): number | undefined => (units ? 1 : badRowsMax);
 
@@ -24,14 +24,15 @@ interface FoundFile {
   readonly name: string;
   readonly isIncluded: boolean;
   readonly rows: RowCheck;
+  readonly aligned: AlignedFiles | undefined;
 }
 
 /** Gives what the taker recalls of a file, or else hands it all texts of the file. */
 async function recallOrRead(
   file: DiskFile | SlackFolder,
-  { name, isIncluded, rows }: FoundFile,
+  { name, isIncluded, rows, aligned }: FoundFile,
   taker: TextTaker,
-  { units, signal, inherits, ...settings }: ReadingOptions,
+  { units, signal, inherits, keeps, ...settings }: ReadingOptions,
 ): Promise<ReadFile> {
   const badRowsMax = badRowsMaxOf({ ...settings, units });
   const text = textSettingsOf(settings);
@@ -41,6 +42,7 @@ async function recallOrRead(
     modifiedMs: file.modifiedMs,
     ...text,
     ...(isIncluded && { isIncluded }),
+    ...(aligned && { alignedWith: aligned.marks }),
   };
   const recalled = taker.recall(mark);
   if (recalled && !(recalled.skipped && isTooMany(recalled.skipped, badRowsMax))) return recalled;
@@ -50,19 +52,19 @@ async function recallOrRead(
     signal,
     isStudied: settings.isStudied,
     isInherited: inherits?.(name),
+    isKept: inherits?.(name) || keeps?.(name),
     isSurveyed: settings.isSurveyed,
     rows,
     isAsReleased: settings.isAsReleased,
     findings: new Findings(mark.isIncluded ?? settings.isAsReleased),
   };
   if (!(file instanceof DiskFile)) return await readFolder(file, mark, taker, options);
-  const source = await sourceOf({
-    name: basename(name),
-    head: file.head,
-    parts: file,
-    chunks: (start = 0) => file.chunks(start, signal),
+  const source = await unpacked(file, name, signal);
+  return await readFile(source, mark, taker, {
+    ...options,
+    fileName: source.name,
+    aligned: await aligned?.open(signal),
   });
-  return await readFile(await unpack(source, file.size), mark, taker, options);
 }
 
 type Repair = Pick<LeftFile, 'columns' | 'question'>;
@@ -74,12 +76,15 @@ class Reading {
   readonly #taker: TextTaker;
   readonly #options: ReadingOptions;
   readonly #progress: Progress;
+  readonly #alignments: ReadonlyMap<string, Alignment>;
   /** Paths by the digests of their texts. */
   readonly #known = new Map<string, string>();
 
   constructor(found: FoundTexts, taker: TextTaker, options: ReadingOptions) {
     this.report = new ReportWriter(found.left);
     this.#found = found;
+    const paths = options.isAsReleased ? [] : found.files.filter((file) => typeof file === 'string');
+    this.#alignments = alignmentsOf(paths, options.languages);
     this.#taker = taker;
     this.#options = options;
     this.#progress = new Progress(found.files.length, found.bytes, options.onProgress);
@@ -91,10 +96,12 @@ class Reading {
     const name = pathOfFound(path);
     const isIncluded = this.#found.isIncluded(name, !isFile);
     const rows = new RowCheck(badRowsMaxOf(this.#options));
+    const alignment = this.#alignments.get(name);
+    const aligned = alignment && new AlignedFiles(alignment);
     let file: DiskFile | SlackFolder | undefined;
     try {
       file = isFile ? new DiskFile(path, (bytes) => this.#progress.reach(bytes)) : path;
-      const read = await recallOrRead(file, { name, isIncluded, rows }, this.#taker, this.#options);
+      const read = await recallOrRead(file, { name, isIncluded, rows, aligned }, this.#taker, this.#options);
       this.#keep(read, name, await this.#repairOf(name, rows));
     } catch (error) {
       const { signal } = this.#options;
@@ -107,6 +114,7 @@ class Reading {
       if (error instanceof Withheld) this.report.addFindings(name, error);
     } finally {
       if (file instanceof DiskFile) await file.close();
+      await aligned?.close();
     }
     await this.#progress.finish(file?.size ?? 0);
   }

@@ -44,7 +44,7 @@ export function noText(paths: readonly string[], left: readonly LeftFile[]): Doc
       : first?.reason;
   const names = formats.map(({ name }) => name).join(', ');
   const remedy = remediesFor(left).join(' ') || `Supported formats: ${names}.`;
-  const hasRemedy = more.length === 0 && found?.includes('. ');
+  const hasRemedy = more.length === 0 && found?.includes('. ') && !/^(numbers and|no recognized)/.test(found);
   return new DocumentsError(
     hasRemedy
       ? `Cannot use ${paths.join(', ')}: ${found?.replace(/\.$/, '')}.`

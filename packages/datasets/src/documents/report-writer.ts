@@ -44,6 +44,7 @@ export class ReportWriter {
   readonly #left: LeftFile[];
   readonly #guesses: { readonly path: string; readonly guess: string }[] = [];
   readonly #speakers: (ChatSpeakers & { readonly path: string })[] = [];
+  readonly #translations: { readonly path: string; readonly languages: readonly string[] }[] = [];
   readonly #formats = new Map<string, Amount>();
   readonly #partlyRead: ReadFile[] = [];
   readonly #warnings: string[] = [];
@@ -65,6 +66,7 @@ export class ReportWriter {
     for (const dropped of file.dropped ?? []) this.leave(file.path, droppedInWords(dropped));
     if (file.unread ?? file.keptField) this.#partlyRead.push(file);
     if (file.speakers) this.#speakers.push({ path: file.path, ...file.speakers });
+    if (file.translated) this.#translations.push({ path: file.path, languages: file.translated });
     if (file.guess !== undefined) this.#guesses.push({ path: file.path, guess: file.guess });
     for (const warning of file.warnings ?? []) this.#warnings.push(`${file.path}: ${warning}`);
     this.addFindings(file.path, file);
@@ -91,6 +93,7 @@ export class ReportWriter {
       left: this.#left,
       guesses: this.#guesses,
       ...(this.#speakers.length > 0 && { speakers: this.#speakers }),
+      ...(this.#translations.length > 0 && { translations: this.#translations }),
       ...(warnings.length > 0 && { warnings }),
       ...(this.#findings.length > 0 && { findings: this.#findings, findingCounts: this.#found }),
       beginning: this.#beginning,

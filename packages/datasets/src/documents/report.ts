@@ -31,6 +31,8 @@ export interface DocumentsReport extends Amount {
   readonly guesses: readonly { readonly path: string; readonly guess: string }[];
   /** For each chat export; absent where there is none. */
   readonly speakers?: readonly (ChatSpeakers & { readonly path: string })[];
+  /** For each file of translations; absent where there is none. */
+  readonly translations?: readonly { readonly path: string; readonly languages: readonly string[] }[];
   /** Text fields that are not learned, and files that may be misread, in words; absent where there are none. */
   readonly warnings?: readonly string[];
   /** The first credentials, hidden texts and personal data of each file; absent where there are none. */

@@ -4,12 +4,13 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { EngineError } from '@murmuration/base';
 import { withHint } from '@murmuration/base/internal';
+import { type Cue, cuesOfSubtitles } from '../documents/formats/subtitles.ts';
 import { findFiles, pathOfFound } from '../documents/selection/find-files.ts';
 import { engineErrorOf } from '../errors.ts';
 import { audioName } from './decode-audio.ts';
 import { clipsMax } from './defaults.ts';
 import { createTranscriptReader, type TranscriptReader } from './transcript-reader.ts';
-import { type Cue, clipsOfTable, cuesOfSubtitles, readElan } from './transcripts.ts';
+import { clipsOfTable, readElan } from './transcripts.ts';
 
 export interface Clip {
   readonly path: string;

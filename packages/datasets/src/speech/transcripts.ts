@@ -1,18 +1,12 @@
-/** The files that say what is spoken: tables, subtitles and ELAN. Each parser gets text in NFC, with `\n`. */
+/** The files that say what is spoken: tables and ELAN. Each parser gets text in NFC, with `\n`. */
 import { withHint } from '@murmuration/base/internal';
 import { DomUtils, parseDocument } from 'htmlparser2';
 import Papa from 'papaparse';
 import { beginsWithRecord, rowsOfJson } from '../documents/formats/json-rows.ts';
+import { type Cue, secondsOf } from '../documents/formats/subtitles.ts';
 import { excelDelimiter } from '../documents/formats/table-rows.ts';
 import { LeftOut } from '../errors.ts';
 import { audioName } from './decode-audio.ts';
-
-/** A stretch of a recording, in seconds. */
-export interface Cue {
-  readonly start: number;
-  readonly end: number;
-  readonly text: string;
-}
 
 export interface ListedClip extends Partial<Cue> {
   /** As the table has it. */
@@ -80,19 +74,6 @@ export function clipsOfTable(
     ...(row.slice(width).some(Boolean) && {
       problem: 'its row has too many cells. Put a text with commas in quotation marks',
     }),
-  }));
-}
-
-const secondsOf = (time: string): number =>
-  time.split(':').reduce((seconds, part) => 60 * seconds + Number(part.replace(',', '.')), 0);
-
-/** SRT or WebVTT, without their markup. */
-export function cuesOfSubtitles(text: string): readonly Cue[] {
-  const cues = text.matchAll(/^[ \t]*([\d:.,]+)[ \t]*-->[ \t]*([\d:.,]+).*((?:\n[ \t]*\S.*)*)/gm);
-  return [...cues].map(([, start = '', end = '', lines = '']) => ({
-    start: secondsOf(start),
-    end: secondsOf(end),
-    text: DomUtils.textContent(parseDocument(lines.replace(/\{\\[^}]*\}|<\d[^>]*>/g, ''))),
   }));
 }
 

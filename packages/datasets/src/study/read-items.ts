@@ -1,6 +1,7 @@
 /** What there is to study in each file. */
 import { type DataSettings, dataSettingsOf } from '@murmuration/base';
 import type { Item } from '@murmuration/recipe/ingredients';
+import type { ReadingOptions } from '../documents/formats/reading.ts';
 import { readBeginning } from '../documents/read-beginning.ts';
 import { pathOfFound } from '../documents/selection/find-files.ts';
 import { findTexts } from '../documents/selection/find-texts.ts';
@@ -8,7 +9,7 @@ import type { TextPiece, TextTaker } from '../documents/text-taker.ts';
 import { studied } from './defaults.ts';
 import { passagesOf } from './passages.ts';
 
-export interface StudyFiles extends DataSettings {
+export interface StudyFiles extends DataSettings, Pick<ReadingOptions, 'keeps'> {
   readonly paths: readonly string[];
 }
 
@@ -51,6 +52,7 @@ export async function readStudyTexts(
   const report = await readBeginning(init.paths, taker, {
     ...dataSettingsOf(init),
     bytesMax,
+    keeps: init.keeps,
     isStudied: true,
   });
   return { files, unread: report ? [] : filesFrom(path, init) };

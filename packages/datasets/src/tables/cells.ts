@@ -7,8 +7,7 @@ export { type Cell, isMissing };
 
 export type DecimalMark = '.' | ',';
 
-/** Libraries save formulas without their values, which must not pass as empty cells. */
-export const unsavedFormula = '=(formula without a saved value)';
+export { unsavedFormula } from '../documents/formats/table-cell.ts';
 
 /** The `5` of `<5` or `≥ 5`, as laboratories report values beyond their limits. */
 export const boundOf = (cell: Cell): string | undefined =>

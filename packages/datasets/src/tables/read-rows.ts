@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { EngineError, namesInWords } from '@murmuration/base';
 import { sampledRecords, tableHeaderRowMax } from '../defaults.ts';
+import { excelSheets } from '../documents/formats/excel-sheets.ts';
 import { isRecordWith, isSureHeader } from '../documents/formats/sure-header.ts';
 import { usualWidth } from '../documents/formats/table-delimiter.ts';
 import { unclosed } from '../documents/formats/table-rows.ts';
@@ -13,7 +14,6 @@ import { engineErrorOf, LeftOut, reasonOf, TakerFailed, WithoutUnit } from '../e
 import { boundOf, type Cell, type DecimalMark, decimalMarkOf, isMissing, numberOf } from './cells.ts';
 import { chooseSheets, type HeadedSheet } from './choose-sheets.ts';
 import { csvSheets } from './csv-sheets.ts';
-import { excelSheets } from './excel-sheets.ts';
 import { jsonSheets, noRecord } from './json-sheets.ts';
 import { parquetSheets } from './parquet-sheets.ts';
 import { type Cells, columnKeyOf, countNames, type Sheet, type WantedColumns } from './sheet.ts';

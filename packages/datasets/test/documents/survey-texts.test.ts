@@ -41,3 +41,13 @@ test('surveyFiles shows no credential as an example', async (t) => {
   const list = await survey(t, 'passwords.csv', 'site,word\nbank,hunter22\n');
   assert.equal(list.left[0]?.columns, undefined);
 });
+
+test('surveyFiles asks for the languages of translations, and names those that it found', async (t) => {
+  const [asked] = (await survey(t, 'a.csv', `source,target\n${early},${late}\n`)).left;
+  assert.deepEqual(
+    [asked?.question, asked?.columns?.map(({ name }) => name)],
+    ['languages', ['source', 'target']],
+  );
+  const [read] = (await survey(t, 'a.csv', `en,de\n${early},${late}\n`)).read;
+  assert.deepEqual(read?.languages, ['English', 'German']);
+});

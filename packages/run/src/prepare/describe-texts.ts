@@ -64,6 +64,7 @@ interface Reader {
   readonly tokenizer: Tokenizer;
   readonly run?: CheckedRun;
   readonly inherits?: ((path: string) => boolean) | undefined;
+  readonly keeps?: ((path: string) => boolean) | undefined;
   /** Of a peer that trains with differential privacy. */
   readonly unit?: string | undefined;
 }
@@ -98,7 +99,9 @@ async function readerOf(directory: string, given: TextsOptions): Promise<Reader>
     const { columns = {}, problem } = await followColumns(store, chosen);
     const saved = savedConfig(store);
     const { exclude } = settledPatterns(chosen, saved);
+    const { keptFilesIn } = await import('@murmuration/datasets/internal');
     return {
+      keeps: keptFilesIn(join(directory, 'engine', 'texts')),
       inherits: isInherited ? trainedFilesIn(join(directory, 'engine', 'texts')) : undefined,
       tokenizer: run.partOf ? withLearnedPrompts(tokenizer) : tokenizer,
       run: { runId, splitSeed: splitSeedOf({ run, runId }), data, graph },
@@ -122,7 +125,7 @@ async function tokenizerFor(options: TextsOptions): Promise<Tokenizer> {
 
 async function check(
   options: TextsOptions,
-  { tokenizer, run, unit, inherits, weights, lossOf }: Reader,
+  { tokenizer, run, unit, inherits, keeps, weights, lossOf }: Reader,
   bytes: number,
 ): Promise<Pick<DescribedTexts, 'training' | 'study' | 'warnings' | 'refusal'>> {
   const { checkWithMasks, readStudy, reportAsStudied } = await import('@murmuration/datasets/internal');
@@ -131,7 +134,15 @@ async function check(
   const ofPart = (text: string): string =>
     isWhole ? text : `In the first ${checkedBytesMax / MiB} MiB: ${text}`;
   try {
-    const files = { ...dataSettingsOf(options), paths: options.paths, tokenizer, unit, bytesMax, inherits };
+    const files = {
+      ...dataSettingsOf(options),
+      paths: options.paths,
+      tokenizer,
+      unit,
+      bytesMax,
+      inherits,
+      keeps,
+    };
     const loss = lossOf?.({ memorize: options.memorize, unit });
     const asText = await checkWithMasks(files, run, loss);
     const context = run?.data.context ?? Number.POSITIVE_INFINITY;
@@ -157,7 +168,7 @@ async function check(
 
 async function read(
   options: TextsOptions,
-  { tokenizer, unit, inherits }: Reader,
+  { tokenizer, unit, inherits, keeps }: Reader,
 ): Promise<TextsReport & Pick<DescribedTexts, 'read'>> {
   const { countTokens, createPace, readTexts, UnitCounter, unitFieldOf } = await import(
     '@murmuration/datasets'
@@ -187,6 +198,7 @@ async function read(
   const report = await readTexts(options.paths, taker, {
     ...dataSettingsOf(options),
     inherits,
+    keeps,
     units: unit === undefined ? undefined : unitFieldOf(unit),
     onProgress: (done) => options.onProgress?.({ ...done, secondsLeft: secondsLeft(done) }),
   });

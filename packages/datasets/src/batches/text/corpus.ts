@@ -24,7 +24,9 @@ export interface TextCorpus extends Corpus<DocumentsReport | undefined> {
   readonly unitCount?: UnitCount;
 }
 
-export interface TextFiles extends DataSettings, Pick<ReadingOptions, 'inherits' | 'isEvaluationSet'> {
+export interface TextFiles
+  extends DataSettings,
+    Pick<ReadingOptions, 'inherits' | 'keeps' | 'isEvaluationSet'> {
   readonly paths: readonly string[];
   /** What counts as one where training is private: as in a guarantee of `@murmuration/privacy`. */
   readonly unit?: string | undefined;
@@ -53,13 +55,14 @@ function engineError(error: unknown, paths: readonly string[]): unknown {
 
 const readerOf =
   (
-    { paths, unit, bytesMax, inherits, isEvaluationSet, ...files }: TextFiles,
+    { paths, unit, bytesMax, inherits, keeps, isEvaluationSet, ...files }: TextFiles,
     onHeld?: (path: string) => void,
   ): ReadInto<DocumentsReport | undefined> =>
   async (taker, options) => {
     const how = {
       ...dataSettingsOf(files),
       inherits,
+      keeps,
       isEvaluationSet,
       units: unit === undefined ? undefined : unitFieldOf(unit),
     };

@@ -10,6 +10,12 @@ export function trainedFilesIn(texts: string): (path: string) => boolean {
   return (path) => names.size === 0 || names.has(basename(path));
 }
 
+/** Whether a file was trained on before translations and subtitles were read as such. The token caches remember it. */
+export function keptFilesIn(texts: string): (path: string) => boolean {
+  const names = new Set(filesRead(texts)?.flatMap(({ path, isKept }) => (isKept ? basename(path) : [])));
+  return (path) => names.has(basename(path));
+}
+
 /**
  * Makes running text of the conversations that would be skipped, if those are most. With privacy units their share does
  * not count, since no unit may decide about another. Returns the same stream where nothing changes.

@@ -3,6 +3,7 @@
 import { textSettingsOf } from '@murmuration/base';
 import { type StudyMaterial, unlearned } from '@murmuration/recipe/ingredients';
 import { examplesMax } from '../../defaults.ts';
+import type { ReadingOptions } from '../../documents/formats/reading.ts';
 import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
 import { readStudy } from '../../study/read-study.ts';
 import { createInput, type Inputs } from '../inputs.ts';
@@ -12,7 +13,7 @@ import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
 import { reportAsStudied } from './text-report.ts';
 
-type Init = SampleFiles & { readonly context: number };
+type Init = SampleFiles & Pick<ReadingOptions, 'keeps'> & { readonly context: number };
 
 function fill(inputs: Inputs, samples: readonly Uint32Array[], ignored: number | undefined): void {
   const [tokens, targets] = [inputs.tokens?.data as TokenArray, inputs.targets?.data as TokenArray];

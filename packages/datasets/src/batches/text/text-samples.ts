@@ -17,7 +17,7 @@ import type { SampleFiles, SampleReader } from '../reader.ts';
 import type { EvaluationBatch, EvaluationRequest, RunData } from '../samples.ts';
 import { largestGroupOf } from '../unit-samples.ts';
 import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles } from './corpus.ts';
-import { trainedFilesIn, withLongInWindows } from './inherited-data.ts';
+import { keptFilesIn, trainedFilesIn, withLongInWindows } from './inherited-data.ts';
 import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
 import { withStudyMaterial } from './studied-text.ts';
@@ -83,12 +83,13 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
   const { paths, directory, tokenizer, context, batch, ignored } = init;
   const { unit, modelContext } = init;
   const windowMax = init.loss?.windowMax;
+  const texts = join(directory, 'texts');
   const reading = {
     ...readingOf(init),
+    keeps: keptFilesIn(texts),
     tokenizer: init.learnsPrompts ? withLearnedPrompts(tokenizer) : tokenizer,
     unit,
   };
-  const texts = join(directory, 'texts');
   const { trainedOn = paths, inherited = [] } = init;
   const isInherited = (some: readonly string[]): boolean =>
     inherited.length > 0 && shareFiles(some, inherited);
@@ -227,7 +228,13 @@ export const textReader: SampleReader<SettingsOf<'text'>> = {
     // With privacy units a sample must depend on its own unit alone, and the amount of data must decide nothing.
     const studies = from.loss?.studyMaterial && from.unit === undefined;
     return withCheckedSamples(
-      studies ? await withStudyMaterial(data, { ...from, context }) : data,
+      studies
+        ? await withStudyMaterial(data, {
+            ...from,
+            context,
+            keeps: keptFilesIn(join(from.directory, 'texts')),
+          })
+        : data,
       from.rules,
       from.onSkipped,
     );

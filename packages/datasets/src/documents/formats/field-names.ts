@@ -25,3 +25,16 @@ export function translatedPairIn(fields: readonly string[]): readonly string[] |
 
 /** Whether a column of this name contains what its row is about. */
 export const isSubjectField = (field: string): boolean => subjects.includes(snakeCase(field));
+
+/** Names of fields with text, the surest first. */
+const textNames = (
+  'text full_text fulltext content contents body article document story message markdown sentence paragraph ' +
+  'texte texto testo inhalt nachricht текст テキスト 本文 文本 内容 正文 텍스트 내용 نص النص טקסט पाठ'
+).split(' ');
+
+/** Of a field within others, the last name counts. */
+export const rankOf = (name: string): number =>
+  textNames.indexOf(name.replace(/.*\./, '').trim().toLowerCase());
+
+/** Whether a field's name says that it has the text. */
+export const isTextName = (name: string): boolean => rankOf(name) >= 0;

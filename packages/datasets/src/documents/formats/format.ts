@@ -5,11 +5,23 @@ import { requiredFieldOf, type UnitOptions } from './reading.ts';
 import type { RowCheck } from './row-check.ts';
 import type { Texts } from './texts.ts';
 
+export interface AlignedFile {
+  readonly suffix: string;
+  readonly language: string | undefined;
+  readonly source: SourceFile;
+}
+
 /** How texts are looked for in tables and records. */
 export interface FormatOptions extends TextSettings {
   readonly units?: UnitOptions | undefined;
   /** Whether the peer trained on the file before an upgrade. */
   readonly isInherited?: boolean | undefined;
+  /** Whether it did so before translations and subtitles were read as such. */
+  readonly isKept?: boolean | undefined;
+  /** Without folders. */
+  readonly fileName?: string | undefined;
+  /** The files of its parallel corpus, with itself. */
+  readonly aligned?: { readonly files: readonly AlignedFile[]; readonly isNamed: boolean } | undefined;
   /** As in `ReadingOptions`. */
   readonly isAsReleased?: boolean | undefined;
   readonly isStudied?: boolean | undefined;
@@ -30,6 +42,19 @@ export const learnedFields = ({ field, promptField, answerField }: TextSettings)
 export const namedFields = (options: Naming): readonly string[] =>
   [...learnedFields(options), requiredFieldOf(options.units)].filter((name) => name !== undefined);
 
+/** Asked for a file of that kind. Warns if the answer is yes. */
+export function keepsReading(
+  { isKept, rows, findings }: FormatOptions,
+  kind: 'translations' | 'subtitles',
+): boolean {
+  if (!isKept) return false;
+  rows.isKept = true;
+  findings.warnings.add(
+    `this peer reads it as before the upgrade, and not as ${kind}. Rename the file to change that.`,
+  );
+  return true;
+}
+
 /** How the text in one kind of file is read. */
 export interface Format {
   /** What people call it. */
@@ -37,7 +62,7 @@ export interface Format {
   /**
    * By the content. The name's extension, or the fields that people named, may decide where the content leaves it open.
    */
-  matches(file: SourceFile, options: Naming): boolean | Promise<boolean>;
+  matches(file: SourceFile, options: FormatOptions): boolean | Promise<boolean>;
   /**
    * The text of a document; or piece by piece what may be more than memory holds. Throws `LeftOut` with the reason if
    * there is no text in it; any other error says that the file is damaged.

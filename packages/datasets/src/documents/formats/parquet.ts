@@ -8,6 +8,7 @@ import { isClassField, pairCompanions } from '../conversations/named-pair.ts';
 import { isPreferenceField } from '../conversations/preferences.ts';
 import { isSideField } from '../conversations/side-fields.ts';
 import type { Parts, SourceFile } from '../source/source-file.ts';
+import { mayHaveTranslations, namedColumns } from '../translations/language-columns.ts';
 import { type Format, learnedFields } from './format.ts';
 import type { ParquetFile } from './parquet-rows.ts';
 import { requiredFieldOf } from './reading.ts';
@@ -144,7 +145,8 @@ export const parquet: Format = {
       return textsOfRecords(counted(recordsOf(file, [...read]), rows, owner), options);
     }
     const candidates = children.filter(mayHaveText);
-    if (options.isSurveyed && candidates.length > 0) rows.sample = await firstOf(recordsOf(file, candidates));
+    const offered = children.filter((each) => mayHaveText(each) || each.element.name === 'translation');
+    if (options.isSurveyed && offered.length > 0) rows.sample = await firstOf(recordsOf(file, offered));
     const named = learnedFields(options).map((name) => {
       const column = columnOf(name);
       if (!column) throw new Ambiguous('columns', missing(name));
@@ -156,6 +158,16 @@ export const parquet: Format = {
           ? pairCompanions.includes(name)
           : isTaskField(name) || name === 'tools' || (isPreferenceField(field) && isPreferenceField(name));
       yield* textsIn([...named, ...children.filter(({ element }) => isRelated(element.name))]);
+      return;
+    }
+    const leaves = offered.flatMap(({ element: { name }, children }) => [
+      name,
+      ...children.map(({ element }) => `${name}.${element.name}`),
+    ]);
+    if (!options.isAsReleased && (mayHaveTranslations(leaves) || namedColumns(leaves, options.languages))) {
+      const isSide = ({ element }: SchemaTree): boolean =>
+        isConversationField(element.name) || isSideField(element.name);
+      yield* textsIn([...offered, ...children.filter(isSide)]);
       return;
     }
     if (candidates.length === 0) throw new LeftOut('no text columns');

@@ -1,6 +1,7 @@
 /** Where the text of a record is: rows of tables, and objects of JSON, with the same fields in each. */
 
 import {
+  knownNamesMax,
   nestedFieldsMax,
   sampledBytesMax,
   sampledRecords,
@@ -24,27 +25,18 @@ import { isPreferenceField, isRejectedField, preferenceIn } from '../conversatio
 import type { Conversation, Dropped } from '../conversations/turns.ts';
 import { shownRecord } from '../discarded/records.ts';
 import { isPasswordColumn } from '../secrets/listed.ts';
-import { isSubjectField, translatedPairIn } from './field-names.ts';
+import { isSubjectField, isTextName, rankOf, translatedPairIn } from './field-names.ts';
 import { type FormatOptions, learnedFields } from './format.ts';
 import { requiredFieldOf } from './reading.ts';
 import { nameLike, RecordOwners } from './record-owners.ts';
 import { nothingLeftInWords, type RowCheck } from './row-check.ts';
 import { TextBatch, type Texts } from './texts.ts';
+import { type Translator, translatorOf } from './translated-records.ts';
 import { classFieldsIn, unreadFieldsIn, words } from './unread-fields.ts';
 
 export type FileRecord = Readonly<Record<string, unknown>>;
 
-/** Names of fields with text, the surest first. */
-const textNames = (
-  'text full_text fulltext content contents body article document story message markdown sentence paragraph ' +
-  'texte texto testo inhalt nachricht текст テキスト 本文 文本 内容 正文 텍스트 내용 نص النص טקסט पाठ'
-).split(' ');
-
-/** Of a field within others, the last name counts. */
-const rankOf = (name: string): number => textNames.indexOf(name.replace(/.*\./, '').trim().toLowerCase());
-
-/** Whether a field's name says that it has the text. */
-export const isTextName = (name: string): boolean => rankOf(name) >= 0;
+export { isTextName };
 
 const lettersIn = (value: unknown): number =>
   typeof value === 'string' ? (value.slice(0, 10_000).match(/\p{L}/gu)?.length ?? 0) : 0;
@@ -327,7 +319,31 @@ export async function* textsOfRecords(
   let hasLowGrade = lowGradeAmong([]);
   let hasTexts = false;
   let count = 0;
-  const add = ({ record, stored, number }: NumberedRecord): void => {
+  let translate: Translator | Ambiguous | undefined;
+  /** Returns whether the record is a translation. */
+  const addTranslation = ({ record, number }: NumberedRecord): boolean => {
+    // With differential privacy each record shows its own languages.
+    const own = units ? translatorOf([record], options) : translate;
+    if (!own) return false;
+    const found = own instanceof Ambiguous ? own : own(record);
+    const owner = owners.of(unitIn(record, units?.field), { number, text: undefined });
+    if (!owner) return true;
+    if (found instanceof Ambiguous) rows.drop('records in unknown languages');
+    else if ('dropped' in found)
+      rows.drop(found.dropped === 'bad' ? droppedInWords.bad : 'records without a translation');
+    else if (hasLowGrade(found.rest)) rows.drop('answers with a low rating');
+    else {
+      rows.noteUnread(unreadFieldsIn(found.rest, '').filter(isOther));
+      for (const example of found.examples) {
+        if (rows.languages.size < knownNamesMax) rows.languages.add(example.from.language);
+        batch.add(example.text, { ...example, ...owner, number });
+      }
+    }
+    return true;
+  };
+  const add = (numbered: NumberedRecord): void => {
+    if (addTranslation(numbered)) return;
+    const { record, stored, number } = numbered;
     const found = textOf && orUnknown(textOf, record, units !== undefined);
     const text = found && 'text' in found ? found.text : undefined;
     const owner = owners.of(unitIn(record, units?.field), { number, text });
@@ -371,9 +387,12 @@ export async function* textsOfRecords(
     const isOwn = units !== undefined && named.length === 0;
     const maybeText = isOwn ? textFieldOf(first) : undefined;
     if (maybeText !== undefined) whyEmpty = textMaybeIn(rows.shown(maybeText));
+    translate = translatorOf(first, options);
+    if (translate instanceof Ambiguous) whyEmpty = translate;
+    if (translate === whyEmpty && !units) throw whyEmpty;
     if (named.length > 0) textOf = namedText(named);
-    else textOf = isOwn ? ownText : chooseText(first, options);
-    if (!units && named.length === 0) subject = subjectFieldOf(first, options);
+    else textOf = isOwn || translate ? ownText : chooseText(first, options);
+    if (!units && named.length === 0 && !translate) subject = subjectFieldOf(first, options);
     // With differential privacy no record may decide about another: each shows its own scale.
     hasLowGrade = units ? (record) => lowGradeAmong([record])(record) : lowGradeAmong(first);
     for (const each of waiting.splice(0)) add(each);
@@ -397,7 +416,7 @@ export async function* textsOfRecords(
   if (waiting.length > 0) choose();
   if (!batch.isEmpty) yield batch.take();
   else if (hasTexts || !textOf) return;
-  else if (rows.dropped.length > 0 && missing === undefined)
+  else if (rows.dropped.length > 0 && missing === undefined && translate !== whyEmpty)
     throw new LeftOut(nothingLeftInWords(rows.dropped));
   else throw whyEmpty;
 }

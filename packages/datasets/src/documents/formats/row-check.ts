@@ -26,6 +26,7 @@ export class RowCheck {
   /** As in `ReadFile`. */
   readonly unread: Set<string> = new Set();
   keptField: string | undefined;
+  isKept = false;
   readonly languages: Set<string> = new Set();
   /** The first records, with all text columns. */
   sample: readonly Fields[] | undefined;

@@ -3,6 +3,9 @@ import { foldName } from '@murmuration/base';
 /** Parquet and Excel store numbers as such. Everything else is text, and an empty cell is `''`. */
 export type Cell = string | number;
 
+/** Libraries save formulas without their values, which must not pass as empty cells. */
+export const unsavedFormula = '=(formula without a saved value)';
+
 /** As R, pandas, SAS, Stata, databases and spreadsheets write it. `None` is often a category. */
 const missing =
   /^(|<?n[/.]?a\.?>?|nan|nat|null|\\n|[-–—.?]|#(n\/a|nv|null!|ref!|value!|num!|name\?|div\/0!))$/i;

@@ -2,8 +2,10 @@ import Papa from 'papaparse';
 import { headerRowMax, sampledRecords, tableRowsMin } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import { isConversationColumn } from '../conversations/conversation.ts';
-import type { TextContent } from '../source/source-file.ts';
-import { type Format, type FormatOptions, namedFields } from './format.ts';
+import { mayHaveTranslations, namedColumns } from '../translations/language-columns.ts';
+import { languageOf } from '../translations/language-names.ts';
+import { isTatoebaLicence } from '../translations/tatoeba.ts';
+import { type Format, type FormatOptions, keepsReading, learnedFields, namedFields } from './format.ts';
 import { type FileRecord, isTextName, textFieldOf, textsOfRecords } from './records.ts';
 import { isSureHeader } from './sure-header.ts';
 import { delimiters, type Row, usualWidth } from './table-delimiter.ts';
@@ -74,35 +76,68 @@ class Columns {
 
   recordOf(row: Row): FileRecord {
     return Object.fromEntries(
-      row.map((cell, index) => [this.#names[index], this.#isSpaced ? cell.replace(/^ /, '') : cell]),
+      row.map((cell, index) => [
+        this.#names[index] ?? `column ${index + 1}`,
+        this.#isSpaced ? cell.replace(/^ /, '') : cell,
+      ]),
     );
   }
 }
 
-async function* recordsIn(text: TextContent, options: FormatOptions): AsyncGenerator<Iterable<FileRecord>> {
+const findsTranslations = (options: FormatOptions): boolean =>
+  !options.isAsReleased && learnedFields(options).length === 0;
+
+/** Whether a row names the columns of translations. Above further languages, it is a record that has one as a value. */
+function namesTranslations(row: Row, below: readonly Row[], options: FormatOptions): boolean {
+  if (!findsTranslations(options) || row.length < 2) return false;
+  if (namedColumns(row, options.languages)) return true;
+  if (options.isKept || !mayHaveTranslations(row) || !isHeader(row.filter(Boolean))) return false;
+  const isLanguage = (cell = ''): boolean => languageOf(cell)?.isSure === true;
+  return !row.some((cell, at) => isLanguage(cell) && isLanguage(below[0]?.[at]));
+}
+
+/** People who number the columns of translations mean that there is no header. */
+function topOfTranslations(rows: readonly Row[], top: Top, options: FormatOptions): Top {
+  const [header = [], ...below] = rows.slice(top.index);
+  if (!findsTranslations(options)) return top;
+  if (namesTranslations(header, below, options)) return { ...top, hasNames: true };
+  const places = header.map((_, at) => `column ${at + 1}`);
+  const isNumbered =
+    namedColumns(places, options.languages) && !isNamed(header) && !isSureHeader(header, below);
+  return isNumbered ? { ...top, hasNames: false } : top;
+}
+
+/** `isGrid`: no delimiter can have moved a cell, so one beyond the header is in a column without a name. */
+export async function* recordsOfRows(
+  pieces: AsyncGenerator<readonly Row[]>,
+  options: FormatOptions,
+  isGrid = false,
+): AsyncGenerator<Iterable<FileRecord>> {
   const { rows } = options;
   const fields = namedFields(options);
-  const pieces = rowsIn(text, { fields, isPrivate: options.units !== undefined });
   const { value: first = [] } = (await pieces.next()) as { readonly value?: readonly Row[] };
   const beginning = first.slice(0, sampledRecords).map(trimmed);
-  const { index: top, hasNames } = topOf(beginning, fields);
+  const { index: top, hasNames } = topOfTranslations(beginning, topOf(beginning, fields), options);
   const columns = new Columns(first[top]?.slice(0, beginning[top]?.length) ?? [], { hasNames, fields });
   const header = beginning[top] ?? [];
-  const isKnown = isNamed(header) || fields.some((field) => hasColumns(header, [field]));
-  if (!isKnown && !isSureHeader(header, beginning.slice(top + 1))) rows.doubtfulHeader = header;
+  const isTranslated = namesTranslations(header, beginning.slice(top + 1), options);
+  const isKnown = isTranslated || isNamed(header) || fields.some((field) => hasColumns(header, [field]));
+  rows.doubtfulHeader = isKnown || isSureHeader(header, beginning.slice(top + 1)) ? [] : header;
   let number = hasNames ? top + 1 : Math.max(top, 0);
   function* recordsOf(some: readonly Row[]): Generator<FileRecord> {
     for (const row of some) {
       number++;
       const count = widthOf(row);
       if (row === unclosed) rows.bad(`row ${number} has a quotation mark that is never closed`);
-      else if (count > columns.count)
+      else if (count > columns.count && !isGrid)
         rows.bad(
           `row ${number} has ${count} cells, not ${columns.count}: quote text that contains the delimiter`,
         );
       else if (count > 0) {
         rows.good();
-        yield columns.recordOf(row.slice(0, count));
+        // A missing translation leaves its record a translation.
+        const missing = isTranslated ? header.slice(count).map(() => '') : [];
+        yield columns.recordOf([...row.slice(0, count), ...missing]);
       }
     }
   }
@@ -145,15 +180,31 @@ function isLikeTable(beginning: string): boolean {
   });
 }
 
+/** Only languages in the first line, or a row of Tatoeba, and as many cells in the next. */
+function beginsTranslations(beginning: string, options: FormatOptions): boolean {
+  return delimiters.some((delimiter) => {
+    const [header = [], row = []] = Papa.parse<string[]>(beginning.slice(0, 2_000), {
+      delimiter,
+      preview: 2,
+    }).data;
+    if (header.length < 2 || row.length !== header.length || !findsTranslations(options)) return false;
+    if (namedColumns(header, options.languages)) return true;
+    const isTranslated = isTatoebaLicence(header[2]) || header.every((cell) => languageOf(cell)?.isSure);
+    return isTranslated && !keepsReading(options, 'translations');
+  });
+}
+
 export const table: Format = {
   name: 'table',
   matches: ({ text, extension }, options) =>
     text !== undefined &&
     (/^\.(csv|tsv|tab)$/.test(extension) ||
       beginsLikeTable(text.beginning.slice(0, 2_000), namedFields(options)) ||
-      (/^(\.(txt|text|dat|asc|xls))?$/.test(extension) && isLikeTable(text.beginning))),
+      (/^(\.(txt|text|dat|asc|xls))?$/.test(extension) &&
+        (isLikeTable(text.beginning) || beginsTranslations(text.beginning, options)))),
   read({ text }, options) {
     if (!text) throw new LeftOut('no text');
-    return textsOfRecords(recordsIn(text, options), options);
+    const pieces = rowsIn(text, { fields: namedFields(options), isPrivate: options.units !== undefined });
+    return textsOfRecords(recordsOfRows(pieces, options), options);
   },
 };

@@ -21,3 +21,9 @@ export async function* wholeLines(chunks: AsyncIterable<Buffer>): AsyncGenerator
   }
   if (openBytes > 0) yield Buffer.concat(open);
 }
+
+/** The same as strings without their line feeds, some at a time. */
+export async function* linesIn(chunks: AsyncIterable<Buffer>): AsyncGenerator<readonly string[]> {
+  for await (const bytes of wholeLines(chunks))
+    if (bytes.length > 0) yield bytes.toString().replace(/\n$/, '').split('\n');
+}

@@ -8,7 +8,7 @@ const isZip = ({ head }: SourceFile): boolean => head.toString('latin1', 0, 4) =
 
 /** The first file in documents. A zip that is too large and begins with another one is an archive. */
 const isDocument = ({ head }: SourceFile): boolean =>
-  /^(mimetype|\[Content_Types\]|_rels\/|docProps\/|word\/|ppt\/|META-INF\/)/.test(
+  /^(mimetype|\[Content_Types\]|_rels\/|docProps\/|word\/|xl\/|ppt\/|META-INF\/)/.test(
     head.toString('latin1', 30, 60),
   );
 

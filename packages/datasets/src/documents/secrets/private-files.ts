@@ -25,14 +25,17 @@ const columnWordsMax = 4;
 const headerLinesMax = 10;
 
 /** Of a browser or a password manager, whose notes are credentials too. */
-function isPasswordHeader(line: string): boolean {
-  const names = line.split(/[,;\t]/).map((name) => name.trim());
+function isPasswordHeader(cells: readonly string[]): boolean {
+  const names = cells.map((name) => name.trim());
   return (
     names.every((name) => name.split(' ').length <= columnWordsMax) &&
     names.some(isPasswordColumn) &&
     names.some((name) => /^"?(login_uri|url|web ?site) ?"?$/i.test(name))
   );
 }
+
+export const hasPasswordHeader = (rows: readonly (readonly string[])[]): boolean =>
+  rows.slice(0, headerLinesMax).some(isPasswordHeader);
 
 /** What a file is, in words, if its form shows that it is private. */
 export function privateKindOf({ name, extension, text }: SourceFile): string | undefined {
@@ -46,7 +49,7 @@ export function privateKindOf({ name, extension, text }: SourceFile): string | u
       : undefined;
   if (/\.env(\.(local|production|development))?$/i.test(name)) return 'environment file';
   const lines = beginning.split('\n', /^\.[ct]sv$/.test(extension) ? headerLinesMax : 1);
-  return lines.some(isPasswordHeader) ? 'list of credentials' : undefined;
+  return hasPasswordHeader(lines.map((line) => line.split(/[,;\t]/))) ? 'list of credentials' : undefined;
 }
 
 const listName = new RegExp(
@@ -57,7 +60,7 @@ const listName = new RegExp(
 /** Such as `passwords.txt`, whose lines may be bare values. A handbook's page of that name has sentences. */
 export function isCredentialList(file: string, beginning: () => string): boolean {
   const { name, ext } = parse(file.normalize());
-  if (!/^(\.(txt|text|md|rtf|docx|odt|pdf|csv|tsv|json))?$/i.test(ext)) return false;
+  if (!/^(\.(txt|text|md|rtf|docx|odt|pdf|csv|tsv|xlsx|json))?$/i.test(ext)) return false;
   if (!listName.test(name.replace(/[^\p{L}\p{M}]+/gu, ' ').trim())) return false;
   const text = beginning();
   const prose = text

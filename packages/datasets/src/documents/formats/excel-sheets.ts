@@ -1,12 +1,13 @@
 /** The worksheets of an `.xlsx` workbook (ECMA-376, part 1, section 18), with the values that Excel last computed. */
 import { posix } from 'node:path';
 import type { TableReading } from '@murmuration/base/internal';
-import { tablePieceBytes } from '../defaults.ts';
-import { type MarkupHandler, markupParser, parseXml } from '../documents/content/markup-parser.ts';
-import { namesInZip, readZip } from '../documents/formats/zip-files.ts';
-import { LeftOut } from '../errors.ts';
-import { type Cell, unsavedFormula } from './cells.ts';
-import type { Cells, Sheet, SheetFormat } from './sheet.ts';
+import { tablePieceBytes } from '../../defaults.ts';
+import { LeftOut } from '../../errors.ts';
+import type { Cells, Sheet, SheetFormat } from '../../tables/sheet.ts';
+import { type MarkupHandler, markupParser, parseXml } from '../content/markup-parser.ts';
+import type { SourceFile } from '../source/source-file.ts';
+import { type Cell, unsavedFormula } from './table-cell.ts';
+import { namesInZip, readZip } from './zip-files.ts';
 
 type Attributes = Readonly<Record<string, string>>;
 
@@ -19,6 +20,8 @@ const parts = {
 
 /** Excel's own limits. */
 const sheetSize = { rows: 1_048_576, columns: 16_384 } as const;
+
+const isSet = (flag: string | undefined): boolean => flag === '1' || flag === 'true';
 
 /** Some programs write `x:row`. */
 const localName = (name: string): string => name.slice(name.indexOf(':') + 1);
@@ -140,15 +143,21 @@ function withCells(row: Cells, changes: readonly (readonly [number, Cell])[]): C
   );
 }
 
+/** Is told of a hidden row or column with content. Returns whether to leave it out. */
+type LeavesOut = (where: string) => boolean;
+
 function* rowsOf(
   xml: string,
   book: Workbook,
   reading: TableReading,
   onHidden: () => void,
+  leavesOut?: LeavesOut,
 ): Generator<readonly Cells[]> {
   const mergedInto = reading && mergedCellsIn(xml);
   let hours: [number, Cell][] = [];
   let isHidden = false;
+  const hiddenColumns = new Uint8Array(sheetSize.columns);
+  const leftOut = new Map<number, boolean>();
   let rows: Cells[] = [];
   let row: Cell[] = [];
   let [count, column] = [0, -1];
@@ -157,6 +166,9 @@ function* rowsOf(
     if (column >= sheetSize.columns) throw new LeftOut('a damaged workbook: a cell lies outside the sheet');
     const cell = cellOf(text, attributes, hasFormula, book);
     if (cell === '') return;
+    if (leavesOut && hiddenColumns[column] && !leftOut.has(column))
+      leftOut.set(column, leavesOut(`column ${column + 1}`));
+    if (leftOut.get(column)) return;
     while (row.length < column) row.push('');
     row[column] = cell;
     if (book.timeStyles[Number(attributes.s)] === 'duration' && (attributes.t ?? 'n') === 'n' && text !== '')
@@ -166,15 +178,18 @@ function* rowsOf(
     {
       ...cells,
       onopentag(tag, attributes) {
+        if (localName(tag) === 'col' && isSet(attributes.hidden))
+          hiddenColumns.fill(1, Number(attributes.min) - 1, Number(attributes.max));
         if (localName(tag) !== 'row') return cells.onopentag(tag, attributes);
         const number = Math.min(Number(attributes.r ?? count + 1), sheetSize.rows);
         for (count++; count < number; count++) rows.push([]);
         [row, hours, column] = [[], [], -1];
-        isHidden = attributes.hidden === '1' || attributes.hidden === 'true';
+        isHidden = isSet(attributes.hidden);
       },
       onclosetag(tag) {
         if (localName(tag) !== 'row') return cells.onclosetag(tag);
         if (isHidden && row.length > 0) onHidden();
+        if (isHidden && row.length > 0 && leavesOut?.(`row ${count}`)) row = [];
         const timed = withCells(row, hours);
         rows.push(mergedInto ? withCells(timed, mergedInto(timed, count)) : row);
       },
@@ -188,9 +203,18 @@ function* rowsOf(
   }
 }
 
-/** The visible sheets, in the order of their tabs. */
-export const excelSheets: SheetFormat = async (file, { reading }) => {
-  if (!(await namesInZip(file)).includes(parts.workbook)) return undefined;
+export const isWorkbook = async (file: SourceFile): Promise<boolean> =>
+  (await namesInZip(file)).includes(parts.workbook);
+
+export const excelSheets: SheetFormat = async (file, { reading }) =>
+  (await isWorkbook(file)) ? await visibleSheets(file, reading) : undefined;
+
+/** In the order of their tabs. */
+export async function visibleSheets(
+  file: SourceFile,
+  reading: TableReading,
+  leavesOut?: LeavesOut,
+): Promise<readonly Sheet[]> {
   const shared = await readZip(file, (name) => Object.values<string>(parts).includes(name));
   const strings: string[] = [];
   parseXml(
@@ -217,8 +241,9 @@ export const excelSheets: SheetFormat = async (file, { reading }) => {
             book,
             reading,
             () => hidden++,
+            leavesOut,
           );
         },
       };
     });
-};
+}

@@ -1,0 +1,55 @@
+/** Files on disk as the formats see them. */
+import { statSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import type { AlignedFile, FormatOptions } from './formats/format.ts';
+import { DiskFile } from './source/disk-file.ts';
+import { type SourceFile, sourceOf } from './source/source-file.ts';
+import { unpack } from './source/unpack.ts';
+import type { FileMark } from './text-taker.ts';
+import type { Alignment } from './translations/aligned-files.ts';
+
+export async function unpacked(
+  file: DiskFile,
+  path: string,
+  signal: AbortSignal | undefined,
+): Promise<SourceFile> {
+  const source = await sourceOf({
+    name: basename(path),
+    head: file.head,
+    parts: file,
+    chunks: (start = 0) => file.chunks(start, signal),
+  });
+  return await unpack(source, file.size);
+}
+
+/** Opens the files of a parallel corpus. */
+export class AlignedFiles {
+  readonly #alignment: Alignment;
+  readonly #opened: DiskFile[] = [];
+
+  constructor(alignment: Alignment) {
+    this.#alignment = alignment;
+  }
+
+  get marks(): NonNullable<FileMark['alignedWith']> {
+    return [...this.#alignment.paths.values()].map((path) => {
+      const { size, mtimeMs } = statSync(path);
+      return { path: resolve(path), size, modifiedMs: mtimeMs };
+    });
+  }
+
+  async open(signal: AbortSignal | undefined): Promise<FormatOptions['aligned']> {
+    const { paths, columns, isNamed } = this.#alignment;
+    const files: AlignedFile[] = [];
+    for (const [suffix, path] of paths) {
+      const file = new DiskFile(path);
+      this.#opened.push(file);
+      files.push({ suffix, language: columns.get(suffix), source: await unpacked(file, path, signal) });
+    }
+    return { files, isNamed };
+  }
+
+  async close(): Promise<void> {
+    for (const file of this.#opened) await file.close();
+  }
+}
