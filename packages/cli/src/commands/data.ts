@@ -249,6 +249,10 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
       reason: `training on "${chat.learned}"; speakers: ${speakersInWords(chat)}`,
     })),
   );
+  await printFiles(
+    'Translations, trained in both directions (--languages renames the languages)',
+    (total.translations ?? []).map(({ path, languages }) => ({ path, reason: languages.join(', ') })),
+  );
   await printFiles('Skipped', left);
   const { remediesFor } = await import('@murmuration/datasets/internal');
   const notes = [...remediesFor(left), ...findingsInWords(total, Number.POSITIVE_INFINITY)];
@@ -258,7 +262,9 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
   );
   if (
     unreadable.some(
-      ({ path, reason }) => /\.(csv|tsv|parquet|xlsx)$/i.test(path) || reason.startsWith('numbers and'),
+      ({ path, reason }) =>
+        (/\.(csv|tsv|parquet|xlsx)$/i.test(path) && !reason.includes('translation')) ||
+        reason.startsWith('numbers and'),
     )
   )
     sayWrapped('\nFor a table of numbers and categories, name the column to predict with --label COLUMN.', 0);
