@@ -1,6 +1,9 @@
 /** Data that a peer used before an upgrade are read as they were then, where today's rules would leave them out. */
-import { basename } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { writeWholeFile } from '@murmuration/files';
 import { filesRead } from '../../corpus/files-read.ts';
+import { findFiles, pathOfFound } from '../../documents/selection/find-files.ts';
 import { fittingLength, planSamples } from '../../sampling/sample-plan.ts';
 import type { TokenStream } from '../../sampling/token-stream.ts';
 
@@ -10,10 +13,39 @@ export function trainedFilesIn(texts: string): (path: string) => boolean {
   return (path) => names.size === 0 || names.has(basename(path));
 }
 
-/** Whether a file was trained on before translations and subtitles were read as such. The token caches remember it. */
+const keptName = 'kept-files.json';
+
+const isUpgraded = (texts: string): boolean => filesRead(texts)?.some(({ isKept }) => isKept) ?? false;
+
+/**
+ * Whether a file was among the data before translations, spreadsheets and subtitles were read as such. Skipped files count,
+ * too: an owner may rely on that. Until `noteKeptFiles`, all count.
+ */
 export function keptFilesIn(texts: string): (path: string) => boolean {
-  const names = new Set(filesRead(texts)?.flatMap(({ path, isKept }) => (isKept ? basename(path) : [])));
+  const note = join(texts, keptName);
+  if (!existsSync(note)) {
+    const keepsAll = isUpgraded(texts);
+    return () => keepsAll;
+  }
+  const names = new Set<string>(JSON.parse(readFileSync(note, 'utf8')));
   return (path) => names.has(basename(path));
+}
+
+/** Before the data are read for training. Only the first time after the upgrade counts. */
+export function noteKeptFiles(texts: string, paths: readonly string[]): void {
+  const note = join(texts, keptName);
+  if (existsSync(note) || !isUpgraded(texts)) return;
+  const present = paths.flatMap((path) => {
+    try {
+      return findFiles([path]).files.map(pathOfFound);
+    } catch {
+      return []; // The reader reports why.
+    }
+  });
+  const all = [...present, ...(filesRead(texts) ?? []).map(({ path }) => path)];
+  writeWholeFile(note, JSON.stringify([...new Set(all.map((path) => basename(path)))]), {
+    temporary: `${note}.partial`,
+  });
 }
 
 /**

@@ -17,7 +17,7 @@ import type { SampleFiles, SampleReader } from '../reader.ts';
 import type { EvaluationBatch, EvaluationRequest, RunData } from '../samples.ts';
 import { largestGroupOf } from '../unit-samples.ts';
 import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles } from './corpus.ts';
-import { keptFilesIn, trainedFilesIn, withLongInWindows } from './inherited-data.ts';
+import { keptFilesIn, noteKeptFiles, trainedFilesIn, withLongInWindows } from './inherited-data.ts';
 import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
 import { withStudyMaterial } from './studied-text.ts';
@@ -84,6 +84,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
   const { unit, modelContext } = init;
   const windowMax = init.loss?.windowMax;
   const texts = join(directory, 'texts');
+  if (paths.length > 0) noteKeptFiles(texts, paths);
   const reading = {
     ...readingOf(init),
     keeps: keptFilesIn(texts),

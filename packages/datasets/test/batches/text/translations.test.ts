@@ -152,6 +152,12 @@ test('a peer keeps reading its files as it did before an upgrade, and new ones a
           .replaceAll('"isKept":true,', ''),
       );
     }
+    // That version skipped these.
+    writeFileSync(
+      join(folder, 'salaries.xlsx'),
+      foldersOf(pairs).find((files) => 'a.xlsx' in files)['a.xlsx'],
+    );
+    writeFileSync(join(folder, 'skipped.csv'), csvOf([['en', 'de'], ...pairs]));
     const start = async () => {
       const data = await readTextData({
         paths: [folder],
