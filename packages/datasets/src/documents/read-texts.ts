@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { textSettingsOf } from '@murmuration/base';
 import { problemOfFields } from '@murmuration/base/internal';
 import { Ambiguous, DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
+import { MissingSpeaker } from './chats/speakers.ts';
 import { columnExamples } from './column-examples.ts';
 import { Findings, Withheld } from './content/findings.ts';
 import type { ReadingOptions } from './formats/reading.ts';
@@ -9,7 +10,7 @@ import { isTooMany, RowCheck } from './formats/row-check.ts';
 import { AlignedFiles, unpacked } from './open-files.ts';
 import { Progress } from './progress.ts';
 import { readFile, readFolder } from './read-file.ts';
-import type { DocumentsReport, LeftFile } from './report.ts';
+import type { DocumentsReport, Repair } from './report.ts';
 import { ReportWriter } from './report-writer.ts';
 import { type FilePath, isFilePath, pathOfFound } from './selection/find-files.ts';
 import { type FoundTexts, findTexts } from './selection/find-texts.ts';
@@ -67,8 +68,6 @@ async function recallOrRead(
   });
 }
 
-type Repair = Pick<LeftFile, 'columns' | 'question'>;
-
 /** Reads file after file, and knows what texts there were. */
 class Reading {
   readonly report: ReportWriter;
@@ -120,6 +119,7 @@ class Reading {
   }
 
   async #repairOf(path: string, { sample = [] }: RowCheck, error?: unknown): Promise<Repair | undefined> {
+    if (error instanceof MissingSpeaker) return { speakers: error.speakers };
     if (!this.#options.isSurveyed || error instanceof Withheld) return undefined;
     const columns = await columnExamples(sample, basename(path));
     if (columns.length === 0) return undefined;

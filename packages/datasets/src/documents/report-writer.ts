@@ -2,7 +2,7 @@ import { fileWarningsMax, findingsMax, unreadFieldsMax } from '../defaults.ts';
 import { createQuota, type Finding } from './content/findings.ts';
 import { isClassField, pairRemedy } from './conversations/named-pair.ts';
 import { droppedInWords, skippedInWords } from './formats/row-check.ts';
-import type { Amount, DocumentsReport, LeftFile } from './report.ts';
+import type { Amount, DocumentsReport, LeftFile, Repair } from './report.ts';
 import type { ChatSpeakers, ReadFile } from './text-taker.ts';
 
 const nothing: Amount = { files: 0, documents: 0, bytes: 0, tokens: 0 };
@@ -81,7 +81,7 @@ export class ReportWriter {
     for (const finding of findings) if (this.#admits(finding)) this.#findings.push({ path, ...finding });
   }
 
-  leave(path: string, reason: string, repair?: Pick<LeftFile, 'columns' | 'question'>): void {
+  leave(path: string, reason: string, repair?: Repair): void {
     this.#left.push({ path, reason, ...repair });
   }
 

@@ -11,7 +11,11 @@ export interface LeftFile {
   readonly columns?: readonly ColumnExample[];
   /** Only from `surveyFiles`: what would repair it. */
   readonly question?: Question;
+  /** Of a chat export that lacks the named speaker: those who wrote most, in that order. */
+  readonly speakers?: readonly string[];
 }
+
+export type Repair = Omit<LeftFile, 'path' | 'reason'>;
 
 export interface Amount {
   readonly files: number;

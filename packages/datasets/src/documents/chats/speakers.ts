@@ -32,9 +32,20 @@ export function speakersInWords({ names, count }: Pick<ChatSpeakers, 'names' | '
   return `${names.map((name) => `"${name}"`).join(', ')}${more}`;
 }
 
+/** A chat in which nobody has one of the wanted names. */
+export class MissingSpeaker extends LeftOut {
+  readonly speakers: readonly string[];
+
+  constructor(wanted: readonly string[], found: Pick<ChatSpeakers, 'names' | 'count'>) {
+    super(`no speaker "${wanted.join('" or "')}"; there are: ${speakersInWords(found)}`);
+    this.speakers = found.names;
+  }
+}
+
 /**
  * The speaker that people named, or else the owner of the export, or else the person who wrote most. The owner is never
- * a bot or a bare phone number. Throws `LeftOut` for a name that is not in the export.
+ * a bot or a bare phone number. `wanted` may have a line for each of a person's names. Throws `MissingSpeaker`, also
+ * where the owner is known: whoever names somebody else has not chosen to teach their own messages.
  */
 export function chooseSpeaker(chats: ChatExport, wanted: string | undefined): ChatSpeakers {
   const authors = authorsOf(chats);
@@ -45,10 +56,14 @@ export function chooseSpeaker(chats: ChatExport, wanted: string | undefined): Ch
     name === undefined
       ? undefined
       : (authors.find((author) => author.name === name) ?? authors.find((author) => isCalled(author, name)));
-  const learned =
-    wanted === undefined
-      ? (called(chats.owner) ?? authors.find(({ name, isBot }) => !isBot && !isPhoneNumber(name)) ?? most)
-      : called(wanted);
-  if (!learned) throw new LeftOut(`no speaker "${wanted}"; there are: ${speakersInWords(found)}`);
+  const owner = called(chats.owner);
+  if (wanted === undefined) {
+    const learned = owner ?? authors.find(({ name, isBot }) => !isBot && !isPhoneNumber(name)) ?? most;
+    return { learned: learned.name, ...found, ...(!owner && authors.length > 1 && { isGuessed: true }) };
+  }
+  const names = wanted.split('\n');
+  const named = names.flatMap((name) => called(name) ?? []);
+  const learned = named.find((author) => author === owner) ?? named[0];
+  if (!learned) throw new MissingSpeaker(names, found);
   return { learned: learned.name, ...found };
 }

@@ -1,6 +1,6 @@
 /** Exports of messengers, from which the replies of one speaker are learned. */
 
-import { posix } from 'node:path';
+import { basename, posix } from 'node:path';
 import { minute } from '@murmuration/base';
 import { chatPauseMs, jsonBytesMax, probeBytes } from '../../defaults.ts';
 import { LeftOut, TooLong } from '../../errors.ts';
@@ -70,12 +70,16 @@ export function* textsOfChats(
 }
 
 /** `open` gives nothing for other files. `--field` reads an export as ordinary JSON. */
-function chatFormat(name: string, open: (file: SourceFile) => Promise<ChatExport | undefined>): Format {
+function chatFormat(
+  name: string,
+  open: (...given: Parameters<Format['matches']>) => Promise<ChatExport | undefined>,
+): Format {
   const opened = new WeakMap<SourceFile, ChatExport>();
   return {
     name,
-    async matches(file, { field }) {
-      const chats = field !== undefined && file.extension === '.json' ? undefined : await open(file);
+    async matches(file, options) {
+      const chats =
+        options.field !== undefined && file.extension === '.json' ? undefined : await open(file, options);
       if (chats) opened.set(file, chats);
       return chats !== undefined;
     },
@@ -122,10 +126,16 @@ export const discord: Format = chatFormat('Discord', async (file) =>
   discordIn(await objectIn(file, /"(guild|isBot)"\s*:/)),
 );
 
-export const whatsApp: Format = chatFormat('WhatsApp', async (file) => {
+/** An iPhone names only the ZIP after the chat, and unpacking passes that name to a folder. macOS decomposes accents. */
+function titleOf({ name, folder = '' }: SourceFile): string {
+  const above = basename(folder);
+  return /^_chat/i.test(name) && /whatsapp/i.test(above) ? above.normalize() : name;
+}
+
+export const whatsApp: Format = chatFormat('WhatsApp', async (file, { isAsReleased }) => {
   if (file.text)
     return /^(\.(txt|text))?$/.test(file.extension) && isWhatsApp(file.text.beginning, file.name)
-      ? whatsAppIn(await wholeText(file), file.name)
+      ? whatsAppIn(await wholeText(file), isAsReleased ? file.name : titleOf(file))
       : undefined;
   const texts = (await namesInZip(file)).filter((name) => /^[^/]*\.txt$/.test(name));
   const name = texts.length === 1 ? texts[0] : texts.find((each) => /whatsapp|^_chat/i.test(each));

@@ -32,6 +32,8 @@ export interface Parts {
 export interface SourceFile extends Content {
   /** Without folders. */
   readonly name: string;
+  /** Its absolute path, where it is known. */
+  readonly folder: string | undefined;
   /** Lower case, with its dot. */
   readonly extension: string;
   /** The first `probeBytes`. */
@@ -88,17 +90,19 @@ async function textOf(head: Buffer, content: Content): Promise<TextContent> {
 
 export interface SourceInit {
   readonly name: string;
+  readonly folder?: string | undefined;
   readonly head: Buffer;
   readonly parts?: Parts;
   chunks(start?: number): AsyncIterable<Buffer>;
 }
 
-export async function sourceOf({ name, head, parts, chunks }: SourceInit): Promise<SourceFile> {
+export async function sourceOf({ name, folder, head, parts, chunks }: SourceInit): Promise<SourceFile> {
   const content = contentOf(chunks);
   return {
     ...content,
     chunks,
     name,
+    folder,
     extension: extname(name).toLowerCase(),
     head,
     parts,

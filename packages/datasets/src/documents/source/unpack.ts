@@ -86,6 +86,7 @@ export async function unpack(file: SourceFile, fileBytes: number, times = 0): Pr
     skipTo(start, unpackChunks(packing, file.chunks, bytesMax));
   const inside = await sourceOf({
     name: file.name.replace(/\.(gz|gzip|zst|zstd)$/i, ''),
+    folder: file.folder,
     head: await headOf(chunks()),
     chunks,
   });

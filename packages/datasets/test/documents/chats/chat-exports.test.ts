@@ -216,6 +216,34 @@ test('the default speaker is the owner of the export, where it shows one', async
   );
 });
 
+test('an unpacked export of an iPhone has the owner of its ZIP, and any other default is a guess', async (t) => {
+  const chat = `${ios('de').replaceAll('Cem', 'Ada')}\r\n[${stampIn('de', 903, true)}] Ada: Good.`;
+  const chosenIn = async (files, options = {}) =>
+    (await readFiles(t, files, options)).report.speakers?.map((each) => [each.learned, each.isGuessed]);
+  const unpacked = { 'WhatsApp Chat - Ben Miller/_chat.txt': chat };
+  const guess = [['Ben Miller', true]];
+  for (const files of [unpacked, { 'WhatsApp Chat - Ben Miller.zip': zipOf({ '_chat.txt': chat }) }])
+    assert.deepEqual(await chosenIn(files), [['Ada', undefined]]);
+  assert.deepEqual(await chosenIn({ 'For Ben Miller/_chat.txt': chat }), guess);
+  assert.deepEqual(await chosenIn(unpacked, { isAsReleased: true }), guess);
+  assert.deepEqual(await chosenIn({ '_chat.txt': chat }, { speaker: 'Ada' }), [['Ada', undefined]]);
+});
+
+test('a chat without the named speaker lists its own, and a speaker may have several names', async (t) => {
+  const files = { 'a.txt': android('de').replaceAll('Ben Miller', 'Benny'), ...exports[0][1] };
+  const { left } = (await readFiles(t, files, { speaker: 'Benny' })).report;
+  assert.deepEqual(
+    left.map(({ speakers }) => speakers),
+    [['Ben Miller', 'Cem', 'Ada']],
+  );
+  files['a.txt'] += `\n${stampIn('de', 903)} - Benny: Or seven.`;
+  const { speakers } = (await readFiles(t, files, { speaker: 'Benny\nBen Miller' })).report;
+  assert.deepEqual(
+    speakers?.map(({ learned }) => learned),
+    ['Benny', 'Ben Miller'],
+  );
+});
+
 test('the default speaker is otherwise the one who answers, however long the questions are', async (t) => {
   const chat = '1/5/25, 10:00 - Ada: Where does the miller keep his flour?\n1/5/25, 10:01 - Ben: Loft.\n';
   assert.equal((await readFiles(t, { 'a.txt': chat })).report.speakers?.[0]?.learned, 'Ben');
