@@ -1,6 +1,6 @@
 /** Files on disk as the formats see them. */
 import { statSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import type { AlignedFile, FormatOptions } from './formats/format.ts';
 import { DiskFile } from './source/disk-file.ts';
 import { type SourceFile, sourceOf } from './source/source-file.ts';
@@ -15,6 +15,7 @@ export async function unpacked(
 ): Promise<SourceFile> {
   const source = await sourceOf({
     name: basename(path),
+    folder: dirname(resolve(path)),
     head: file.head,
     parts: file,
     chunks: (start = 0) => file.chunks(start, signal),

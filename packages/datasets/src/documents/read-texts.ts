@@ -5,6 +5,7 @@ import { Ambiguous, DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '.
 import { MissingSpeaker } from './chats/speakers.ts';
 import { columnExamples } from './column-examples.ts';
 import { Findings, Withheld } from './content/findings.ts';
+import { checkSent } from './formats/mail.ts';
 import type { ReadingOptions } from './formats/reading.ts';
 import { isTooMany, RowCheck } from './formats/row-check.ts';
 import { AlignedFiles, unpacked } from './open-files.ts';
@@ -61,6 +62,7 @@ async function recallOrRead(
   };
   if (!(file instanceof DiskFile)) return await readFolder(file, mark, taker, options);
   const source = await unpacked(file, name, signal);
+  if (text.sentMail) checkSent(source);
   return await readFile(source, mark, taker, {
     ...options,
     fileName: source.name,

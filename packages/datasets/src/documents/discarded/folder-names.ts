@@ -1,4 +1,4 @@
-/** What programs call the folders and labels of deleted, junk and unsent items, in the language of their user. */
+/** What programs call the folders and labels of deleted, junk, unsent, sent and received items, in the language of their user. */
 
 const keyOf = (name: string): string => name.normalize('NFKC').trim().toLowerCase();
 
@@ -29,6 +29,24 @@ const drafts =
   Esborranys, Rascunho, Rascunhos, Bozza, Bozze, Concepten, Utkast, Kladder, Luonnokset, Wersje robocze, Kopie robocze,
   Koncepty, Piszkozatok, Ciorne, Taslaklar, Draf, Thư nháp, Πρόχειρα, Черновик, Черновики, Чернетки, טיוטות, مسودات,
   المسودات, ड्राफ़्ट, ड्राफ्ट, খসড়া, ฉบับร่าง, ร่างจดหมาย, 下書き, 草稿, 草稿箱, 임시보관함, 임시 보관함`);
+
+const sent =
+  namesOf(`Sent, Sent Mail, Sent Items, Sent Messages, sent-mail, Gesendet, Gesendete Elemente, Gesendete Objekte,
+  Gesendete Nachrichten, Envoyé, Envoyés, Messages envoyés, Éléments envoyés, Enviado, Enviados, Enviadas,
+  Elementos enviados, Mensajes enviados, Itens Enviados, E-mails enviados, Correio enviado, Enviats, Inviata, Inviati,
+  Posta inviata, Verzonden, Verzonden items, Verzonden berichten, Skickat, Skickade, Sendt, Sendte, Lähetetyt, Wysłane,
+  Elementy wysłane, Odeslané, Odeslaná pošta, Odoslané, Elküldött, Elküldött levelek, Trimise, Mesaje trimise,
+  Gönderildi, Gönderilenler, Gönderilmiş Postalar, Gönderilmiş Öğeler, Terkirim, Đã gửi, Thư đã gửi, Απεσταλμένα,
+  Отправленные, Надіслані, נשלח, المرسلة, البريد المرسل, تم الإرسال, ارسال‌شده, भेजे गए, भेजी गई,
+  পাঠানো হয়েছে, ส่งแล้ว, 送信済み, 送信済みメール, 送信済みアイテム, 送信済みトレイ, 已发送, 已发邮件, 已发送邮件, 寄件備份, 已傳送,
+  보낸편지함, 보낸 편지함`);
+
+const inbox =
+  namesOf(`Inbox, Posteingang, Boîte de réception, Recibidos, Bandeja de entrada, Caixa de entrada, Posta in arrivo,
+  Postvak IN, Inkorg, Odebrane, Gelen Kutusu, Входящие, Вхідні, 受信トレイ, 收件箱, 收件匣, 받은편지함`);
+
+export const isSentMailbox = (name: string): boolean => sent.has(keyOf(name));
+export const isInbox = (name: string): boolean => inbox.has(keyOf(name));
 
 /** As findings name it. */
 export type DiscardedMail = 'deleted mail' | 'spam' | 'draft';

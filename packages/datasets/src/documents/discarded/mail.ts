@@ -16,10 +16,20 @@ const appleFlags = [
 export const kindByAppleFlags = (flags: bigint): DiscardedMail | undefined =>
   appleFlags.find(([bit]) => flags & bit)?.[1];
 
-export function kindByHeader(letter: Buffer): DiscardedMail | undefined {
+/** Gives the value of a field, or nothing. */
+export function headerOf(letter: Buffer): (name: string) => string {
   const [folded = ''] = letter.toString().split(/\n\r?\n|\r\r/, 1);
   const header = folded.replace(/[\r\n]+[ \t]/g, ' ');
-  const field = (name: string): string => new RegExp(`^${name}:(.*)`, 'im').exec(header)?.[1]?.trim() ?? '';
+  return (name) => new RegExp(`^${name}:(.*)`, 'im').exec(header)?.[1]?.trim() ?? '';
+}
+
+export const labelsIn = (field: string): readonly string[] | undefined =>
+  decodeWords(field)
+    .match(/"[^"]*"|[^,]+/g)
+    ?.map((label) => label.replace(/^[ "]*(\[[\w ]+\]\/)?|"$/g, ''));
+
+export function kindByHeader(letter: Buffer): DiscardedMail | undefined {
+  const field = headerOf(letter);
   if (
     Number.parseInt(field('X-Mozilla-Status'), 16) & mozilla.expunged ||
     Number.parseInt(field('X-Mozilla-Status2'), 16) & mozilla.imapDeleted ||
@@ -27,8 +37,8 @@ export function kindByHeader(letter: Buffer): DiscardedMail | undefined {
   )
     return 'deleted mail';
   // Labels show where the owner keeps a message, whatever a filter on its way has added.
-  const labels = decodeWords(field('X-Gmail-Labels')).match(/"[^"]*"|[^,]+/g);
-  if (labels) return kindOfMailboxes(labels.map((label) => label.replace(/^[ "]*(\[[\w ]+\]\/)?|"$/g, '')));
+  const labels = labelsIn(field('X-Gmail-Labels'));
+  if (labels) return kindOfMailboxes(labels);
   if (field('X-Mozilla-Draft-Info') || field('X-Unsent') === '1' || /^[AF ]*T[AF ]*$/.test(field('X-Status')))
     return 'draft';
   const keywords = `${field('X-Mozilla-Keys')} ${field('X-Keywords')}`;
@@ -43,24 +53,25 @@ const decoded = (name: string): string =>
     new TextDecoder('utf-16be').decode(Buffer.from(letters.replaceAll(',', '/'), 'base64')),
   );
 
-/** By a Maildir name's flags and by the mailbox. Other folders above it say nothing about mail. */
-export function kindByPath(path: string, isMailbox: boolean): DiscardedMail | undefined {
+/** The names of the mailbox that a file is or lies in, and of those around it. Other folders say nothing about mail. */
+export function mailboxesOf(path: string, isMailbox: boolean): readonly string[] {
   const [name = '', ...folders] = resolve(path).split(sep).reverse();
-  // Windows forbids the colon.
-  const flags = /[:;!_\uf022\uf03a]2,([A-Za-z]*)(\.\w+)?$/.exec(name)?.[1] ?? '';
-  if (flags.includes('T')) return 'deleted mail';
-  if (flags.includes('D')) return 'draft';
   const isInMaildir = /^(cur|new|tmp)$/.test(folders[0] ?? '');
   const own =
     isMailbox && name !== 'mbox' && !isInMaildir && !/\.eml$/i.test(name)
       ? name
       : folders[isInMaildir ? 1 : 0];
-  const mailboxes = [own ?? '', ...folders.filter((folder) => /\.(sbd|mbox)$/i.test(folder))];
-  return kindOfMailboxes(
-    mailboxes.flatMap((mailbox) =>
-      decoded(mailbox)
-        .replace(/-\d+(?=\.|$)|\.bin$/g, '')
-        .split('.'),
-    ),
+  return [own ?? '', ...folders.filter((folder) => /\.(sbd|mbox)$/i.test(folder))].flatMap((mailbox) =>
+    decoded(mailbox)
+      .replace(/-\d+(?=\.|$)|\.bin$/g, '')
+      .split('.'),
   );
+}
+
+/** By a Maildir name's flags and by the mailbox. */
+export function kindByPath(path: string, isMailbox: boolean): DiscardedMail | undefined {
+  // Windows forbids the colon.
+  const flags = /[:;!_\uf022\uf03a]2,([A-Za-z]*)(\.\w+)?$/.exec(path)?.[1] ?? '';
+  if (flags.includes('T')) return 'deleted mail';
+  return flags.includes('D') ? 'draft' : kindOfMailboxes(mailboxesOf(path, isMailbox));
 }

@@ -1,9 +1,12 @@
 /** Letters as mail programs save them: one in a file, or one after another in an `mbox`. */
+import { join } from 'node:path';
 import PostalMime from 'postal-mime';
 import { documentBytesMax, probeBytes, rowCharactersMax } from '../../defaults.ts';
 import { inOneLine, LeftOut } from '../../errors.ts';
 import { kindByHeader } from '../discarded/mail.ts';
+import { noSentMail, unsentKindOf } from '../discarded/sent-mail.ts';
 import { releasedMail } from '../released/mail.ts';
+import type { SourceFile } from '../source/source-file.ts';
 import { blocksOfMail } from '../structure/mail-blocks.ts';
 import { wholeText } from './block-texts.ts';
 import type { Format, FormatOptions } from './format.ts';
@@ -62,32 +65,65 @@ async function* lettersIn(chunks: AsyncIterable<Buffer>, separator: RegExp): Asy
   for (const letter of rest.split(separator)) if (letter !== '') yield Buffer.from(letter, 'latin1');
 }
 
-async function* textsInMbox(chunks: AsyncIterable<Buffer>, options: FormatOptions): AsyncGenerator<Texts> {
-  let number = 0;
-  for await (const letter of lettersIn(chunks, options.isAsReleased ? datedSeparator : anySeparator)) {
+const pathOf = ({ folder = '', name }: SourceFile): string => join(folder, name);
+
+/** Apple Mail's `.emlx` has the length of its letter above it, and a property list below it. */
+const appleLength = ({ extension, head }: SourceFile): RegExpExecArray | null =>
+  extension === '.emlx' ? /^(\d+) *\n(?=[\w-]+:)/.exec(head.toString('latin1', 0, 200)) : null;
+
+/**
+ * For `sentMail`, whichever format would read the file: a damaged letter or mailbox is plain text, and Apple Mail keeps
+ * attachments as files. Throws `LeftOut` for what was not sent. The letters of an mbox are checked as they are read.
+ */
+export function checkSent(file: SourceFile): void {
+  if (isLetter(file.head) && isMbox(file.head)) return;
+  const [path, beginning] = [pathOf(file), Buffer.from(file.text?.beginning.trimStart() ?? '')];
+  if (!isLetter(file.head) && !isLetter(beginning) && !/\.(emlx?|mbo?x)$|\.mbox[\\/]|:2,[a-z]*$/i.test(path))
+    return;
+  if (isMbox(beginning)) throw new LeftOut('a mailbox whose messages cannot be told apart: export it again');
+  const kind = unsentKindOf(file.head, path, false);
+  if (kind) throw noSentMail([kind]);
+}
+
+async function* textsInMbox(file: SourceFile, options: FormatOptions): AsyncGenerator<Texts> {
+  const { rows, sentMail, isAsReleased } = options;
+  let [number, kept] = [0, 0];
+  for await (const letter of lettersIn(file.chunks(), isAsReleased ? datedSeparator : anySeparator)) {
     const where = `email ${++number}`;
-    const discarded = kindByHeader(letter.subarray(0, probeBytes));
+    const header = letter.subarray(0, probeBytes);
+    const discarded = kindByHeader(header);
     if (discarded && options.findings.leavesOut(discarded, where)) continue;
+    const unsent = sentMail && unsentKindOf(header, pathOf(file), true);
+    if (unsent) {
+      rows.good();
+      rows.drop(unsent);
+      continue;
+    }
+    kept++;
     try {
       const email = await PostalMime.parse(letter);
       const written = { ...email, text: unescaped(email.text), html: unescaped(email.html) };
       const blocks = blocksOfMail(written, options.findings, where);
-      options.rows.good();
+      rows.good();
       if (blocks.length === 0) continue;
       const text = wholeText(blocks, options, () => unescaped(releasedMail(email)));
       yield { ...text, ends: [text.bytes.length], numbers: [number] };
     } catch (error) {
-      options.rows.bad(`${where}: ${inOneLine((error as Error).message)}`);
+      rows.bad(`${where}: ${inOneLine((error as Error).message)}`);
     }
   }
+  if (kept === 0 && rows.dropped.length > 0) throw noSentMail(rows.dropped.map(({ what }) => what));
 }
 
 export const mail: Format = {
   name: 'mail',
-  matches: ({ head }, { isAsReleased }) => isLetter(head, isAsReleased),
+  // Hashes and privacy budgets know an `.emlx` file as plain text.
+  matches: (file, { isAsReleased, units }) =>
+    isLetter(file.head, isAsReleased) || (!isAsReleased && !units && appleLength(file) !== null),
   async *read(file, options) {
-    if (isMbox(file.head, options.isAsReleased)) return yield* textsInMbox(file.chunks(), options);
-    const letter = await file.whole(documentBytesMax);
+    if (isMbox(file.head, options.isAsReleased)) return yield* textsInMbox(file, options);
+    const [above = '', length = Number.POSITIVE_INFINITY] = appleLength(file) ?? [];
+    const letter = (await file.whole(documentBytesMax)).subarray(above.length, above.length + Number(length));
     const email = await PostalMime.parse(letter.includes('\n') ? letter : withLineFeeds(letter));
     yield wholeText(blocksOfMail(email, options.findings), options, () => releasedMail(email));
   },
