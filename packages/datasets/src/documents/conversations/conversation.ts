@@ -1,6 +1,15 @@
 /** The conversation in a record, in any of the shapes that data sets for fine-tuning have. */
 
-import { type Fields, givenIn, isFields, snakeCase, UnknownShape, unquoted, wordsOf } from './fields.ts';
+import {
+  type Fields,
+  givenIn,
+  isFields,
+  isGiven,
+  snakeCase,
+  UnknownShape,
+  unquoted,
+  wordsOf,
+} from './fields.ts';
 import { isLossFlag, isMarkedBad, truthOf } from './marks.ts';
 import {
   isEmpty,
@@ -51,6 +60,8 @@ export const isConversationColumn = (name: string): boolean => columnNames.has(n
 /** Whether a field of this name may be a part of a conversation. */
 export const isConversationField = (name: string): boolean =>
   fieldNames.has(snakeCase(name)) || isPreferenceField(name);
+
+export const hasTurnList = (record: Fields): boolean => turnLists.some((name) => isGiven(record[name]));
 
 export const isTaskField = (name: string): boolean => taskNames.includes(snakeCase(name));
 

@@ -2,11 +2,11 @@
 
 import { basename, posix } from 'node:path';
 import { minute } from '@murmuration/base';
-import { chatPauseMs, jsonBytesMax, probeBytes } from '../../defaults.ts';
+import { chatPauseMs, discordHeaderCharacters, jsonBytesMax, probeBytes } from '../../defaults.ts';
 import { LeftOut, TooLong } from '../../errors.ts';
 import { parseJson } from '../../parse-json.ts';
 import type { ChatExport } from '../chats/chat.ts';
-import { discordIn } from '../chats/discord.ts';
+import { discordColumns, discordIn, discordInRows } from '../chats/discord.ts';
 import { conversationsIn } from '../chats/exchanges.ts';
 import { isSlackDay, slackIn, slackUsers } from '../chats/slack.ts';
 import { chooseSpeaker, speakersInWords } from '../chats/speakers.ts';
@@ -16,7 +16,8 @@ import type { Findings } from '../content/findings.ts';
 import { type Fields, isFields } from '../conversations/fields.ts';
 import { conversationOf } from '../conversations/turns.ts';
 import type { SourceFile } from '../source/source-file.ts';
-import type { Format, FormatOptions } from './format.ts';
+import { type Format, type FormatOptions, learnedFields } from './format.ts';
+import { rowsIn } from './table-rows.ts';
 import { TextBatch, type Texts } from './texts.ts';
 import { namesInZip, readZip } from './zip-files.ts';
 
@@ -122,9 +123,15 @@ export const telegram: Format = chatFormat('Telegram', async (file) =>
   ),
 );
 
-export const discord: Format = chatFormat('Discord', async (file) =>
-  discordIn(await objectIn(file, /"(guild|isBot)"\s*:/)),
-);
+export const discord: Format = chatFormat('Discord', async (file, options) => {
+  // Named columns, hashes and privacy budgets know its CSV as a table.
+  const isTable = options.isAsReleased || options.units || learnedFields(options).length > 0;
+  if (isTable || !file.text || !discordColumns.test(file.text.beginning.slice(0, discordHeaderCharacters)))
+    return discordIn(await objectIn(file, /"(guild|isBot)"\s*:/));
+  // All rows are kept in memory, so the file has the limit of the other exports.
+  await wholeText(file);
+  return discordInRows((await Array.fromAsync(rowsIn(file.text))).flat(), file.name);
+});
 
 /** An iPhone names only the ZIP after the chat, and unpacking passes that name to a folder. macOS decomposes accents. */
 function titleOf({ name, folder = '' }: SourceFile): string {

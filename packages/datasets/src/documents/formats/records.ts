@@ -16,6 +16,7 @@ import {
   isConversationColumn,
   isConversationField,
 } from '../conversations/conversation.ts';
+import { inUsualLayout } from '../conversations/dialects.ts';
 import { givenIn, isFields, isGiven, snakeCase, UnknownShape, unquoted } from '../conversations/fields.ts';
 import { lowGradeAmong } from '../conversations/grades.ts';
 import { isMarkedBad } from '../conversations/marks.ts';
@@ -400,8 +401,10 @@ export async function* textsOfRecords(
   for await (const some of records)
     for (const stored of some) {
       const number = ++count;
-      const record = shownRecord(stored, named, (what) => findings.leavesOut(what, `record ${number}`));
-      if (!record) continue;
+      const shown = shownRecord(stored, named, (what) => findings.leavesOut(what, `record ${number}`));
+      if (!shown) continue;
+      const isKept = named.length > 0 || (options.isAsReleased && !units);
+      const record = isKept ? shown : inUsualLayout(shown, units !== undefined);
       if (textOf) add({ record, stored, number });
       else {
         firstBytes += sizeOf(record);

@@ -68,6 +68,11 @@ const discord = {
     },
   ],
 };
+const discordTable = [
+  'AuthorID,Author,Date,Content,Attachments,Reactions',
+  ...script.map(([name, text, minute]) => `"1","${name}","${isoOf(minute)}+00:00","<@31> ${text}","",""`),
+  `"1","Ben Miller","${isoOf(902)}+00:00","Pinned a message.","",""`,
+].join('\r\n');
 const slackDay = (day: number): string =>
   JSON.stringify([
     {
@@ -137,6 +142,7 @@ const exports = [
   ['Slack', { 'export.zip': zipOf(slack) }],
   ['WhatsApp', { 'a.txt': android('de') }],
   ['WhatsApp', { 'a.zip': zipOf({ 'photo.jpg': 'x', '_chat.txt': ios('en-GB') }) }],
+  ['Discord', { 'general.csv': discordTable }],
 ] as const;
 
 test('all exports give the same conversations, without times, names and service messages', async (t) => {
@@ -242,6 +248,13 @@ test('a chat without the named speaker lists its own, and a speaker may have sev
     speakers?.map(({ learned }) => learned),
     ['Benny', 'Ben Miller'],
   );
+});
+
+test("Discord's CSV shows the owner of direct messages, and stays a table where it was named or hashed as one", async (t) => {
+  const files = { 'Direct Messages - Ben Miller [1].csv': discordTable.replaceAll('Cem', 'Ada') };
+  assert.equal((await readFiles(t, files)).report.speakers?.[0]?.learned, 'Ada');
+  for (const options of [{ field: 'Content' }, { isAsReleased: true }, { units: {} }])
+    assert.deepEqual(Object.keys((await readFiles(t, files, options)).report.formats), ['table']);
 });
 
 test('the default speaker is otherwise the one who answers, however long the questions are', async (t) => {
