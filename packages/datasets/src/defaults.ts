@@ -72,6 +72,9 @@ export const unpackedBytesMin: number = 64 * MiB;
 export const unpackedBytesMaxOf = (fileBytes: number): number =>
   Math.max(packedRatioMax * fileBytes, unpackedBytesMin);
 
+/** The list of the files in a ZIP: `filesMax` of them, with long names. */
+export const zipDirectoryBytesMax: number = 64 * MiB;
+
 /** JSON in one piece, which becomes values in memory of several times its size. JSON lines have no such limit. */
 export const jsonBytesMax: number = 128 * MiB;
 /** Records that are looked at to find the field with the text. */

@@ -9,6 +9,7 @@ import { removeFile, removeTree, writeWholeFile } from '@murmuration/files';
 import { throwIfHeld } from '@murmuration/files/internal';
 import { formatVersion, writtenPieceBytes } from '../defaults.ts';
 import { slackFolderAt } from '../documents/source/slack-folder.ts';
+import { inArchive } from '../documents/source/zip-archive.ts';
 import type { FileMark } from '../documents/text-taker.ts';
 import { diskError } from '../errors.ts';
 import { type Extent, splitColumns } from './column.ts';
@@ -25,6 +26,8 @@ const columnNames: readonly string[] = [...splitColumns, ...unitColumns];
 
 function isUnchanged({ path, size, modifiedMs, alignedWith = [] }: FileMark): boolean {
   try {
+    const member = inArchive(path);
+    if (member && 'crc' in member) return member.size === size && member.modifiedMs === modifiedMs;
     const stats = statSync(path);
     const now = stats.isDirectory()
       ? slackFolderAt(path, true)

@@ -4,6 +4,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeTree, writeWholeFile } from '@murmuration/files';
 import type { Tokenizer } from '@murmuration/tokenizer';
+import { isPresent } from '../documents/source/zip-folder.ts';
 import { diskError } from '../errors.ts';
 import { Column } from './column.ts';
 import { chooseMeasured, type Measured } from './measured.ts';
@@ -27,7 +28,7 @@ function goneSince<Name extends string>(
 ): string[] {
   const counted = new Set(files);
   return [...store.files]
-    .filter((stored) => !counted.has(stored) && !stored.isDouble && !existsSync(stored.file.path))
+    .filter((stored) => !counted.has(stored) && !stored.isDouble && !isPresent(stored.file.path))
     .map(({ file }) => file.path);
 }
 

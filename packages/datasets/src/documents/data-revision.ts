@@ -9,6 +9,7 @@ import { folderDepthMax, listedAtOnce } from '../defaults.ts';
 import { folderOfPattern, upFrom } from './selection/folders.ts';
 import { ignoreFiles } from './selection/ignore-files.ts';
 import { outputFolderReason, passedOverReason } from './selection/passed-over.ts';
+import { archiveOf } from './source/zip-archive.ts';
 
 /** Files that a peer or its owner may write beside the data: logs, exports and TensorBoard events. */
 const outputName =
@@ -106,7 +107,7 @@ export interface RevisionOptions {
  */
 export async function dataRevision(paths: readonly string[], options: RevisionOptions = {}): Promise<string> {
   const scan = new Scan(options);
-  for (const path of paths)
+  for (const path of paths.map((each) => (statOf(each) ? each : (archiveOf(each) ?? each))))
     if (options.withSiblings && statOf(path)?.isFile()) await scan.take(dirname(path), 0);
     else if (statOf(path)) await scan.take(path, 0);
     else await scan.takeMatches(path);

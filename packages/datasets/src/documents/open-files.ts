@@ -1,25 +1,25 @@
-/** Files on disk as the formats see them. */
+/** Files on disk or in a ZIP as the formats see them. */
 import { statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import type { AlignedFile, FormatOptions } from './formats/format.ts';
+import type { FoundMember } from './selection/find-files.ts';
 import { DiskFile } from './source/disk-file.ts';
 import { type SourceFile, sourceOf } from './source/source-file.ts';
-import { unpack } from './source/unpack.ts';
+import { streamedSource, unpack } from './source/unpack.ts';
+import { chunksOf } from './source/zip-member.ts';
 import type { FileMark } from './text-taker.ts';
 import type { Alignment } from './translations/aligned-files.ts';
 
 export async function unpacked(
-  file: DiskFile,
+  file: DiskFile | FoundMember,
   path: string,
   signal: AbortSignal | undefined,
+  onRead: (end: number) => void = () => undefined,
 ): Promise<SourceFile> {
-  const source = await sourceOf({
-    name: basename(path),
-    folder: dirname(resolve(path)),
-    head: file.head,
-    parts: file,
-    chunks: (start = 0) => file.chunks(start, signal),
-  });
+  const named = { name: basename(path), folder: dirname(resolve(path)) };
+  const source = await (file instanceof DiskFile
+    ? sourceOf({ ...named, head: file.head, parts: file, chunks: (start = 0) => file.chunks(start, signal) })
+    : streamedSource(named, () => chunksOf(file, onRead, signal)));
   return await unpack(source, file.size);
 }
 

@@ -13,7 +13,7 @@ import { Progress } from './progress.ts';
 import { readFile, readFolder } from './read-file.ts';
 import type { DocumentsReport, Repair } from './report.ts';
 import { ReportWriter } from './report-writer.ts';
-import { type FilePath, isFilePath, pathOfFound } from './selection/find-files.ts';
+import { type FoundFile, type FoundMember, isFilePath, pathOfFound } from './selection/find-files.ts';
 import { type FoundTexts, findTexts } from './selection/find-texts.ts';
 import { DiskFile } from './source/disk-file.ts';
 import type { SlackFolder } from './source/slack-folder.ts';
@@ -22,17 +22,21 @@ import { type Alignment, alignmentsOf } from './translations/aligned-files.ts';
 
 const badRowsMaxOf = ({ units, badRowsMax }: ReadingOptions): number | undefined => (units ? 1 : badRowsMax);
 
-interface FoundFile {
+type OpenFile = DiskFile | FoundMember | SlackFolder;
+
+interface Opening {
   readonly name: string;
   readonly isIncluded: boolean;
   readonly rows: RowCheck;
   readonly aligned: AlignedFiles | undefined;
+  /** Is told how far a file of a ZIP was read. */
+  onRead(end: number): void;
 }
 
 /** Gives what the taker recalls of a file, or else hands it all texts of the file. */
 async function recallOrRead(
-  file: DiskFile | SlackFolder,
-  { name, isIncluded, rows, aligned }: FoundFile,
+  file: OpenFile,
+  { name, isIncluded, rows, aligned, onRead }: Opening,
   taker: TextTaker,
   { units, signal, inherits, keeps, ...settings }: ReadingOptions,
 ): Promise<ReadFile> {
@@ -60,8 +64,8 @@ async function recallOrRead(
     isAsReleased: settings.isAsReleased,
     findings: new Findings(mark.isIncluded ?? settings.isAsReleased),
   };
-  if (!(file instanceof DiskFile)) return await readFolder(file, mark, taker, options);
-  const source = await unpacked(file, name, signal);
+  if ('names' in file) return await readFolder(file, mark, taker, options);
+  const source = await unpacked(file, name, signal, onRead);
   if (text.sentMail) checkSent(source);
   return await readFile(source, mark, taker, {
     ...options,
@@ -92,17 +96,23 @@ class Reading {
   }
 
   /** Throws the signal's reason, and what the taker throws. */
-  async add(path: FilePath | SlackFolder): Promise<void> {
+  async add(path: FoundFile): Promise<void> {
     const isFile = isFilePath(path);
     const name = pathOfFound(path);
-    const isIncluded = this.#found.isIncluded(name, !isFile);
+    const isIncluded = this.#found.isIncluded(name, !isFile && 'names' in path);
+    const onRead = (bytes: number): void => this.#progress.reach(bytes);
     const rows = new RowCheck(badRowsMaxOf(this.#options));
     const alignment = this.#alignments.get(name);
     const aligned = alignment && new AlignedFiles(alignment);
-    let file: DiskFile | SlackFolder | undefined;
+    let file: OpenFile | undefined;
     try {
-      file = isFile ? new DiskFile(path, (bytes) => this.#progress.reach(bytes)) : path;
-      const read = await recallOrRead(file, { name, isIncluded, rows, aligned }, this.#taker, this.#options);
+      file = isFile ? new DiskFile(path, onRead) : path;
+      const read = await recallOrRead(
+        file,
+        { name, isIncluded, rows, aligned, onRead },
+        this.#taker,
+        this.#options,
+      );
       this.#keep(read, name, await this.#repairOf(name, rows));
     } catch (error) {
       const { signal } = this.#options;

@@ -1,12 +1,13 @@
 /** Reads a bounded sample of any data into a sketch, without a model or a schema. */
 
 import { statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { type DataSettings, textSettingsOf } from '@murmuration/base';
 import { sketchSizes } from '../defaults.ts';
 import { readRecords } from '../documents/read-records.ts';
 import { findFiles } from '../documents/selection/find-files.ts';
+import { archiveOf } from '../documents/source/zip-archive.ts';
 import { DocumentsError } from '../errors.ts';
 import { dicomName } from '../images/dicom/dicom-file.ts';
 import { findPictures, isPicture, pictureName } from '../images/find-pictures.ts';
@@ -83,6 +84,9 @@ class Sketcher {
   /** Reads up to a `share` of what a sketch may read, and returns how much it has read. */
   async #add(file: string, share: number): Promise<number> {
     const { sketch } = this;
+    // A ZIP that is read as a folder was replaced by its files, of which only the text is trained on.
+    const archive = archiveOf(file);
+    if (archive) return archive === resolve(file) ? 0 : await this.#addText(file, share, []);
     if (isPicture(file)) return (await sketchPicture(sketch, file, file)) / sketchSizes.pixelValuesMax;
     if (/\.npy$/i.test(file)) return await sketchArray(sketch, file, share);
     if (!idxPictures.test(basename(file))) return await this.#addRecords(file, share);
@@ -107,14 +111,18 @@ class Sketcher {
     const isUnread = tables.length === 0 && jsonName.test(file);
     for (const table of isUnread ? await tablesIn(file, share * cellsMax) : tables)
       sketchTable(this.sketch, file, table);
-    const bytesMax = share * textBytesMax;
-    const prose = hasCells ? proseIn(tables, bytesMax) : [];
+    const cells = tables.reduce((sum, { names, rows }) => sum + names.length * rows.length, 0);
+    const prose = hasCells ? proseIn(tables, share * textBytesMax) : [];
+    return Math.max(cells / cellsMax, await this.#addText(file, share, prose));
+  }
+
+  async #addText(file: string, share: number, prose: readonly string[]): Promise<number> {
+    const bytesMax = share * sketchSizes.textBytesMax;
     const documents = await sketchDocuments(this.sketch, file, { ...this.#settings, bytesMax });
     // Cells have all columns, whatever `field` is; documents have the nested ones.
     const texts = 2 * prose.join('').length > documents.join('').length ? prose : documents;
     sketchWords(this.sketch, file, texts);
-    const cells = tables.reduce((sum, { names, rows }) => sum + names.length * rows.length, 0);
-    return Math.max(cells / cellsMax, texts.join('').length / textBytesMax);
+    return texts.join('').length / sketchSizes.textBytesMax;
   }
 }
 
@@ -125,8 +133,9 @@ export async function sketchData(
   beforeFile?: BeforeFile,
 ): Promise<Sketch> {
   const sketcher = new Sketcher(paths, settings, beforeFile);
+  for (const path of paths) if (archiveOf(path)) await beforeFile?.(path);
   try {
-    const { files } = findFiles(paths);
+    const { files } = findFiles(paths, { skipOf: () => undefined });
     await sketcher.addFiles(
       files.map((file) => (typeof file === 'object' && 'path' in file ? file.path : String(file))),
     );

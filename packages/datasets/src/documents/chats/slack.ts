@@ -9,6 +9,12 @@ import { type Author, type ChatExport, type ChatMessage, namesAmong } from './ch
 export const slackUsers = 'users.json';
 export const isSlackDay = (name: string): boolean => /(^|\/)\d{4}-\d\d-\d\d\.json$/.test(name);
 
+export const isSlackUsers = (name: string): boolean => posix.basename(name) === slackUsers;
+
+/** By the paths within it. */
+export const isSlackZip = (names: readonly string[]): boolean =>
+  names.some(isSlackUsers) && names.some(isSlackDay);
+
 /** All other subtypes are service messages. */
 const written = new Set<unknown>([undefined, 'thread_broadcast', 'file_share', 'me_message', 'bot_message']);
 const entities: Readonly<Record<string, string>> = { '&lt;': '<', '&gt;': '>', '&amp;': '&' };
@@ -48,7 +54,7 @@ export function slackIn(files: ReadonlyMap<string, string>): ChatExport {
   const days: (readonly [channel: string, messages: readonly Fields[]])[] = [];
   for (const [name, json] of files) {
     const list = listIn(name, json);
-    if (posix.basename(name) !== slackUsers) days.push([posix.dirname(name), list]);
+    if (!isSlackUsers(name)) days.push([posix.dirname(name), list]);
     else
       for (const user of list) {
         const author = authorOf(user, user.profile);

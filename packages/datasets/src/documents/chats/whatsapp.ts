@@ -55,6 +55,12 @@ const nameOf = (sender: string): string =>
 
 export const logLevels: RegExp = /\b(TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL|CRITICAL)\b/i;
 
+/** Of the paths within a ZIP, the one that may be a chat. */
+export function chatAmong(names: readonly string[]): string | undefined {
+  const texts = names.filter((name) => /^[^/]*\.txt$/.test(name));
+  return texts.length === 1 ? texts[0] : texts.find((each) => /whatsapp|^_chat/i.test(each));
+}
+
 /** By the beginning of a text, and the name of its file. */
 export function isWhatsApp(beginning: string, name: string): boolean {
   const lines = beginning.split('\n').filter((line) => line.trim() !== '');

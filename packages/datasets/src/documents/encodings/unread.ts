@@ -29,10 +29,8 @@ const kinds: readonly UnreadKind[] = [
     magics: ['opendocument.presentation'],
     at: 'anywhere',
   },
-  {
-    reason: 'an archive: extract it',
-    magics: ['PK\x03\x04', 'PK\x05\x06', 'Rar!', '7z\xbc\xaf', '\xfd7zXZ', 'BZh'],
-  },
+  { reason: 'an archive: extract it, or choose the .zip file itself', magics: ['PK\x03\x04'] },
+  { reason: 'an archive: extract it', magics: ['PK\x05\x06', 'Rar!', '7z\xbc\xaf', '\xfd7zXZ', 'BZh'] },
   { reason: 'an archive: extract it', magics: ['ustar'], at: 257 },
   { reason: 'PostScript: save it as PDF', magics: [postScript] },
   { reason: 'a database: export its text as CSV', magics: ['SQLite format 3\0'] },

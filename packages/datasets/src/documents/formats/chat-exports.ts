@@ -1,6 +1,6 @@
 /** Exports of messengers, from which the replies of one speaker are learned. */
 
-import { basename, posix } from 'node:path';
+import { basename } from 'node:path';
 import { minute } from '@murmuration/base';
 import { chatPauseMs, discordHeaderCharacters, jsonBytesMax, probeBytes } from '../../defaults.ts';
 import { LeftOut, TooLong } from '../../errors.ts';
@@ -8,10 +8,10 @@ import { parseJson } from '../../parse-json.ts';
 import type { ChatExport } from '../chats/chat.ts';
 import { discordColumns, discordIn, discordInRows } from '../chats/discord.ts';
 import { conversationsIn } from '../chats/exchanges.ts';
-import { isSlackDay, slackIn, slackUsers } from '../chats/slack.ts';
+import { isSlackDay, isSlackUsers, isSlackZip, slackIn } from '../chats/slack.ts';
 import { chooseSpeaker, speakersInWords } from '../chats/speakers.ts';
 import { telegramIn } from '../chats/telegram.ts';
-import { isWhatsApp, whatsAppIn } from '../chats/whatsapp.ts';
+import { chatAmong, isWhatsApp, whatsAppIn } from '../chats/whatsapp.ts';
 import type { Findings } from '../content/findings.ts';
 import { type Fields, isFields } from '../conversations/fields.ts';
 import { conversationOf } from '../conversations/turns.ts';
@@ -144,8 +144,7 @@ export const whatsApp: Format = chatFormat('WhatsApp', async (file, { isAsReleas
     return /^(\.(txt|text))?$/.test(file.extension) && isWhatsApp(file.text.beginning, file.name)
       ? whatsAppIn(await wholeText(file), isAsReleased ? file.name : titleOf(file))
       : undefined;
-  const texts = (await namesInZip(file)).filter((name) => /^[^/]*\.txt$/.test(name));
-  const name = texts.length === 1 ? texts[0] : texts.find((each) => /whatsapp|^_chat/i.test(each));
+  const name = chatAmong(await namesInZip(file));
   if (name === undefined) return undefined;
   const text = (await readZip(file, (each) => each === name)).get(name) ?? '';
   return isWhatsApp(text.slice(0, probeBytes), name) ? whatsAppIn(text, `${file.name} ${name}`) : undefined;
@@ -161,8 +160,6 @@ export const slack: Format = chatFormat('Slack', async (file) => {
       /"type"\s*:\s*"message"/.test(beginning);
     return isDay ? slackIn(new Map([['day.json', await wholeText(file)]])) : undefined;
   }
-  const isUsers = (name: string): boolean => posix.basename(name) === slackUsers;
-  const names = await namesInZip(file);
-  if (!names.some(isUsers) || !names.some(isSlackDay)) return undefined;
-  return slackIn(await readZip(file, (name) => isUsers(name) || isSlackDay(name)));
+  if (!isSlackZip(await namesInZip(file))) return undefined;
+  return slackIn(await readZip(file, (name) => isSlackUsers(name) || isSlackDay(name)));
 });

@@ -1,6 +1,7 @@
 /**
  * What paths stand for: files, folders with all that is below them, patterns. Paths are bytes, because a file's name
  * may be in any encoding. Links are followed once, after all else, so that a link never changes the order of the files.
+ * With a selection, a ZIP that is named is a folder, too. One that is only found stays closed: it may be an old backup.
  */
 import {
   type BigIntStats,
@@ -11,29 +12,39 @@ import {
   realpathSync,
   statSync,
 } from 'node:fs';
-import { dirname, join as joinNames, sep } from 'node:path';
+import { dirname, join as joinNames, resolve, sep } from 'node:path';
 import { isHeld } from '@murmuration/files/internal';
 import { filesMax, folderDepthMax } from '../../defaults.ts';
-import { DocumentsError, heldReason } from '../../errors.ts';
+import { DocumentsError, heldReason, LeftOut } from '../../errors.ts';
 import type { LeftFile } from '../report.ts';
 import { isOfExport, type SlackFolder, slackFolderAt } from '../source/slack-folder.ts';
+import { archiveOf, inArchive, type ZipFolder, type ZipMember } from '../source/zip-archive.ts';
+import { isPresent, zipFolderAt } from '../source/zip-folder.ts';
 import { outputFolderReason, passedOverReason } from './passed-over.ts';
 
 /** A path is text where its bytes are that, which takes less memory. */
 export type FilePath = string | Buffer;
 
+export interface FoundMember extends ZipMember {
+  /** Such as `/home/ada/export.zip/Mail/Sent`. */
+  readonly path: string;
+}
+
+export type FoundFile = FilePath | SlackFolder | FoundMember;
+
 export interface FoundFiles {
-  readonly files: readonly (FilePath | SlackFolder)[];
-  /** Of all files together, on disk. */
+  readonly files: readonly FoundFile[];
+  /** Of all files together, on disk or unpacked. */
   readonly bytes: number;
   readonly left: readonly LeftFile[];
 }
 
-export const isFilePath = (file: FilePath | SlackFolder): file is FilePath =>
+export const isFilePath = (file: FoundFile): file is FilePath =>
   typeof file === 'string' || Buffer.isBuffer(file);
 
-export const pathOfFound = (file: FilePath | SlackFolder): string =>
-  isFilePath(file) ? file.toString() : file.path;
+export const isMember = (file: FoundFile): file is FoundMember => !isFilePath(file) && 'archive' in file;
+
+export const pathOfFound = (file: FoundFile): string => (isFilePath(file) ? file.toString() : file.path);
 
 export interface Entry {
   readonly path: string;
@@ -59,16 +70,19 @@ const join = (folder: Buffer, name: Buffer): Buffer =>
 
 const reasonOf = (error: unknown): string => {
   const { code, message } = error as NodeJS.ErrnoException;
+  if (error instanceof LeftOut) return message;
   if (isHeld(error)) return heldReason;
   if (code === 'EACCES' || code === 'EPERM') return 'not readable: permission denied';
   return code === 'ENOENT' ? 'broken symbolic link' : `not readable: ${message}`;
 };
 
+const tooDeep = `folders nested more than ${folderDepthMax} deep`;
+
 /** A file or folder is one, whatever names lead to it. */
 const identityOf = ({ dev, ino }: BigIntStats): string => `${dev}/${ino}`;
 
 class Search {
-  readonly files: (FilePath | SlackFolder)[] = [];
+  readonly files: FoundFile[] = [];
   bytes = 0;
   readonly left: LeftFile[] = [];
   readonly #links: { readonly path: Buffer; readonly depth: number }[] = [];
@@ -77,7 +91,13 @@ class Search {
   /** The report names such a folder, and not what is in it. */
   readonly #skippedFolders = new Set<string>();
 
-  constructor(selection: Selection | undefined) {
+  /** The ZIP files that are named, or that a named path leads into. */
+  readonly #archives: ReadonlySet<string>;
+  readonly #opened = new Map<string, ZipFolder | undefined>();
+  readonly #members = new Set<string>();
+
+  constructor(paths: readonly string[], selection: Selection | undefined) {
+    this.#archives = new Set(selection ? paths.flatMap((path) => archiveOf(path) ?? []) : []);
     this.#selection = selection;
   }
 
@@ -99,6 +119,7 @@ class Search {
   /** Takes a path that is there, once. */
   take(path: Buffer, depth = 0, isInExport = false): void {
     try {
+      if (this.#takeArchived(path.toString(), depth)) return;
       const own = lstatSync(path, { bigint: true });
       const isLink = own.isSymbolicLink();
       const stats = isLink ? statSync(path, { bigint: true }) : own;
@@ -122,7 +143,35 @@ class Search {
     }
   }
 
-  #takeFile(path: FilePath | SlackFolder, size: bigint | number): void {
+  /** Returns whether the path is read as a folder of a ZIP, or as a file in one. */
+  #takeArchived(path: string, depth: number): boolean {
+    const archive = this.#archives.size > 0 ? archiveOf(path) : undefined;
+    if (!archive || !this.#archives.has(archive)) return false;
+    const isWhole = archive === resolve(path);
+    if (!this.#opened.has(archive)) this.#opened.set(archive, zipFolderAt(archive));
+    const entry = isWhole ? this.#opened.get(archive) : inArchive(path);
+    // The folder around it may be given, too.
+    if (entry && depth === 0) this.#takeEntry(path, entry, 0);
+    return entry !== undefined;
+  }
+
+  #takeEntry(path: string, entry: ZipFolder | ZipMember, depth: number): void {
+    const isFolder = entry instanceof Map;
+    if (this.#members.has(resolve(path)) || !this.#selects({ path, isFolder })) return;
+    if (!isFolder) {
+      this.#members.add(resolve(path));
+      if (entry.isLink) this.leave(path, 'neither a file nor a folder');
+      else this.#takeFile({ ...entry, path }, entry.size);
+    } else if (depth > folderDepthMax) this.leave(path, tooDeep);
+    else
+      for (const [name, inner] of [...entry].sort(([one], [other]) => (one < other ? -1 : 1))) {
+        const reason = passedOverReason(name);
+        if (reason === undefined) this.#takeEntry(path + sep + name, inner, depth + 1);
+        else this.leave(path + sep + name, reason);
+      }
+  }
+
+  #takeFile(path: FoundFile, size: bigint | number): void {
     this.bytes += Number(size);
     if (this.files.push(path) > filesMax)
       throw new DocumentsError(`Too many files: the limit is ${filesMax}. Pass fewer folders.`, {
@@ -131,10 +180,7 @@ class Search {
   }
 
   #takeFolder(folder: Buffer, depth: number, isInExport: boolean): void {
-    const skipped =
-      depth > folderDepthMax
-        ? `folders nested more than ${folderDepthMax} deep`
-        : outputFolderReason(folder.toString(), depth);
+    const skipped = depth > folderDepthMax ? tooDeep : outputFolderReason(folder.toString(), depth);
     if (skipped !== undefined) {
       this.leave(folder, skipped);
       return;
@@ -170,6 +216,7 @@ const listFolder = (folder: Buffer): Dirent<Buffer>[] =>
 
 /** What a path names, or a pattern such as `texts/*.md` matches. */
 export function namedBy(path: string): readonly string[] {
+  if (archiveOf(path)) return isPresent(path) ? [path] : [];
   if (statSync(path, { throwIfNoEntry: false })) return [path];
   return /[*?[{]/.test(path)
     ? globSync(path)
@@ -183,7 +230,7 @@ export function namedBy(path: string): readonly string[] {
  * nothing at any path.
  */
 export function findFiles(paths: readonly string[], selection?: Selection): FoundFiles {
-  const search = new Search(selection);
+  const search = new Search(paths, selection);
   const named = paths.map((path) => ({ path, found: namedBy(path) }));
   if (paths.length > 0 && named.every(({ found }) => found.length === 0))
     throw new DocumentsError(`Cannot read ${paths.join(', ')}: no such file or folder. Check the path.`, {

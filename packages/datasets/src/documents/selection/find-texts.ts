@@ -1,4 +1,5 @@
-import { type FoundFiles, findFiles } from './find-files.ts';
+import { inArchive } from '../source/zip-archive.ts';
+import { type FoundFiles, findFiles, isMember } from './find-files.ts';
 import { type SelectionOptions, TextSelection } from './text-selection.ts';
 
 export interface FoundTexts extends FoundFiles {
@@ -14,4 +15,12 @@ export function findTexts(paths: readonly string[], options: SelectionOptions): 
   const { files, bytes, left } = selection.admitFoldersWithoutProse() ? findFiles(paths, selection) : first;
   const { warnings } = selection;
   return { files, bytes, left, warnings, isIncluded: (path, isFolder) => selection.includes(path, isFolder) };
+}
+
+/** The first ZIP file among the paths of which a file would be read. */
+export function firstOpenedArchive(
+  paths: readonly string[],
+  exclude: readonly string[] | undefined,
+): string | undefined {
+  return findTexts(paths.filter(inArchive), { exclude }).files.find(isMember)?.archive;
 }

@@ -1,10 +1,13 @@
 /** What the files of one folder mark as not to be shared. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createContext, Script } from 'node:vm';
 import { throwIfHeld } from '@murmuration/files/internal';
 import ignore from 'ignore';
 import * as z from 'zod';
+import { inArchive } from '../source/zip-archive.ts';
+import { isPresent } from '../source/zip-folder.ts';
+import { beginningOf } from '../source/zip-member.ts';
 import { filterTimeoutMs, ignoreFileBytesMax } from './defaults.ts';
 
 /** Returns why a path within the folder is ignored, `false` if a rule such as `!a.md` keeps it, or else nothing. */
@@ -14,13 +17,13 @@ const obsidianFile = '.obsidian/app.json';
 export const ignoreFiles: readonly string[] = ['.ignore', '.gitignore', obsidianFile];
 
 export const hasIgnoreFile = (folder: string): boolean =>
-  ignoreFiles.some((name) => existsSync(join(folder, name)));
+  ignoreFiles.some((name) => isPresent(join(folder, name)));
 
 function textOf(path: string): string {
-  const stats = statSync(path);
-  if (!stats.isFile()) return '';
-  if (stats.size > ignoreFileBytesMax) throw new RangeError(`${path} is too large`);
-  const bytes = readFileSync(path);
+  const file = inArchive(path) ?? statSync(path);
+  if (file instanceof Map || ('isFile' in file && !file.isFile())) return '';
+  if (file.size > ignoreFileBytesMax) throw new RangeError(`${path} is too large`);
+  const bytes = 'archive' in file ? beginningOf(file, 2 * ignoreFileBytesMax) : readFileSync(path);
   // PowerShell's `>` writes UTF-16.
   return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes).normalize();
 }
@@ -57,7 +60,7 @@ function ruleOfFile(
   file: string,
   parse: (text: string) => IgnoreRule,
 ): IgnoreRule | undefined {
-  if (!existsSync(join(folder, file))) return undefined;
+  if (!isPresent(join(folder, file))) return undefined;
   let rule: IgnoreRule | undefined;
   return (name) => {
     try {
@@ -90,7 +93,7 @@ export function rulesIn(folder: string, amendGitignore: (text: string) => string
     ].filter((rule) => rule !== undefined),
     editors: [
       ruleOfFile(folder, obsidianFile, obsidianRule),
-      existsSync(join(folder, 'logseq')) ? logseqRule : undefined,
+      isPresent(join(folder, 'logseq')) ? logseqRule : undefined,
     ].filter((rule) => rule !== undefined),
   };
 }

@@ -7,6 +7,8 @@ import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { basename, join, resolve, win32 } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { DocumentsError } from '../../errors.ts';
+import { filesBelow, inArchive } from '../source/zip-archive.ts';
+import { isPresent } from '../source/zip-folder.ts';
 import { leftOutMarksMax } from './defaults.ts';
 import { pathOfFound } from './find-files.ts';
 import { type FoundTexts, findTexts } from './find-texts.ts';
@@ -41,19 +43,29 @@ const oneOfEachName = (all: readonly LeftOut[]): LeftOut[] => [
   ...new Map(all.map((each) => [nameOf(each), each])).values(),
 ];
 
-/** Digests by which a file is recognized without opening it. A copy keeps the first, and a renaming the others. */
-function marksOf(path: string): string[] {
+/** By these a file is recognized without opening it. A copy keeps the first, and a renaming the others. */
+function factsOf(path: string): readonly (string | 0 | undefined)[] {
+  const member = inArchive(path);
+  if (member && 'crc' in member)
+    return [`${basename(path)}/${member.size}`, member.size && `${member.size}#${member.crc}`];
   const { size, mtimeMs, ino, birthtimeMs } = statSync(path, { throwIfNoEntry: false }) ?? {};
   return [
     `${basename(path)}/${size}`,
     size && `${size} ${mtimeMs}`,
     ino && birthtimeMs && `${ino}:${birthtimeMs}`,
-  ].flatMap((fact) => (fact ? hash('sha256', fact, 'base64').slice(0, 12) : []));
+  ];
 }
+
+const marksOf = (path: string): string[] =>
+  factsOf(path).flatMap((fact) => (fact ? hash('sha256', fact, 'base64').slice(0, 12) : []));
 
 function* marksBelow(path: string): Generator<string> {
   try {
-    if (!lstatSync(path).isDirectory()) yield* marksOf(path);
+    const entry = inArchive(path);
+    if (entry instanceof Map) {
+      if (existsSync(path)) yield* marksOf(path);
+      for (const [name] of filesBelow(entry)) yield* marksOf(join(path, name));
+    } else if (entry || !lstatSync(path).isDirectory()) yield* marksOf(path);
     else for (const name of readdirSync(path)) yield* marksBelow(join(path, name));
   } catch {
     // What is excluded need not be readable.
@@ -73,9 +85,7 @@ function presumed(data: readonly string[], saved: ChosenFiles): SelectedFiles {
   const hasMoved = !isDeepStrictEqual(saved.data, data);
   const isInData = (path: string): boolean => data.some((root) => isWithin(path, root));
   const left = (saved.exclude ?? [])
-    .filter(
-      (path) => namesIn(path).length > 1 && !(isInData(path) && (hasWildcard(path) || existsSync(path))),
-    )
+    .filter((path) => namesIn(path).length > 1 && !(isInData(path) && (hasWildcard(path) || isPresent(path))))
     .map((path) => ({
       path,
       pattern: path,
@@ -129,7 +139,7 @@ function suspected(
   const path = lost.length > 0 && (news.find(namesakeOf) ?? news[0]);
   if (!path) return undefined;
   const old =
-    namesakeOf(path) ?? lost.find((each) => each.pattern && !each.isAbsent && !existsSync(each.path));
+    namesakeOf(path) ?? lost.find((each) => each.pattern && !each.isAbsent && !isPresent(each.path));
   return old && { old: old.path, path, count: news.length };
 }
 

@@ -1,7 +1,9 @@
 /** Carries excluded paths from a folder to its new place. */
-import { existsSync, globSync, statSync } from 'node:fs';
+import { globSync, statSync } from 'node:fs';
 import { dirname, join, resolve, win32 } from 'node:path';
 import type { FileSettings } from '@murmuration/base';
+import { archiveOf, inArchive } from '../source/zip-archive.ts';
+import { isPresent } from '../source/zip-folder.ts';
 import { folderOfPattern, hasWildcard, isWithin, upFrom } from './folders.ts';
 
 export type ChosenFiles = FileSettings & { readonly data?: readonly string[] | undefined };
@@ -10,6 +12,8 @@ export type ChosenFiles = FileSettings & { readonly data?: readonly string[] | u
 export const namesIn = (path: string): string[] => path.split(/[\\/]/).filter(Boolean);
 
 function folderOf(path: string): string {
+  if (inArchive(path) instanceof Map) return resolve(path);
+  if (archiveOf(path)) return resolve(dirname(path));
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats) return folderOfPattern(path);
   return resolve(stats.isDirectory() ? path : dirname(path));
@@ -27,7 +31,7 @@ function counterpartOf(path: string, from: readonly string[], folder: string): s
     .map((at) => names.slice(at).join('/'))
     .filter(
       (end) =>
-        existsSync(join(folder, end)) || (hasWildcard(end) && globSync(end, { cwd: folder }).length > 0),
+        isPresent(join(folder, end)) || (hasWildcard(end) && globSync(end, { cwd: folder }).length > 0),
     );
   return place && join(folder, place);
 }
@@ -48,7 +52,7 @@ export function movedExclusions(
   const present = [...new Set(data.filter((root) => from.includes(root)).map(folderOf))];
   const added = [...new Set(data.filter((root) => !from.includes(root)).map(folderOf))];
   const stays = (path: string): boolean =>
-    existsSync(path) && present.some((folder) => isWithin(path, folder));
+    isPresent(path) && present.some((folder) => isWithin(path, folder));
   return exclude
     .filter((pattern) => earlier.has(pattern))
     .flatMap((pattern) =>

@@ -7,6 +7,8 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { FileSettings } from '@murmuration/base';
 import { patternsOf } from '@murmuration/base/internal';
 import { isTrashFolder } from '../discarded/folder-names.ts';
+import { archiveOf } from '../source/zip-archive.ts';
+import { accountDataReason } from './account-data.ts';
 import { withoutBlanketRules } from './blanket-rules.ts';
 import { idlePatternsShown } from './defaults.ts';
 import { type FilePattern, fullName } from './file-pattern.ts';
@@ -60,7 +62,8 @@ export class TextSelection implements Selection {
     const place = isNamed ? resolve(path) : folderOfPattern(path);
     if (isNamed || notProseReason(basename(path))) for (const each of found) this.#named.add(each);
     if (!isNamed) this.#matches.set(place, found.concat(this.#matches.get(place) ?? []));
-    if (statSync(place).isDirectory()) this.#places.set(realpathSync.native(place), place);
+    if (!archiveOf(place) && statSync(place).isDirectory())
+      this.#places.set(realpathSync.native(place), place);
   }
 
   get warnings(): readonly string[] {
@@ -138,7 +141,8 @@ export class TextSelection implements Selection {
       !isIncluded &&
       !this.#isEvaluationSet &&
       (this.#ignored.reasonFor(path, isFolder, folders) ??
-        trashReason(isFolder ? [path, ...folders] : folders));
+        trashReason(isFolder ? [path, ...folders] : folders) ??
+        [path, ...folders].slice(0, -1).map(accountDataReason).find(Boolean));
     return reason ? { reason, mayHaveIncluded: this.#include.all.length > 0 } : undefined;
   }
 

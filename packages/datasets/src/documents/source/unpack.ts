@@ -4,7 +4,7 @@ import zlib, { createGunzip } from 'node:zlib';
 import { packedRatioMax, packedTimesMax, probeBytes, readBytes, unpackedBytesMaxOf } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import { ChunkReader } from '../encodings/chunk-reader.ts';
-import { type SourceFile, sourceOf } from './source-file.ts';
+import { type SourceFile, type SourceInit, sourceOf } from './source-file.ts';
 
 type ChunksFrom = (start: number) => AsyncIterable<Buffer>;
 
@@ -74,6 +74,14 @@ async function headOf(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
   return Buffer.from(head.subarray(0, probeBytes));
 }
 
+/** A file whose bytes can only be made from the beginning on. */
+export async function streamedSource(
+  named: Pick<SourceInit, 'name' | 'folder'>,
+  chunks: () => AsyncIterable<Buffer>,
+): Promise<SourceFile> {
+  return sourceOf({ ...named, head: await headOf(chunks()), chunks: (start = 0) => skipTo(start, chunks()) });
+}
+
 /**
  * The file that is packed in a `.gz` or `.zst` of so many bytes; any other as it is. Throws `LeftOut` for damaged ones.
  */
@@ -82,13 +90,7 @@ export async function unpack(file: SourceFile, fileBytes: number, times = 0): Pr
   if (!packing) return file;
   if (times === packedTimesMax) throw new LeftOut(`compressed more than ${packedTimesMax} times`);
   const bytesMax = unpackedBytesMaxOf(fileBytes);
-  const chunks = (start = 0): AsyncIterable<Buffer> =>
-    skipTo(start, unpackChunks(packing, file.chunks, bytesMax));
-  const inside = await sourceOf({
-    name: file.name.replace(/\.(gz|gzip|zst|zstd)$/i, ''),
-    folder: file.folder,
-    head: await headOf(chunks()),
-    chunks,
-  });
+  const named = { name: file.name.replace(/\.(gz|gzip|zst|zstd)$/i, ''), folder: file.folder };
+  const inside = await streamedSource(named, () => unpackChunks(packing, file.chunks, bytesMax));
   return unpack(inside, fileBytes, times + 1);
 }

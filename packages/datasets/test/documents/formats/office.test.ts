@@ -83,7 +83,10 @@ test('documents of endless depth are left out, and a chapter is read once', asyn
 });
 
 test('zip files of other kinds, damaged ones and bombs are left out', async (t) => {
-  assert.equal(await reasonFor(t, 'a.zip', zipOf({ 'a.txt': 'text' })), 'an archive: extract it');
+  assert.equal(
+    await reasonFor(t, 'a.jar', zipOf({ 'a.txt': 'text' })),
+    'an archive: extract it, or choose the .zip file itself',
+  );
   assert.match(await reasonFor(t, 'a.xlsx', zipOf({ 'xl/workbook.xml': '<workbook/>' })), /^a spreadsheet: /);
   const bomb = zipSync({ 'word/document.xml': new Uint8Array(257 * MiB) });
   assert.match(await reasonFor(t, 'a.docx', bomb), /more than 268435456 bytes when unpacked/);
