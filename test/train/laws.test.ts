@@ -88,7 +88,7 @@ const alone = {
   duration: 'absent',
   horizon: 7,
 };
-const ofText = { field: 'absent', speaker: 'absent' };
+const ofText = { field: 'absent', speaker: 'absent', languages: { absent: 'English' }, sentMail: true };
 /** A plan has no link, and creates no keys. */
 const unplanned = ['address', 'closed', 'spare'];
 
@@ -189,7 +189,8 @@ for (const [task, kind] of sampleOf(Object.entries(kinds), 4)) {
     );
     const warned = await planOf({ ...job, ...ignored });
     assert.deepEqual(warned.run, usual.run);
-    for (const name in ofText) assert.equal(warned.notices.join().includes(`--${name}`), name in ignored);
+    for (const name in ofText)
+      assert.equal(warned.notices.join().includes(`--${name.replace('Mail', '-mail')}`), name in ignored);
     const silent: string[] = [];
     for (const group of together) {
       const { run } = await planOf({ ...job, ...group });

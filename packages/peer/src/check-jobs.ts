@@ -26,6 +26,8 @@ export function checkJobOptions(config: PeerConfig): void {
     '--prompt-field': config.promptField,
     '--answer-field': config.answerField,
     '--speaker': config.speaker,
+    '--languages': config.languages,
+    '--sent-mail': config.sentMail,
     '--data': config.data.length,
   });
   if (unenforced)

@@ -51,7 +51,8 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     ...settledPatterns(init.config, saved),
   };
   // Version 0.7.0 refuses saved keys that it does not know, even with null.
-  for (const key of ['promptField', 'answerField'] as const) settled[key] ??= undefined;
+  for (const key of ['promptField', 'answerField', 'languages', 'sentMail'] as const)
+    settled[key] ??= undefined;
   const set = withoutUnset({ ...saved.set, ...init.config.set });
   settled.set &&= Object.keys(set).length > 0 ? set : undefined;
   settled.plan &&= readPlan(settled.plan);

@@ -290,8 +290,9 @@ export const withCommonPeerOptions = (command: Command): Command =>
 
 const withDataAndPrivacyOptions = (command: Command): Command =>
   withDataOptions(command.optionsGroup('Data and evaluation:'))
-    .option('--no-field', 'remove the saved --field, --prompt-field and --answer-field')
+    .option('--no-field', 'remove the saved --field, --prompt-field, --answer-field and --languages')
     .option('--no-speaker', 'remove the saved --speaker')
+    .option('--no-sent-mail', 'remove the saved --sent-mail, and train on received mail, too')
     .option(
       '--confirm-data',
       'train on the files as they are, although an excluded one may have been renamed',

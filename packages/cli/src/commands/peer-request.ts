@@ -21,7 +21,9 @@ const removedColumnsOf = (
   ...(options.field === false &&
     !options.promptField &&
     !options.answerField && { promptField: null, answerField: null }),
+  ...(options.field === false && !options.languages && { languages: null }),
   ...(options.speaker === false && { speaker: null }),
+  ...(options.sentMail === false && { sentMail: null }),
 });
 
 function rendezvousOf({

@@ -1,6 +1,7 @@
 /**
  * Named columns and speakers leave the others out, so they follow their data. A start on other paths drops them only if
  * the new data have neither what was named nor what was left out, and they return when the earlier data do.
+ * `languages` and `sentMail` suit any data, since they concern only the files that they fit. They stay until they are removed.
  */
 import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -26,7 +27,10 @@ export interface FollowedColumns {
 
 const setting = 'earlier-columns';
 
-const hasColumns = (chosen: Chosen): boolean => Object.keys(textSettingsOf(chosen)).length > 0;
+const namedIn = (chosen: Chosen): TextSettings =>
+  textSettingsOf({ ...chosen, languages: null, sentMail: null });
+
+const hasColumns = (chosen: Chosen): boolean => Object.keys(namedIn(chosen)).length > 0;
 
 const areAlike = (one: string, other: string): boolean =>
   basename(one) === basename(other) || isWithin(one, other) || isWithin(other, one);
@@ -35,7 +39,7 @@ const areAlike = (one: string, other: string): boolean =>
 function choicesIn(store: Pick<Settings, 'getSetting'>): readonly Chosen[] {
   const saved = savedConfig(store);
   const earlier = getJson<Chosen[]>(store, setting) ?? [];
-  return [{ data: saved.data, ...textSettingsOf(saved) }, ...earlier].filter(hasColumns);
+  return [{ data: saved.data, ...namedIn(saved) }, ...earlier].filter(hasColumns);
 }
 
 /** Before other data replace the saved ones. */
@@ -44,13 +48,14 @@ export function keepColumns(store: Pick<Settings, 'getSetting' | 'putSetting'>, 
   putJson(store, setting, others.slice(0, earlierColumnsMax));
 }
 
-/** Columns that the saved data have are saved at once, since the start may fail for another reason. */
+/** `sentMail`, and columns that the saved data have, are saved at once, since the start may fail for another reason. */
 export async function saveColumnsEarly(
   store: Pick<Settings, 'getSetting' | 'putSetting'>,
   chosen: Chosen,
 ): Promise<void> {
-  const [saved, named] = [savedConfig(store), textSettingsOf(chosen)];
-  if (!hasColumns(named) || isDeepStrictEqual(named, textSettingsOf(saved))) return;
+  const [saved, named] = [savedConfig(store), namedIn(chosen)];
+  if (chosen.sentMail && !saved.sentMail) saveConfig(store, { sentMail: true });
+  if (!hasColumns(named) || isDeepStrictEqual(named, namedIn(saved))) return;
   if (!isDeepStrictEqual(saved.data, chosen.data) || !(await misfitsOf(chosen)).fitsSome) return;
   const { field, promptField, answerField, speaker } = named;
   saveConfig(store, { field, promptField, answerField, speaker });
@@ -115,8 +120,8 @@ async function areUnrelated(misfits: Survey['left'], earlier: Chosen): Promise<b
 
 /** The latest choice whose columns or speaker the data have. */
 async function fittingChoice(choices: readonly Chosen[], files: Chosen): Promise<Chosen | undefined> {
-  for (const [choice = {}] of Map.groupBy(choices, (each) => JSON.stringify(textSettingsOf(each))).values()) {
-    const { fitsSome, isSure } = await misfitsOf({ ...files, ...textSettingsOf(choice) });
+  for (const [choice = {}] of Map.groupBy(choices, (each) => JSON.stringify(namedIn(each))).values()) {
+    const { fitsSome, isSure } = await misfitsOf({ ...files, ...namedIn(choice) });
     if (fitsSome && isSure) return choice;
   }
   return undefined;
@@ -132,7 +137,10 @@ export async function followColumns(
   const keys = (Object.keys(noTextSettings) as (keyof TextSettings)[]).filter(
     (key) => given[key] === undefined,
   );
-  const columnsOf = (from: Chosen): Chosen => Object.fromEntries(keys.map((key) => [key, from[key] ?? null]));
+  const columnsOf = (from: Chosen): Chosen => {
+    const all = { ...from, languages: saved.languages, sentMail: saved.sentMail };
+    return Object.fromEntries(keys.map((key) => [key, all[key] ?? null]));
+  };
   if (added.length === 0) return { columns: columnsOf(saved) };
   const [choices, patterns] = [choicesIn(store), settledPatterns(given, saved)];
   const earlier =

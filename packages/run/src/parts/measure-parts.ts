@@ -1,5 +1,5 @@
 /** Which part fits some text: the one with the lowest loss on a sample of it. */
-import { type FileSettings, KiB, type TextSettings } from '@murmuration/base';
+import { type FileSettings, KiB, type TextSettings, textSettingsOf } from '@murmuration/base';
 import { editionOf, PartsError, trunkName } from '@murmuration/parts';
 import { type KeptState, keptState } from '@murmuration/peer';
 import { withOffline } from '../use/use-model.ts';
@@ -25,8 +25,10 @@ const sampleBytes: number = 8 * KiB;
  * stands for its offer.
  */
 export async function measureParts(access: PartsAccess, options: MeasureOptions): Promise<PartLosses> {
-  const { directory, data, threads, onPart, field, promptField, answerField, speaker, exclude, include } =
-    options;
+  const { directory, data, threads, onPart, exclude, include } = options;
+  const named: TextSettings = Object.fromEntries(
+    Object.entries(textSettingsOf(options)).filter(([, value]) => value !== ''),
+  );
   await access.haveTrunk();
   const losses = new Map<string, readonly number[]>();
   return withOffline(
@@ -34,13 +36,7 @@ export async function measureParts(access: PartsAccess, options: MeasureOptions)
     async ({ engine, run, store, install }) => {
       async function measure(name: string): Promise<void> {
         onPart?.(name);
-        const settings = {
-          ...(field && { field }),
-          ...(promptField && { promptField }),
-          ...(answerField && { answerField }),
-          ...(speaker && { speaker }),
-          bytesMax: sampleBytes,
-        };
+        const settings = { ...named, bytesMax: sampleBytes };
         const measured: number[] = [];
         for (const path of data)
           measured.push((await engine.evaluate({ ...settings, data: [path] })).bitsPerByte as number);

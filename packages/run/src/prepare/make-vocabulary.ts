@@ -14,6 +14,8 @@ export interface VocabularyOptions extends FileSettings {
   readonly texts: readonly string[];
   /** The column or field with the text, in tables and JSON. */
   readonly field?: string | undefined;
+  /** Leaves out the mail that the owner received. */
+  readonly sentMail?: true | undefined;
 }
 
 /** A trained tokenizer and its token cost for each language. */
@@ -51,6 +53,7 @@ export async function makeVocabulary({
   vocabulary,
   texts,
   field,
+  sentMail,
   ...patterns
 }: VocabularyOptions): Promise<MadeVocabulary> {
   const { findTexts, pathOfFound, readFound } = await import('@murmuration/datasets/internal');
@@ -69,7 +72,7 @@ export async function makeVocabulary({
   const groups: { name: string; texts: readonly Uint8Array[] }[] = [];
   for (const path of paths) {
     const sample = new SampledTexts(sampledBytesMax / paths.length);
-    const { documents } = await readFound(filesOf(path), sample, { field });
+    const { documents } = await readFound(filesOf(path), sample, { field, sentMail });
     if (documents === 0)
       throw new RunError(
         `texts: no text found in ${path}. Each language needs text to train the tokenizer on.`,

@@ -21,7 +21,7 @@ export interface BackupFacts {
   readonly memorize?: false;
   /** The saved exclude patterns, which a key backup also contains. */
   readonly exclude?: readonly string[];
-  /** The saved columns and speaker, likewise. */
+  /** The saved columns, speaker, languages and choice of mail, likewise. */
   readonly columns?: TextSettings;
   /** The saved overrides of the recipe, likewise. */
   readonly set?: Overrides;
