@@ -15,6 +15,7 @@ export { type FoundTexts, findTexts, firstOpenedArchive } from './documents/sele
 export { isWithin } from './documents/selection/folders.ts';
 export { compareSelection, type Lapse, type SelectedFiles } from './documents/selection/lapsed-exclusions.ts';
 export { type ChosenFiles, movedExclusions } from './documents/selection/moved-exclusions.ts';
+export { isMail } from './documents/source/is-mail.ts';
 export { isPresent } from './documents/source/zip-folder.ts';
 export { surveyFiles, surveyTexts, type TextSurvey } from './documents/survey-texts.ts';
 export { mayHoldImages } from './images/list-classes.ts';

@@ -9,6 +9,7 @@ import { fc } from '../../../../../test/properties.ts';
 import { readTexts } from '../../../src/documents/read-texts.ts';
 import { compareSelection } from '../../../src/documents/selection/lapsed-exclusions.ts';
 import { movedExclusions } from '../../../src/documents/selection/moved-exclusions.ts';
+import { isMail } from '../../../src/documents/source/is-mail.ts';
 import { sketchData } from '../../../src/sketch/sketch-data.ts';
 import { temporaryFolder } from '../../setting.ts';
 import { MemoryTaker } from '../memory-taker.ts';
@@ -137,6 +138,18 @@ test('an excluded member is left out, and its exclusion follows the archive', as
   renameSync(zip, moved);
   for (const place of [moved, saved(t, files)])
     assert.deepEqual(movedExclusions(first.exclude, [place], first), [join(place, 'c1/a.txt')]);
+});
+
+test('isMail tells a mailbox by its beginning, also in a ZIP', (t) => {
+  const files = {
+    Inbox: 'From - Fri Apr 03 18:00:00 2026\nTo: ada@example.org\n\nHello.\n',
+    note: mill.german,
+  };
+  for (const place of [saved(t, files), savedZip(t, packed(files))])
+    assert.deepEqual(
+      ['Inbox', 'note', 'absent'].map((name) => isMail(join(place, name))),
+      [true, false, false],
+    );
 });
 
 test('the sketch of a named ZIP recognizes its unpacked text', async (t) => {
