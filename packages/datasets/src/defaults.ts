@@ -132,8 +132,6 @@ export const chatBytesMax = 800;
 export const chatTurnBytes = 16;
 /** Speakers of a chat export that are named in its report. */
 export const shownSpeakersMax = 20;
-/** Where the header of Discord's CSV is searched for: a spreadsheet may have put a title above it. */
-export const discordHeaderCharacters = 500;
 
 /** Of XML, what must be sentences in a book or an article: those with notes for linguists have few. */
 export const proseShareMin = 0.2;

@@ -1,4 +1,5 @@
 /** JSON and CSV of DiscordChatExporter: one channel. */
+import { headerRowMax } from '../../defaults.ts';
 import { type Fields, isFields } from '../conversations/fields.ts';
 import { type ChatExport, type ChatMessage, namesAmong, ownerOf } from './chat.ts';
 
@@ -34,7 +35,17 @@ export function discordIn({ channel, messages }: Fields): ChatExport | undefined
   };
 }
 
-export const discordColumns: RegExp = /^[" ]*AuthorID[",;|\t ]+Author[",;|\t ]+Date[",;|\t ]+Content\b/im;
+const columns = ['authorid', 'author', 'date', 'content'];
+
+/** Of those columns in a row, if it is their header. A blog's table has them, too, but no reactions. */
+function placesIn(row: readonly string[]): readonly number[] | undefined {
+  const names = row.map((cell) => cell.replace(/[\s_"-]/g, '').toLowerCase());
+  const places = columns.map((name) => names.indexOf(name));
+  return places.includes(-1) || !names.includes('reactions') ? undefined : places;
+}
+
+export const isDiscordTable = (beginning: string): boolean =>
+  beginning.split('\n', headerRowMax).some((line) => placesIn(line.split(/[,;|\t]/)));
 
 /** A table has no types, only the exporter's words for service messages. */
 const serviceMessage =
@@ -42,9 +53,11 @@ const serviceMessage =
 
 /** `name` is that of the file, such as `Direct Messages - Ada [123].csv`. */
 export function discordInRows(rows: readonly (readonly string[])[], name: string): ChatExport {
+  const top = rows.findIndex(placesIn);
+  const places = placesIn(rows[top] ?? []) ?? [];
   const chat = rows
-    .slice(1 + rows.findIndex((row) => discordColumns.test(row.join())))
-    .map((row) => row.map((cell) => cell.trim()))
+    .slice(top + 1)
+    .map((row) => places.map((at) => row[at]?.trim()))
     .flatMap(([id, author, timestamp, content = '']) =>
       serviceMessage.test(content) ? [] : messageIn({ author: { name: author, id }, timestamp, content }),
     );

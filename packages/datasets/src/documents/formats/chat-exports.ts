@@ -2,11 +2,11 @@
 
 import { basename } from 'node:path';
 import { minute } from '@murmuration/base';
-import { chatPauseMs, discordHeaderCharacters, jsonBytesMax, probeBytes } from '../../defaults.ts';
+import { chatPauseMs, jsonBytesMax, probeBytes } from '../../defaults.ts';
 import { LeftOut, TooLong } from '../../errors.ts';
 import { parseJson } from '../../parse-json.ts';
 import type { ChatExport } from '../chats/chat.ts';
-import { discordColumns, discordIn, discordInRows } from '../chats/discord.ts';
+import { discordIn, discordInRows, isDiscordTable } from '../chats/discord.ts';
 import { conversationsIn } from '../chats/exchanges.ts';
 import { isSlackDay, isSlackUsers, isSlackZip, slackIn } from '../chats/slack.ts';
 import { chooseSpeaker, speakersInWords } from '../chats/speakers.ts';
@@ -126,7 +126,12 @@ export const telegram: Format = chatFormat('Telegram', async (file) =>
 export const discord: Format = chatFormat('Discord', async (file, options) => {
   // Named columns, hashes and privacy budgets know its CSV as a table.
   const isTable = options.isAsReleased || options.units || learnedFields(options).length > 0;
-  if (isTable || !file.text || !discordColumns.test(file.text.beginning.slice(0, discordHeaderCharacters)))
+  if (
+    isTable ||
+    !file.text ||
+    !/^\.([ct]sv|txt)$/.test(file.extension) ||
+    !isDiscordTable(file.text.beginning)
+  )
     return discordIn(await objectIn(file, /"(guild|isBot)"\s*:/));
   // All rows are kept in memory, so the file has the limit of the other exports.
   await wholeText(file);

@@ -76,7 +76,7 @@ const appleLength = ({ extension, head }: SourceFile): RegExpExecArray | null =>
  * attachments as files. Throws `LeftOut` for what was not sent. The letters of an mbox are checked as they are read.
  */
 export function checkSent(file: SourceFile): void {
-  if (isLetter(file.head) && isMbox(file.head)) return;
+  if (file.head.length === 0 || (isLetter(file.head) && isMbox(file.head))) return;
   const [path, beginning] = [pathOf(file), Buffer.from(file.text?.beginning.trimStart() ?? '')];
   if (!isLetter(file.head) && !isLetter(beginning) && !/\.(emlx?|mbo?x)$|\.mbox[\\/]|:2,[a-z]*$/i.test(path))
     return;

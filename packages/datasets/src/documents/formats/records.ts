@@ -16,7 +16,6 @@ import {
   isConversationColumn,
   isConversationField,
 } from '../conversations/conversation.ts';
-import { inUsualLayout } from '../conversations/dialects.ts';
 import { givenIn, isFields, isGiven, snakeCase, UnknownShape, unquoted } from '../conversations/fields.ts';
 import { lowGradeAmong } from '../conversations/grades.ts';
 import { isMarkedBad } from '../conversations/marks.ts';
@@ -26,6 +25,7 @@ import { isPreferenceField, isRejectedField, preferenceIn } from '../conversatio
 import type { Conversation, Dropped } from '../conversations/turns.ts';
 import { shownRecord } from '../discarded/records.ts';
 import { isPasswordColumn } from '../secrets/listed.ts';
+import { inUsualLayout } from './dialects.ts';
 import { isSubjectField, isTextName, rankOf, translatedPairIn } from './field-names.ts';
 import { type FormatOptions, learnedFields } from './format.ts';
 import { requiredFieldOf } from './reading.ts';

@@ -143,6 +143,12 @@ const exports = [
   ['WhatsApp', { 'a.txt': android('de') }],
   ['WhatsApp', { 'a.zip': zipOf({ 'photo.jpg': 'x', '_chat.txt': ios('en-GB') }) }],
   ['Discord', { 'general.csv': discordTable }],
+  [
+    'Discord',
+    {
+      'edited.csv': `Mill\n${discordTable.replace('AuthorID,Author', 'author,Author ID').replace(/^("1"),(".*?")/gm, '$2,$1')}`,
+    },
+  ],
 ] as const;
 
 test('all exports give the same conversations, without times, names and service messages', async (t) => {

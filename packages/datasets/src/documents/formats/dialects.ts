@@ -1,8 +1,8 @@
 /** Records of apps and data sets with a layout of their own, rewritten with the usual fields. */
 import { withoutMentions } from '../chats/discord.ts';
-import { hasTurnList } from './conversation.ts';
-import { type Fields, givenIn, isFields, snakeCase, unquoted } from './fields.ts';
-import { textIn } from './messages.ts';
+import { hasTurnList } from '../conversations/conversation.ts';
+import { type Fields, givenIn, isFields, snakeCase, unquoted } from '../conversations/fields.ts';
+import { textIn } from '../conversations/messages.ts';
 
 type Given = ReadonlyMap<string, unknown>;
 
@@ -28,14 +28,19 @@ function lastBranchOf(messages: readonly Fields[]): readonly Fields[] {
 function shownByClaude({ content, text }: Fields): string {
   const parts = listIn(content);
   if (parts.length === 0) return textIn(text);
-  return parts.flatMap((part) => (part.type === 'text' && textIn(part.text).trim()) || []).join('\n\n');
+  return parts.flatMap((part) => textIn([part]).trim() || []).join('\n\n');
 }
 
 const claude: Dialect = (given) => {
   const all = listIn(given.get('chat_messages'));
-  if (!all.every(({ sender }) => sender === 'human' || sender === 'assistant')) return undefined;
+  if (all.length === 0 || !all.every(({ sender }) => sender === 'human' || sender === 'assistant'))
+    return undefined;
   const messages = lastBranchOf(all).map((each) => ({ role: each.sender, content: shownByClaude(each) }));
-  return { chat_messages: undefined, messages: messages.filter(({ content }) => content !== '') };
+  return {
+    name: undefined,
+    chat_messages: undefined,
+    messages: messages.filter(({ content }) => content !== ''),
+  };
 };
 
 function messagesOfGemini({ role = 'user', parts, ...marks }: Fields): readonly Fields[] {

@@ -62,6 +62,10 @@ test("Claude's export gives the conversation that its app shows, and a set keeps
     'user: By the human.\n\nassistant: By the assistant.\n',
   );
   const files = { 'a.json': JSON.stringify([claude]) };
+  const { texts, report } = await readFiles(t, {
+    'a.json': JSON.stringify([{ ...claude, chat_messages: [] }, claude]),
+  });
+  assert.deepEqual([texts.length, report.warnings], [1, undefined]);
   for (const options of [{ isAsReleased: true }, { field: 'name' }])
     assert.deepEqual((await readFiles(t, files, options)).texts, [claude.name]);
 });
