@@ -8,7 +8,6 @@ import { relative, resolve, sep } from 'node:path';
 import iconv from 'iconv-lite';
 import { filesMax, folderDepthMax, zipDirectoryBytesMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
-import { upFrom } from '../selection/folders.ts';
 
 export interface ZipMember {
   readonly archive: string;
@@ -134,9 +133,13 @@ export function openArchive(path: string): ZipFolder {
 
 /** The ZIP file that a path names, or leads into. */
 export function archiveOf(path: string): string | undefined {
-  if (!/\.zip([\\/]|$)/i.test(path)) return undefined;
+  if (!/\.zip/i.test(path)) return undefined;
+  const whole = resolve(path);
   try {
-    return upFrom(resolve(path)).findLast((each) => /\.zip$/i.test(each) && statSync(each).isFile());
+    return whole
+      .matchAll(/\.zip(?=[\\/]|$)/gi)
+      .map((found) => whole.slice(0, found.index + found[0].length))
+      .find((each) => statSync(each).isFile());
   } catch {
     return undefined; // Nothing is there.
   }
