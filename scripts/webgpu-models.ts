@@ -10,9 +10,9 @@ import { readModel, type Tensor, writeModel } from '@murmuration/onnx';
 import { InferenceSession, Tensor as RuntimeTensor } from 'onnxruntime-node';
 import { relativeError, trainingModel, weightingName } from '../packages/autodiff/test/models/compare.ts';
 import { caseFolders, readCase, readOnnx, readReference } from '../packages/autodiff/test/models/fixture.ts';
-import { swiftshader } from '../packages/engine/test/training/device/swiftshader.ts';
 import { webgpuProvider } from '../packages/training/src/runtime/provider-session.ts';
 import { rewriteForWebgpu } from '../packages/training/src/runtime/webgpu-graph.ts';
+import { swiftshader } from '../test/swiftshader.ts';
 
 const timeoutMs = 300_000;
 const folders = caseFolders(new URL('../packages/autodiff/test/models/fixtures/exported/', import.meta.url));

@@ -8,3 +8,6 @@ export const childrenMax = 256;
 
 /** A sleep of any length takes at most this much of a watchdog's time. */
 export const watchdogTickMs: number = 1 * second;
+
+/** GPUs that are listed: a large server has 16. */
+export const graphicsCardsMax = 16;

@@ -52,6 +52,9 @@ export const trialRuns = 3;
 /** A device that has not answered after this long does not work: shaders and drivers load in seconds. */
 export const trialTimeoutMs: number = 60 * second;
 
+/** Drivers list their GPUs in a fraction of a second, or in two if a laptop's card is asleep. A user waits for it. */
+export const cardsTimeoutMs: number = 4 * second;
+
 /** With the run's own graph, it also gets so many times what the CPU has taken for that graph. */
 export const trialSlownessMax = 4;
 

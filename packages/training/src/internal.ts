@@ -1,6 +1,8 @@
 /** For our other packages only: any release may change these. */
 
 export { probeTuning } from './defaults.ts';
+export { latestDevice } from './device/remembered-device.ts';
+export { findCards } from './device/trial-process.ts';
 export { amendedGenesis } from './graph/first-weights.ts';
 export { factsOf, recipeIn, withFrozenA, withPrivateTuning } from './graph/recipe-facts.ts';
 export type { PoolTrainer } from './local-trainer.ts';

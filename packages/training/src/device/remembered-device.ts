@@ -14,22 +14,37 @@ type Conditions = Pick<
   'directory' | 'runId' | 'threads' | 'memoryMaxBytes' | 'checkpointActivations'
 >;
 
-const pathOf = ({ directory }: Conditions): string => join(directory, 'device.json');
+const pathOf = (directory: string): string => join(directory, 'device.json');
 
 function keyOf({ runId, threads, memoryMaxBytes, checkpointActivations }: Conditions): string {
   const machine = [hostname(), cpus()[0]?.model, thisRelease.version];
   return hash('sha256', JSON.stringify([machine, runId, threads, memoryMaxBytes, checkpointActivations]));
 }
 
-/** Nothing if the choice is old, or was made under other conditions. */
-export function rememberedDevice(conditions: Conditions): DeviceChoice | undefined {
+interface Remembered {
+  readonly key: string;
+  readonly atMs: number;
+  readonly choice: DeviceChoice;
+}
+
+function readRemembered(directory: string): Remembered | undefined {
   try {
-    const { key, atMs, choice } = JSON.parse(readFileSync(pathOf(conditions), 'utf8'));
-    const holds = key === keyOf(conditions) && Math.abs(Date.now() - atMs) < deviceChoiceMs;
-    return holds && ['cpu', ...acceleratorNames].includes(choice.name) ? choice : undefined;
+    const found: Remembered = JSON.parse(readFileSync(pathOf(directory), 'utf8'));
+    const isFresh = Math.abs(Date.now() - found.atMs) < deviceChoiceMs;
+    return isFresh && ['cpu', ...acceleratorNames].includes(found.choice.name) ? found : undefined;
   } catch {
     return undefined;
   }
+}
+
+/** The choice in an engine's folder, under whichever conditions it was made. Nothing if it is old. */
+export const latestDevice = (directory: string): DeviceChoice | undefined =>
+  readRemembered(directory)?.choice;
+
+/** Nothing if the choice is old, or was made under other conditions. */
+export function rememberedDevice(conditions: Conditions): DeviceChoice | undefined {
+  const found = readRemembered(conditions.directory);
+  return found?.key === keyOf(conditions) ? found.choice : undefined;
 }
 
 /** A device that was asked for by name is tried at every start. */
@@ -38,7 +53,7 @@ export function rememberDevice(conditions: Conditions, choice: DeviceChoice): vo
   try {
     makeFolder(conditions.directory, 0o700);
     const text = JSON.stringify({ key: keyOf(conditions), atMs: Date.now(), choice });
-    writeFileSync(pathOf(conditions), text, { mode: 0o600 });
+    writeFileSync(pathOf(conditions.directory), text, { mode: 0o600 });
   } catch {
     // A full disk is reported where it matters.
   }

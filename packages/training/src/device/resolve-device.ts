@@ -4,17 +4,13 @@
  * graphics processor is not. The run's own step decides after that (check-device.ts).
  */
 
-import { fork } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
-import { fileURLToPath } from 'node:url';
 import { acceleratorNames } from '@murmuration/base';
-import { startWatchdog } from '@murmuration/machine/internal';
-import { deviceSpeedMin, trialSizes, trialTimeoutMs } from '../defaults.ts';
-import { childSettings } from '../runtime/child-options.ts';
+import { deviceSpeedMin, trialSizes } from '../defaults.ts';
 import { plainCause } from '../runtime/device-error.ts';
 import type { AcceleratorName, DeviceChoice, DeviceWish, TrialResult } from '../runtime/devices.ts';
 import { loadRuntime } from '../runtime/load-runtime.ts';
+import { hasGraphics, runTrial } from './trial-process.ts';
 
 /** What a choice depends on. */
 export interface DeviceFacts {
@@ -26,40 +22,11 @@ export interface DeviceFacts {
   attempt(device: AcceleratorName, size: number): Promise<TrialResult>;
 }
 
-/** Device files of graphics processors on Linux: the kernel's renderers, Nvidia's, those of WSL. */
-const graphicsPaths = ['/dev/dri', '/dev/nvidia0', '/dev/dxg'];
-
-function attempt(device: AcceleratorName, size: number): Promise<TrialResult> {
-  const entry = new URL(
-    import.meta.url.endsWith('.ts') ? './trial-child.ts' : './trial-child.js',
-    import.meta.url,
-  );
-  return new Promise((resolve) => {
-    const child = fork(fileURLToPath(entry), [device, String(size)], {
-      ...childSettings(),
-      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-    });
-    const kill = (): void => void child.kill('SIGKILL');
-    const timer = startWatchdog(trialTimeoutMs, () => {
-      kill();
-      resolve({ kind: 'failed', reason: 'the device test timed out' });
-    });
-    process.once('exit', kill);
-    child.once('message', (result) => resolve(result as TrialResult));
-    child.once('error', ({ message }) => resolve({ kind: 'failed', reason: message }));
-    child.once('close', (code, signal) => {
-      timer.stop();
-      process.off('exit', kill);
-      resolve({ kind: 'failed', reason: `the device test exited (${signal ?? `exit code ${code}`})` });
-    });
-  });
-}
-
 /** The facts of this machine. */
 const factsHere = async (): Promise<DeviceFacts> => ({
   backends: (await loadRuntime()).listSupportedBackends().map(({ name }) => name),
-  hasGraphics: process.platform !== 'linux' || graphicsPaths.some((path) => existsSync(path)),
-  attempt,
+  hasGraphics: hasGraphics(),
+  attempt: (device, size) => runTrial<TrialResult>({ kind: 'products', device, size }),
 });
 
 /** Why a device does not start, and what helps where that is known. */

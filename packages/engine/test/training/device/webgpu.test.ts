@@ -9,8 +9,8 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { childOptions } from '@murmuration/training';
 import { bounded } from '../../../../../test/bounded.ts';
+import { swiftshader } from '../../../../../test/swiftshader.ts';
 import { isThorough } from '../../../../../test/thorough.ts';
-import { swiftshader } from './swiftshader.ts';
 
 test('WebGPU on SwiftShader computes what the CPU computes', {
   skip: swiftshader ? false : 'no SwiftShader here: node scripts/swiftshader.ts fetches it',

@@ -2,9 +2,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const folder = fileURLToPath(
-  new URL('../../../../../node_modules/.cache/murmuration/swiftshader', import.meta.url),
-);
+const folder = fileURLToPath(new URL('../node_modules/.cache/murmuration/swiftshader', import.meta.url));
 
 /** The variables with which a process finds the driver; undefined when it is not there. */
 export const swiftshader: Readonly<Record<string, string>> | undefined = existsSync(
