@@ -1,3 +1,4 @@
+import { withHint } from '@murmuration/base/internal';
 import type { Model } from '@murmuration/onnx';
 import type { Checkpoint } from './checkpoint.ts';
 import { buildClassifier } from './encoders/build-classifier.ts';
@@ -18,8 +19,10 @@ export function architectureOf(config: Config): Architecture {
   const { model_type: type } = config;
   if (isEncoder(config))
     throw new CheckpointError(
-      `config.json: model_type "${type}" is a text encoder, which cannot generate text. To fine-tune it as a ` +
-        'classifier, name the column to predict: murmur train MODEL --data FILE --label COLUMN',
+      withHint(
+        `config.json: model_type "${type}" is a text encoder, which cannot generate text`,
+        'To fine-tune it as a classifier, name the column to predict: murmur train MODEL --data FILE --label COLUMN',
+      ),
       { code: 'unknown-architecture', type, known: Object.keys(architectures) },
     );
   if (typeof type === 'string' && Object.hasOwn(architectures, type))

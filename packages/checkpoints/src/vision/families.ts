@@ -1,4 +1,5 @@
 /** The supported image models. */
+import { withHint } from '@murmuration/base/internal';
 import { CheckpointError } from '../errors.ts';
 import type { Config } from '../graphs/settings.ts';
 import type { ImageFamily } from './family.ts';
@@ -46,8 +47,10 @@ export function checkReadsText(config: Config): void {
   if (!isImageModel(config)) return;
   imageFamilyOf(config);
   throw new CheckpointError(
-    `config.json: model_type "${config.model_type}" is an image model, which cannot read text. To fine-tune it ` +
-      'as a classifier, pass a folder of images, and no --label: murmur train MODEL --data FOLDER',
+    withHint(
+      `config.json: model_type "${config.model_type}" is an image model, which cannot read text`,
+      'To fine-tune it as a classifier, pass a folder of images, and no --label: murmur train MODEL --data FOLDER',
+    ),
     { code: 'unknown-architecture', type: config.model_type },
   );
 }

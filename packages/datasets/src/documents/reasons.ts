@@ -1,4 +1,5 @@
 /** Why files were left out, in a few words for people. */
+import { withHint } from '@murmuration/base/internal';
 import { DocumentsError, heldReason } from '../errors.ts';
 import { formats } from './formats/formats.ts';
 import type { LeftFile } from './report.ts';
@@ -43,12 +44,17 @@ export function noText(paths: readonly string[], left: readonly LeftFile[]): Doc
       ? `all ${left.length} files were skipped: ${countReasons(left).join('; ')}`
       : first?.reason;
   const names = formats.map(({ name }) => name).join(', ');
-  const remedy = remediesFor(left).join(' ') || `Supported formats: ${names}.`;
+  const [problem, remedy] = [
+    `No text found in ${paths.join(', ')} (${found ?? 'no files'}).`,
+    remediesFor(left).join(' '),
+  ];
   const hasRemedy = more.length === 0 && found?.includes('. ') && !/^(numbers and|no recognized)/.test(found);
   return new DocumentsError(
     hasRemedy
       ? `Cannot use ${paths.join(', ')}: ${found?.replace(/\.$/, '')}.`
-      : `No text found in ${paths.join(', ')} (${found ?? 'no files'}). ${remedy}`,
+      : remedy
+        ? withHint(problem, remedy)
+        : `${problem} Supported formats: ${names}.`,
     { code: 'no-documents', paths, skippedFiles: left.length },
   );
 }

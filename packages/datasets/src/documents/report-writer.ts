@@ -1,3 +1,4 @@
+import { withHint } from '@murmuration/base/internal';
 import { fileWarningsMax, findingsMax, unreadFieldsMax } from '../defaults.ts';
 import { createQuota, type Finding } from './content/findings.ts';
 import { isClassField, pairRemedy } from './conversations/named-pair.ts';
@@ -20,10 +21,14 @@ function fieldWarnings(files: readonly ReadFile[]): readonly string[] {
     const fields = `text fields that are not trained on: ${unread.map((name) => JSON.stringify(name)).join(', ')}`;
     const answer = JSON.stringify(unread.find(isClassField) ?? unread[0]);
     return keptField === undefined
-      ? `${fields}. Merge a field into the text, or beside a prompt name it "context" or "reasoning". ` +
-          `To learn ${answer} as the answer, pass \`--prompt-field NAME --answer-field ${answer}\`.`
-      : `this peer keeps training on ${JSON.stringify(keptField)}, as before the upgrade${unread.length > 0 ? `; ${fields}` : ''}. ` +
-          `Choose with --field, or a pair with ${pairRemedy}.`;
+      ? withHint(
+          `${fields}. Merge a field into the text, or beside a prompt name it "context" or "reasoning"`,
+          `To learn ${answer} as the answer, pass \`--prompt-field NAME --answer-field ${answer}\`.`,
+        )
+      : withHint(
+          `this peer keeps training on ${JSON.stringify(keptField)}, as before the upgrade${unread.length > 0 ? `; ${fields}` : ''}`,
+          `Choose with --field, or a pair with ${pairRemedy}.`,
+        );
   });
   const all = Array.from(
     groups,

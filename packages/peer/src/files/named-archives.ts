@@ -1,4 +1,5 @@
 /** Versions up to 0.8.0 skipped a ZIP file among the data, and its owner may rely on that. */
+import { withHint } from '@murmuration/base/internal';
 import { type ChosenFiles, firstOpenedArchive } from '@murmuration/datasets/internal';
 import type { Settings } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
@@ -17,8 +18,10 @@ export function checkArchives(
   const path = isConfirmed ? undefined : firstOpenedArchive(kept, exclude);
   if (path)
     throw new PeerError(
-      `The files in ${path} would be trained on, though an earlier version skipped this archive. ` +
+      withHint(
+        `The files in ${path} would be trained on, though an earlier version skipped this archive. Exclude it, or confirm the files`,
         'Start with --exclude and its path, or with --confirm-data to train on them.',
+      ),
       { code: 'restriction-lapsed', path },
     );
   putJson(store, setting, true);

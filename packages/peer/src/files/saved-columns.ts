@@ -3,9 +3,11 @@
  * the new data have neither what was named nor what was left out, and they return when the earlier data do.
  * `languages` and `sentMail` suit any data, since they concern only the files that they fit. They stay until they are removed.
  */
+
 import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { dataSettingsOf, noTextSettings, type TextSettings, textSettingsOf } from '@murmuration/base';
+import { withHint } from '@murmuration/base/internal';
 import { DocumentsError } from '@murmuration/datasets';
 import { findTexts, isWithin, shownNamesMax, surveyFiles } from '@murmuration/datasets/internal';
 import type { Settings } from '@murmuration/store';
@@ -79,7 +81,7 @@ async function misfitsOf(
   const { speakers: chats = [] } = (chosen.field && (await survey({ ...chosen, field: null }))) || {};
   const misread = chats
     .filter(({ path }) => read.some((file) => file.path === path && !file.speakers))
-    .map(({ path }) => ({ path, reason: "a chat, in which --field selects everybody's messages" }));
+    .map(({ path }) => ({ path, reason: "a chat, in which the chosen column selects everybody's messages" }));
   const fitsSome =
     unchecked.length > 0 ||
     read.some(({ path, format, speakers }) =>
@@ -160,12 +162,16 @@ export async function followColumns(
   if (!fitsSome && (await areUnrelated(misfits, earlier)))
     return {
       columns: columnsOf({}),
-      notice:
-        'Note: the new data lack the saved columns or speaker, so their text is detected. Check it with `murmur data show`.',
+      notice: withHint(
+        'Note: the new data lack the saved columns or speaker, so their text is detected',
+        'Check it with `murmur data show`.',
+      ),
     };
   return { columns, problem: askAgain(`${first.path} has ${first.reason}`) };
 }
 
 const askAgain = (cause: string): string =>
-  `The saved columns or speaker do not apply to this data: ${cause}. Name what to train on with --field, ` +
-  '--prompt-field and --answer-field, or --speaker. --no-field and --no-speaker remove the saved choice.';
+  withHint(
+    `The saved columns or speaker do not apply to this data: ${cause}`,
+    'Name what to train on with --field, --prompt-field and --answer-field, or --speaker. --no-field and --no-speaker remove the saved choice.',
+  );

@@ -1,4 +1,5 @@
 /** What a file contains that its owner may not want to teach. A finding never has the text itself. */
+import { withHint } from '@murmuration/base/internal';
 import { findingsMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 
@@ -67,7 +68,7 @@ export class Withheld extends LeftOut {
   readonly findingCounts: FindingCounts;
 
   constructor(what: string, { listed, counts }: Findings) {
-    super(`${what}: pass \`--include\` to train on it`);
+    super(withHint(what, 'Pass `--include` to train on it'));
     this.findings = listed;
     this.findingCounts = counts;
   }

@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path';
 import { minute } from '@murmuration/base';
+import { withHint } from '@murmuration/base/internal';
 import { chatPauseMs, jsonBytesMax, probeBytes } from '../../defaults.ts';
 import { LeftOut, TooLong } from '../../errors.ts';
 import { parseJson } from '../../parse-json.ts';
@@ -63,7 +64,10 @@ export function* textsOfChats(
   }
   if (learned === 0)
     throw new LeftOut(
-      `no replies by "${speakers.learned}" within ${chatPauseMs / (60 * minute)} hours of a message: choose another \`--speaker\` from ${speakersInWords(speakers)}, or convert the chat to JSON Lines`,
+      withHint(
+        `no replies by "${speakers.learned}" within ${chatPauseMs / (60 * minute)} hours of a message`,
+        `Choose another \`--speaker\` from ${speakersInWords(speakers)}, or convert the chat to JSON Lines`,
+      ),
     );
   rows.good(written);
   rows.drop('messages by the speaker that are not replies', written - learned);

@@ -1,5 +1,6 @@
 /** Where the text of a record is: rows of tables, and objects of JSON, with the same fields in each. */
 
+import { withHint } from '@murmuration/base/internal';
 import {
   knownNamesMax,
   nestedFieldsMax,
@@ -96,7 +97,10 @@ export const flattened = (record: FileRecord, depth = 0): FileRecord =>
 const textMaybeIn = (field: string): LeftOut =>
   new Ambiguous(
     'columns',
-    `no recognized text field. Try \`--field ${/\s/.test(field) ? JSON.stringify(field) : field}\`, or ${pairRemedy}`,
+    withHint(
+      'no recognized text field',
+      `Try \`--field ${/\s/.test(field) ? JSON.stringify(field) : field}\`, or ${pairRemedy}`,
+    ),
   );
 
 /** Text within other fields counts where it is called so. Throws `LeftOut` if people have to say that it is one. */
@@ -188,8 +192,10 @@ function namedText(fields: readonly string[]): TextOf {
   if (field.split('.').some((name) => isRejectedField(name) && /reject|preferred/i.test(name)))
     throw new Ambiguous(
       'columns',
-      `the field "${field}" contains rejected answers, which are never trained on. ` +
-        (isPair ? 'Choose another `--answer-field`' : 'Omit `--field`'),
+      withHint(
+        `the field "${field}" contains rejected answers, which are never trained on`,
+        isPair ? 'Choose another `--answer-field`' : 'Omit `--field`',
+      ),
     );
   if (!isPair) return (record) => namedFieldIn(record, field);
   return (record) => {
@@ -232,16 +238,21 @@ function chooseText(
   if (fields.length > 1)
     throw new Ambiguous(
       'columns',
-      `several text fields: ${fields
-        .map((name) => rows.shown(name))
-        .join(', ')
-        .slice(0, shownNamesMax)}. ` + `Choose one with \`--field\`, or a pair with ${pairRemedy}`,
+      withHint(
+        `several text fields: ${fields
+          .map((name) => rows.shown(name))
+          .join(', ')
+          .slice(0, shownNamesMax)}`,
+        `Choose one with \`--field\`, or a pair with ${pairRemedy}`,
+      ),
     );
   if (lacksAnswers)
     throw new Ambiguous(
       'columns',
-      `the field "${rows.shown(found)}" contains questions, but no answer field was recognized. ` +
+      withHint(
+        `the field "${rows.shown(found)}" contains questions, but no answer field was recognized`,
         `Choose a pair of ${shownNamesIn(first, rows).join(', ').slice(0, shownNamesMax)} with ${pairRemedy}, or one with \`--field\``,
+      ),
     );
   return text;
 }
@@ -253,7 +264,10 @@ function subjectFieldOf(first: readonly FileRecord[], { findings }: FormatOption
   const notes = subject && !names.some(isConversationField) && textFieldOf(first);
   if (!notes || notes === subject || isTextName(notes)) return undefined;
   findings.warnings.add(
-    `${JSON.stringify(subject)} is trained on only in study material, where it precedes the text. Name the text with --field to leave it out.`,
+    withHint(
+      `${JSON.stringify(subject)} is trained on only in study material, where it precedes the text`,
+      'Name the text with --field to leave it out.',
+    ),
   );
   return subject;
 }

@@ -1,4 +1,5 @@
 import { dataDefaults } from '@murmuration/base';
+import { withHint } from '@murmuration/base/internal';
 import { shownNamesMax, unreadFieldsMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import type { Fields } from '../conversations/fields.ts';
@@ -14,8 +15,10 @@ export const nothingLeftInWords = (dropped: readonly DroppedRows[]): string =>
   `nothing to train on: it has only ${dropped.map(({ what, count }) => `${what} (${count})`).join(' and ')}`;
 
 const refusedInWords = ({ count, of, first }: SkippedRows): string =>
-  `too many malformed rows: ${count} of ${of}; ${first}. ` +
-  `Pass \`--bad-rows ${Math.ceil((100 * count) / of)}\` to skip them`;
+  withHint(
+    `too many malformed rows: ${count} of ${of}; ${first}`,
+    `Pass \`--bad-rows ${Math.ceil((100 * count) / of)}\` to skip them`,
+  );
 
 /** One may always be broken, such as the last one of a program that was stopped; unless none may. */
 export const isTooMany = ({ count, of }: SkippedRows, shareMax: number = dataDefaults.badRowsMax): boolean =>

@@ -1,4 +1,5 @@
 /** Reads records as translations, where they are. */
+import { withHint } from '@murmuration/base/internal';
 import { shownNamesMax } from '../../defaults.ts';
 import { Ambiguous } from '../../errors.ts';
 import { conversationIn } from '../conversations/conversation.ts';
@@ -43,8 +44,10 @@ export function askLanguages(columns: LanguageColumns, alternative = ''): Ambigu
   const shown = flag.slice(0, shownNamesMax);
   return new Ambiguous(
     'languages',
-    `may be translations, but no language is known for: ${unknown.slice(0, shownNamesMax)}. ` +
+    withHint(
+      `may be translations, but no language is known for: ${unknown.slice(0, shownNamesMax)}`,
       `Name the languages with \`--languages ${/\s/.test(shown) ? JSON.stringify(shown) : shown}\`${alternative}`,
+    ),
   );
 }
 

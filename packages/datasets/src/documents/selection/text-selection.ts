@@ -5,7 +5,7 @@
 import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { FileSettings } from '@murmuration/base';
-import { patternsOf } from '@murmuration/base/internal';
+import { patternsOf, withHint } from '@murmuration/base/internal';
 import { isTrashFolder } from '../discarded/folder-names.ts';
 import { archiveOf } from '../source/zip-archive.ts';
 import { accountDataReason } from './account-data.ts';
@@ -155,7 +155,10 @@ export class TextSelection implements Selection {
     );
     if (amended !== text)
       this.#warnings.push(
-        `${join(folder, '.gitignore')} ignores all of the data, so rules such as * are not applied. To leave files out, use --exclude or an .ignore file.`,
+        withHint(
+          `${join(folder, '.gitignore')} ignores all of the data, so rules such as * are not applied`,
+          'To leave files out, use --exclude or an .ignore file.',
+        ),
       );
     return amended;
   }

@@ -60,7 +60,7 @@ test('broken rows are skipped and named, up to a share that people choose', asyn
   assert.deepEqual((await readWith(0, kept)).documents, 0);
   writeFileSync(path, [...written, ...Array(9).fill('9,c, d\n')].join(''));
   const refused = await readWith();
-  const refusal = `too many malformed rows: 10 of 310; ${cause}. Pass \`--bad-rows 4\` to skip them`;
+  const refusal = `too many malformed rows: 10 of 310; ${cause}. Hint: Pass \`--bad-rows 4\` to skip them`;
   assert.deepEqual([refused.documents, refused.reasons], [0, [refusal]]);
   assert.equal((await readWith(0.05)).documents, 300);
 });

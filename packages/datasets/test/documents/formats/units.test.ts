@@ -134,7 +134,10 @@ test('where records count for themselves, none decides where others have their t
   const { documents, reasons } = await readUnits(t, { 'a.jsonl': unnamed }, { units: {} });
   assert.deepEqual(
     [documents, reasons],
-    [0, ['no recognized text field. Try `--field remark`, or `--prompt-field NAME --answer-field NAME`']],
+    [
+      0,
+      ['no recognized text field. Hint: Try `--field remark`, or `--prompt-field NAME --answer-field NAME`'],
+    ],
   );
   const named = await readUnits(t, { 'a.jsonl': unnamed }, { units: {}, field: 'remark' });
   assert.equal(named.documents, 3);

@@ -122,7 +122,7 @@ test('private files are skipped with a reason, and a page about passwords is not
     'id_ed25519, line 1: private key',
     'prod.env, whole file: environment file',
   ]);
-  assert.equal(reasons[1], 'note marked as private: pass `--include` to train on it');
+  assert.equal(reasons[1], 'note marked as private. Hint: Pass `--include` to train on it');
   assert.doesNotMatch(JSON.stringify(report), /SECRET/);
 });
 

@@ -122,7 +122,7 @@ test('an ambiguous file is skipped with a question, which `languages` answers', 
       assert.deepEqual(asked.texts, [], one);
       assert.match(
         String(asked.reasons[0]),
-        new RegExp(`\\. Name the languages with \`--languages ${one}=\\w+,${other}=NAME\``),
+        new RegExp(`\\. Hint: Name the languages with \`--languages ${one}=\\w+,${other}=NAME\``),
       );
       const answered = await readFiles(t, files, {
         ...options,
