@@ -141,7 +141,7 @@ virtualTest('dry runs have the findings, and warn once of a pattern that matches
         findings.map(({ path, where, isLeftOut }) => [basename(path), where, isLeftOut]),
         [['a.md', 'line 3', true]],
       );
-      assert.equal(warnings.join().match(/--exclude drafts matches no file/g).length, 1);
+      assert.equal(warnings.join().match(/the pattern drafts matches no file/g).length, 1);
     }
   }),
 );

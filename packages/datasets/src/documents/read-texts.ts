@@ -139,7 +139,7 @@ class Reading {
   }
 
   #keep(file: ReadFile, name: string, repair: Repair | undefined): void {
-    const read = repair ? { ...file, ...repair } : file;
+    const read = repair?.columns ? { ...file, columns: repair.columns } : file;
     const double = this.#options.units ? undefined : this.#known.get(read.digest);
     this.#known.set(read.digest, double ?? name);
     try {

@@ -168,7 +168,10 @@ test('findTexts understands a pattern however its path is written, and warns of 
   assert.equal(find({ exclude: ['pay'] }, [file]).read, '');
   const { read, warnings } = find({ exclude: ['hr', 'none', 'home'], include: ['n*'] });
   assert.equal(read, `a.md ${file}`);
-  assert.match(warnings, /^--exclude home matches no file.*\n--include n\* matches no file/);
+  assert.match(
+    warnings,
+    /^the pattern home matches no file.*--exclude home.*\nthe pattern n\* matches no file.*--include/,
+  );
 });
 
 test('readTexts leaves out an excluded channel of a Slack export, or all of it', async (t) => {

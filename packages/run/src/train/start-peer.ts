@@ -117,7 +117,7 @@ export function peerInitOf(request: PeerRequest): PeerInit {
   };
 }
 
-async function columnsFor(config: PeerConfigInput): Promise<FollowedColumns> {
+export async function columnsFor(config: PeerConfigInput): Promise<FollowedColumns> {
   try {
     return await readStore(config.directory, (store) => followColumns(store, config));
   } catch (error) {

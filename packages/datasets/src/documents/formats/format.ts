@@ -45,7 +45,7 @@ export const namedFields = (options: Naming): readonly string[] =>
 /** Asked for a file of that kind. Warns if the answer is yes. */
 export function keepsReading(
   { isKept, rows, findings }: FormatOptions,
-  kind: 'translations' | 'subtitles',
+  kind: 'translations' | 'subtitles' | 'conversations',
 ): boolean {
   if (!isKept) return false;
   rows.isKept = true;

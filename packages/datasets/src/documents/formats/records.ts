@@ -28,7 +28,7 @@ import { shownRecord } from '../discarded/records.ts';
 import { isPasswordColumn } from '../secrets/listed.ts';
 import { inUsualLayout } from './dialects.ts';
 import { isSubjectField, isTextName, rankOf, translatedPairIn } from './field-names.ts';
-import { type FormatOptions, learnedFields } from './format.ts';
+import { type FormatOptions, keepsReading, learnedFields } from './format.ts';
 import { requiredFieldOf } from './reading.ts';
 import { nameLike, RecordOwners } from './record-owners.ts';
 import { nothingLeftInWords, type RowCheck } from './row-check.ts';
@@ -417,8 +417,9 @@ export async function* textsOfRecords(
       const number = ++count;
       const shown = shownRecord(stored, named, (what) => findings.leavesOut(what, `record ${number}`));
       if (!shown) continue;
-      const isKept = named.length > 0 || (options.isAsReleased && !units);
-      const record = isKept ? shown : inUsualLayout(shown, units !== undefined);
+      const isAsStored = named.length > 0 || (options.isAsReleased && !units);
+      const usual = isAsStored ? shown : inUsualLayout(shown, units !== undefined);
+      const record = usual !== shown && keepsReading(options, 'conversations') ? shown : usual;
       if (textOf) add({ record, stored, number });
       else {
         firstBytes += sizeOf(record);

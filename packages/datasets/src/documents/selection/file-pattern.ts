@@ -16,6 +16,7 @@ export const fullName = (path: string, isFolder: boolean): string => nameIn(pars
 export class FilePattern {
   /** As on a command line. */
   readonly words: string;
+  readonly pattern: string;
   hasMatched = false;
   /** The `fullName` that an absolute exclusion means character for character, besides its globs. */
   readonly path: string | undefined;
@@ -27,6 +28,7 @@ export class FilePattern {
   readonly #sparesRoot: boolean;
 
   constructor(option: 'exclude' | 'include', pattern: string) {
+    this.pattern = pattern;
     this.words = `--${option} ${pattern}`;
     this.#isAbsolute = isAbsolute(pattern) || /^\.\.?([\\/]|$)/.test(pattern);
     this.#sparesRoot = option === 'include' && hasWildcard(pattern);

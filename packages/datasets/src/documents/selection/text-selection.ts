@@ -77,7 +77,12 @@ export class TextSelection implements Selection {
     return [
       ...idle
         .slice(0, idlePatternsShown)
-        .map(({ words }) => `${words} matches no file. \`murmur data show\` lists the paths.`),
+        .map(({ words, pattern }) =>
+          withHint(
+            `the pattern ${pattern} matches no file`,
+            `Check ${words}: \`murmur data show\` lists the paths.`,
+          ),
+        ),
       ...(idle.length > idlePatternsShown ? [`In all, ${idle.length} patterns match no file.`] : []),
       ...this.#warnings,
     ];

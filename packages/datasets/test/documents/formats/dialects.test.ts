@@ -135,3 +135,7 @@ test("Discord's data package gives its owner's messages without ids", async (t) 
   for (const options of [{ isAsReleased: true }, { units: {} }])
     assert.equal(await textOf(t, record, options), Contents);
 });
+
+test('a peer that trained on the titles of an export before an upgrade does not get its conversations', async (t) => {
+  assert.equal(await textOf(t, claude, { keeps: () => true }), claude.name);
+});
