@@ -225,7 +225,9 @@ export class TypeLines {
       const name = member.name.replace(/^__@(\w+)@\d+$/, '[$1]');
       const held = this.#typeOf(member);
       const mayLack = isOptional(member) || (this.#isJson && alternativesOf(held).some(isUndefined));
-      if (!mayLack) required.push(name);
+      // In `Settings<typeof schemas>`, the schemas describe a parameter: no caller passes them.
+      const isSchema = held.getSymbol()?.name.startsWith('Zod');
+      if (!mayLack && !isSchema) required.push(name);
       if (!(this.#isJson && isUndefined(held)))
         this.#line(below(place, `.${name}`), held, mayLack ? '?' : '');
     }
