@@ -33,8 +33,10 @@ async function linkOf(t: TestContext, request: object) {
   return link;
 }
 
-test('a smaller machine is offered fewer models', () => {
-  const counts = [0.5e9, 4e9, 32e9].map((bytes) => offeredModels(bytes).length);
+test('a smaller machine is offered fewer models', async () => {
+  const counts = await Promise.all(
+    [0.5e9, 4e9, 32e9].map(async (bytes) => (await offeredModels(bytes)).length),
+  );
   assert.ok(counts[0] === 0 && counts[1] > 0 && counts[2] > counts[1], `${counts}`);
 });
 

@@ -1,7 +1,8 @@
 /** What the home screen can request, with every field that it accepts. No field names a program. */
 import { isAbsolute } from 'node:path';
+import { textSettings } from '@murmuration/base/internal';
 import type { AmendmentPlan, PeerStatus } from '@murmuration/run';
-import type { OfferedModel, StartForm, StartReview } from '@murmuration/run/internal';
+import type { OfferedModel, ReviewQuestions, StartForm, StartReview } from '@murmuration/run/internal';
 import * as z from 'zod';
 import { pathsMax } from './defaults.ts';
 
@@ -28,6 +29,7 @@ export const homeFields = {
     choice: z.enum(['style', 'facts', 'privacy']),
     rendezvous: z.boolean().optional(),
     alwaysOn: z.boolean().optional(),
+    reading: z.strictObject({ ...textSettings, field: textSettings.field.unwrap().optional() }).optional(),
   }),
   reviewed: z.strictObject({ review: text }),
   confirm: z.strictObject({ review: text }),
@@ -134,6 +136,9 @@ export interface HomeAnswers extends Record<keyof HomeFields, unknown> {
 export type HomeActions = {
   readonly [Name in keyof HomeFields]: (
     fields: HomeFields[Name],
-    following: { readonly signal: AbortSignal; onActivity(activity: Activity): void },
+    following: {
+      readonly signal: AbortSignal;
+      onNews(news: Activity | { readonly questions: ReviewQuestions }): void;
+    },
   ) => Promise<HomeAnswers[Name]>;
 };

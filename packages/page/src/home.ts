@@ -41,7 +41,7 @@ async function act(actions: HomeActions, { request, response, rest, signal }: Ex
   const stream = name === 'review' ? createEventStream(response) : undefined;
   const answer = await actions[name](data as never, {
     signal,
-    onActivity: (activity) => stream?.send(activity),
+    onNews: (news) => stream?.send(news),
   });
   if (!stream) return sendJson(response, 200, answer ?? {});
   stream.send(answer);

@@ -39,13 +39,14 @@ function linkIn(text: string): RunLink {
 async function reviewInJob(
   form: HomeForm,
   store: string,
-  { signal, onActivity }: Parameters<HomeActions['review']>[1],
+  { signal, onNews: send }: Parameters<HomeActions['review']>[1],
 ): Promise<StartReview> {
   signal.throwIfAborted();
   const temporary = mkdtempSync(join(tmpdir(), 'murmur-review-'));
   let review: StartReview | undefined;
   const onNews = (news: JobNews): void => {
-    if (news.activity) onActivity(news.activity);
+    if (news.activity) send(news.activity);
+    if (news.questions) send({ questions: news.questions });
     review ??= news.review;
   };
   const { child, ended } = startJob({ kind: 'review', store, form }, onNews, {
@@ -116,7 +117,7 @@ export function homeActions(runs: RunList, newStore: string, quit: () => void): 
           'You have joined this run in another tab. Cancel, and open it under My runs.',
         );
       const run = form.run === undefined ? runs.create(review.name) : runs.get(form.run);
-      await run.startWith(form, review);
+      await run.startWith({ ...form, reading: review.reading }, review);
       return { run: basename(run.store) };
     },
     start: ({ run }) => runs.get(run).start(),

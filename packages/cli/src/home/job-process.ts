@@ -56,15 +56,21 @@ async function review({ form, store }: Task & { kind: 'review' }, signal: AbortS
   const { reviewStart } = await reviewOperations();
   const onRead = (share: number): void =>
     show(share < 1 ? { kind: 'reading', share } : { kind: form.link ? 'connecting' : 'preparing' });
-  const { files, warnings = [], obstacle, ...rest } = await reviewStart(form, store, { onProgress, onRead });
+  const {
+    files,
+    warnings = [],
+    obstacle,
+    ...rest
+  } = await reviewStart(form, store, {
+    onProgress,
+    onRead,
+    onQuestions: (questions) => void send({ questions }),
+  });
   await send({
     review: {
       ...rest,
       files: files.map((file) => (file.reason ? { ...file, reason: inHomeWords(file.reason) } : file)),
-      // The list of files reports unticked paths that have moved.
-      warnings: warnings
-        .filter((text) => !/^--exclude ([a-z]:)?[\\/].* matches no file\./is.test(text))
-        .map(inHomeWords),
+      warnings: warnings.map(inHomeWords),
       obstacle: obstacle && inHomeWords(obstacle),
     },
   });

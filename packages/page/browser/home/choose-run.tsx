@@ -42,7 +42,7 @@ export function CreateCard({ onForm }: FormOpener): preact.JSX.Element {
   const [chosen, choose] = useState(0);
   const [named, nameModel] = useState('');
   const [name, nameRun] = useState('');
-  const model = models?.[chosen]?.name ?? named;
+  const model = models?.[chosen]?.path ?? models?.[chosen]?.name ?? named;
   const next = (): void =>
     onForm({ form: { model, name, data: [], exclude: [], choice: 'style' }, contactsDht: false });
   return (
@@ -53,21 +53,28 @@ export function CreateCard({ onForm }: FormOpener): preact.JSX.Element {
         <form onSubmit={submitting(next)}>
           <fieldset>
             <legend>{create.model}</legend>
-            {models.map(({ name, downloadBytes, memoryBytes, isMultilingual, isSpeech }, at) => (
-              <Choice
-                key={name}
-                group="model"
-                isOn={at === chosen}
-                onChange={() => choose(at)}
-                detail={say(create.needs, {
-                  languages: isSpeech ? create.speech : isMultilingual ? create.multilingual : create.english,
-                  download: bytes(downloadBytes),
-                  memory: bytes(Number(memoryBytes.toPrecision(2))),
-                })}
-              >
-                <bdi>{name.replace(/.*\//, '')}</bdi>
-              </Choice>
-            ))}
+            {models.map(
+              ({ name, path, source = '', downloadBytes, memoryBytes, isMultilingual, isSpeech }, at) => (
+                <Choice
+                  key={path ?? name}
+                  group="model"
+                  isOn={at === chosen}
+                  onChange={() => choose(at)}
+                  detail={say(path ? create.onDisk : create.needs, {
+                    source,
+                    languages: isSpeech
+                      ? create.speech
+                      : isMultilingual
+                        ? create.multilingual
+                        : create.english,
+                    download: bytes(downloadBytes),
+                    memory: bytes(Number(memoryBytes.toPrecision(2))),
+                  })}
+                >
+                  <bdi>{name.replace(/.*\//, '')}</bdi>
+                </Choice>
+              ),
+            )}
             <Choice group="model" isOn={chosen === models.length} onChange={() => choose(models.length)}>
               {create.other}
             </Choice>

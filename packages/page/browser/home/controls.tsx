@@ -111,6 +111,26 @@ export const Field = ({ label, value = '', onInput, ...rest }: FieldProps): prea
   </label>
 );
 
+interface SelectProps {
+  readonly label: string;
+  readonly value: string;
+  readonly options: readonly (readonly [value: string, text: string])[];
+  onChange(value: string): void;
+}
+
+export const Select = ({ label, value, options, onChange }: SelectProps): preact.JSX.Element => (
+  <label>
+    {label}
+    <select value={value} onChange={(event) => onChange(event.currentTarget.value)}>
+      {options.map(([each, text]) => (
+        <option key={each} value={each}>
+          {text}
+        </option>
+      ))}
+    </select>
+  </label>
+);
+
 export const submitting =
   (submit: () => void) =>
   (event: Event): void => {

@@ -1,7 +1,9 @@
 import type { StartReview } from '@murmuration/run/internal';
+import { ActionError } from '../connection.ts';
 import { Facts } from '../facts.tsx';
 import { Terms } from '../views/terms.tsx';
 import { ActivityBar, Choice, English, ProblemNote, ScreenTitle } from './controls.tsx';
+import { Questions } from './questions.tsx';
 import { Clips, SpeechTerms } from './reviewed-clips.tsx';
 import { FileList, Findings, Passages } from './reviewed-files.tsx';
 import { request, useSession, useWork } from './session.ts';
@@ -56,7 +58,13 @@ function Choices({
   );
 }
 
-function Costs({ estimate, hasModel, downloadBytes, machineBytes }: StartReview): preact.JSX.Element {
+function Costs({
+  estimate,
+  hasModel,
+  downloadBytes,
+  machineBytes,
+  device: { gpu, isMeasured },
+}: StartReview): preact.JSX.Element {
   const {
     texts: { costs, of },
     words: { say, bytes, duration },
@@ -69,6 +77,7 @@ function Costs({ estimate, hasModel, downloadBytes, machineBytes }: StartReview)
       <Facts
         list={[
           [costs.download, hasModel ? costs.downloaded : rough(downloadBytes)],
+          [costs.device, gpu && !isMeasured ? say(costs.untried, { gpu }) : (gpu ?? costs.cpu)],
           [costs.time, estimate ? duration(60 * minutes) : '–'],
           [
             costs.memory,
@@ -85,11 +94,15 @@ function Costs({ estimate, hasModel, downloadBytes, machineBytes }: StartReview)
 export function Review(props: StepProps): preact.JSX.Element {
   const { accessKey, texts, words } = useSession();
   const { form, edit, go, end } = props;
-  const { review, id, activity, error } = useReview(form);
+  const { review, questions, id, activity, error } = useReview(form);
   const starting = useWork();
   const start = async (): Promise<unknown> =>
     id && end((await request(accessKey, 'confirm', { review: id })).run);
-  const problem = error ?? starting.error;
+  // Files that are skipped until the owner answers are no fault.
+  const lacksText = error instanceof ActionError && error.code === 'text';
+  const waitsForAnswer = lacksText && questions?.tables.some(({ question }) => question);
+  const problem = waitsForAnswer ? undefined : (error ?? starting.error);
+  const asks = questions && !review?.isSpeech && <Questions {...props} questions={questions} />;
   return (
     <>
       <ScreenTitle>
@@ -104,52 +117,56 @@ export function Review(props: StepProps): preact.JSX.Element {
       <p>{form.run ? texts.review.changes : texts.review.how}</p>
       {review?.hasEnded && <p class="finding notice">{words.texts.terms.ended}</p>}
       {!review && error && form.choice !== 'style' && <Choices {...props} review={review} />}
-      {review && (
+      {(review || asks) && (
         <div class="columns">
           <div>
-            {(review.isSpeech ? [Clips] : [FileList, Findings, Passages]).map((Part, at) => (
-              <Part key={at} {...props} review={review} />
-            ))}
+            {asks}
+            {review &&
+              (review.isSpeech ? [Clips] : [FileList, Findings, Passages]).map((Part, at) => (
+                <Part key={at} {...props} review={review} />
+              ))}
           </div>
-          <div>
-            {review.isSpeech ? <SpeechTerms /> : <Choices {...props} review={review} />}
-            <article>
-              <h3>{texts.together.title}</h3>
-              <Terms
-                words={words}
-                baseModel={review.baseModel}
-                online={review.trusted ? 'turns' : 'quorum'}
-                offersAlwaysOn={review.trusted?.alwaysOn}
-              />
-              {review.trusted?.alwaysOn && (
-                <Choice
-                  isOn={form.alwaysOn ?? false}
-                  detail={texts.together.staysOnHow}
-                  onChange={(alwaysOn) => edit({ alwaysOn })}
-                >
-                  {texts.together.staysOn}
-                </Choice>
-              )}
-            </article>
-            <article>
-              <h3>{texts.audience.title}</h3>
-              <p class={review.audience === 'closed' ? undefined : 'finding notice'}>
-                {texts.audience[review.audience]}
-              </p>
-              <p class="quiet">{review.isSpeech ? texts.speech.sent : texts.audience.sent}</p>
-              <DhtChoice
-                isOn={id ? review.contactsDht : (form.rendezvous ?? review.contactsDht)}
-                edit={edit}
-              />
-            </article>
-            {(review.estimate || !review.isSpeech || !review.hasModel) && <Costs {...review} />}
-            {/* Last, so that no control moves under the pointer when they change. */}
-            {review.warnings?.map((text) => (
-              <p key={text} class="finding notice">
-                <English text={text} />
-              </p>
-            ))}
-          </div>
+          {review && (
+            <div>
+              {review.isSpeech ? <SpeechTerms /> : <Choices {...props} review={review} />}
+              <article>
+                <h3>{texts.together.title}</h3>
+                <Terms
+                  words={words}
+                  baseModel={review.baseModel}
+                  online={review.trusted ? 'turns' : 'quorum'}
+                  offersAlwaysOn={review.trusted?.alwaysOn}
+                />
+                {review.trusted?.alwaysOn && (
+                  <Choice
+                    isOn={form.alwaysOn ?? false}
+                    detail={texts.together.staysOnHow}
+                    onChange={(alwaysOn) => edit({ alwaysOn })}
+                  >
+                    {texts.together.staysOn}
+                  </Choice>
+                )}
+              </article>
+              <article>
+                <h3>{texts.audience.title}</h3>
+                <p class={review.audience === 'closed' ? undefined : 'finding notice'}>
+                  {texts.audience[review.audience]}
+                </p>
+                <p class="quiet">{review.isSpeech ? texts.speech.sent : texts.audience.sent}</p>
+                <DhtChoice
+                  isOn={id ? review.contactsDht : (form.rendezvous ?? review.contactsDht)}
+                  edit={edit}
+                />
+              </article>
+              <Costs {...review} />
+              {/* Last, so that no control moves under the pointer when they change. */}
+              {review.warnings?.map((text) => (
+                <p key={text} class="finding notice">
+                  <English text={text} />
+                </p>
+              ))}
+            </div>
+          )}
         </div>
       )}
       <div class="row steps">

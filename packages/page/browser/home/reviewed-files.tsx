@@ -112,6 +112,11 @@ export function FileList({
             >
               <Path path={shortened(file.path, data)} />
             </Choice>
+            {file.isClosed && (
+              <button type="button" onClick={() => edit({ data: [...new Set([...data, file.path])] })}>
+                {texts.review.open}
+              </button>
+            )}
           </li>
         ))}
       </ul>

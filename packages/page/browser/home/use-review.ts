@@ -1,4 +1,4 @@
-import type { StartReview } from '@murmuration/run/internal';
+import type { ReviewQuestions, StartReview } from '@murmuration/run/internal';
 import { useEffect, useState } from 'preact/hooks';
 import type { Activity, HomeForm } from '../../src/home-actions.ts';
 import { errorOf, eventsOf, post } from '../connection.ts';
@@ -8,8 +8,9 @@ import { request, useSession } from './session.ts';
 const settleMs = 400;
 
 interface ReviewState {
-  /** The newest, perhaps of an earlier form. */
+  /** These two are the newest, perhaps of an earlier form. */
   readonly review?: StartReview | undefined;
+  readonly questions?: ReviewQuestions | undefined;
   /** These three are of the current form. */
   readonly id?: string;
   readonly activity?: Activity;
@@ -24,12 +25,17 @@ export function useReview(form: HomeForm): ReviewState {
     const controller = new AbortController();
     const { signal } = controller;
     function show(news: ReviewState): void {
-      if (!signal.aborted) change(({ review }) => ({ review, form, ...news }));
+      if (!signal.aborted) change(({ review, questions }) => ({ review, questions, form, ...news }));
     }
     async function run(): Promise<void> {
       for await (const event of eventsOf(await post(accessKey, '/home/review', form, signal))) {
-        const { kind, review: id } = event as Partial<Activity> & { review?: string };
+        const {
+          kind,
+          questions,
+          review: id,
+        } = event as Partial<Activity> & Pick<ReviewState, 'questions'> & { review?: string };
         if (kind) show({ activity: event as Activity });
+        else if (questions) show({ questions, activity: { kind: 'preparing' } });
         else if (id) show({ id, review: await request(accessKey, 'reviewed', { review: id }, signal) });
         else throw errorOf(event);
       }
@@ -40,5 +46,7 @@ export function useReview(form: HomeForm): ReviewState {
       controller.abort();
     };
   }, [accessKey, form]);
-  return state.form === form ? state : { review: state.review, activity: { kind: 'reading' } };
+  return state.form === form
+    ? state
+    : { review: state.review, questions: state.questions, activity: { kind: 'reading' } };
 }

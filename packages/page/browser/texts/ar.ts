@@ -309,7 +309,7 @@ export const ar: Texts = {
   },
   formats: {
     transformers: 'مجلد Hugging Face، لـ Transformers',
-    gguf: 'ملف GGUF، لـ llama.cpp',
+    gguf: 'ملف GGUF، لـ LM Studio و llama.cpp',
     ollama: 'مجلد Ollama، مع Modelfile',
     adapter: 'محوّل LoRA، لـ PEFT',
   },
@@ -566,6 +566,9 @@ export const ar: Texts = {
       'يتوقف هذا النظير عن التدريب حتى تستأنفه، ويواصل التصويت وخدمة بقية النظراء. العضو المتوقف جولات كثيرة يصبح ضيفًا حتى يستعيد عضويته.',
     resume: 'استأنف التدريب',
     resumeHow: 'التدريب متوقف مؤقتًا. يواصل هذا النظير التصويت وخدمة بقية النظراء. يُستأنف التدريب خلال ثانية.',
+    inOllama: 'لاستخدامه في Ollama، شغّل هذا في الطرفية، ثم اختر النموذج من قائمة Ollama:',
+    inLmStudio:
+      'لاستخدامه في LM Studio، انسخ ملف GGUF إلى المجلد .lmstudio/models/murmuration/my-model في مجلد المستخدم، ثم اختره من My Models. أو شغّل هذا في الطرفية:',
     exporting: 'جارٍ تصدير النموذج. النموذج الكبير يستغرق بعض الوقت…',
     saved: 'صُدّر نموذج الجولة {round} إلى {path}',
     earlier: 'نموذج الجولة {round} موجود من قبل في {path}.',

@@ -330,7 +330,7 @@ export const en = {
   },
   formats: {
     transformers: 'Hugging Face folder, for Transformers',
-    gguf: 'GGUF file, for llama.cpp',
+    gguf: 'GGUF file, for LM Studio and llama.cpp',
     ollama: 'Ollama folder, with a Modelfile',
     adapter: 'LoRA adapter, for PEFT',
   },
@@ -579,6 +579,9 @@ export const en = {
     resume: 'Resume training',
     resumeHow:
       'Training is paused. This peer still votes and serves other peers. Training resumes within a second.',
+    inOllama: 'To use it in Ollama, run this in a terminal, and choose the model in Ollama’s list:',
+    inLmStudio:
+      'To use it in LM Studio, copy the GGUF file to the folder .lmstudio/models/murmuration/my-model in your user folder, and choose it under My Models. Or run this in a terminal:',
     exporting: 'Exporting the model. A large model takes a while…',
     saved: 'Exported the model of round {round} to {path}',
     earlier: '{path} already contains the model of round {round}.',

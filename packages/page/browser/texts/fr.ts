@@ -333,7 +333,7 @@ export const fr: Texts = {
   },
   formats: {
     transformers: 'Dossier Hugging Face, pour Transformers',
-    gguf: 'Fichier GGUF, pour llama.cpp',
+    gguf: 'Fichier GGUF, pour LM Studio et llama.cpp',
     ollama: 'Dossier Ollama, avec un Modelfile',
     adapter: 'Adaptateur LoRA, pour PEFT',
   },
@@ -592,6 +592,10 @@ export const fr: Texts = {
     resume: "Reprendre l'entraînement",
     resumeHow:
       "L'entraînement est en pause. Ce pair continue de voter et de servir les autres pairs. La reprise prend une seconde au plus.",
+    inOllama:
+      'Pour l’utiliser dans Ollama, lancez ceci dans un terminal, puis choisissez le modèle dans la liste d’Ollama :',
+    inLmStudio:
+      'Pour l’utiliser dans LM Studio, copiez le fichier GGUF dans le dossier .lmstudio/models/murmuration/my-model de votre dossier personnel, puis choisissez-le sous My Models. Ou lancez ceci dans un terminal :',
     exporting: 'Export du modèle en cours. Un grand modèle prend du temps…',
     saved: 'Modèle du tour {round} exporté dans {path}',
     earlier: '{path} contient déjà le modèle du tour {round}.',

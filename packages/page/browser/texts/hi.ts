@@ -306,7 +306,7 @@ export const hi: Texts = {
   },
   formats: {
     transformers: 'Hugging Face फ़ोल्डर, Transformers के लिए',
-    gguf: 'GGUF फ़ाइल, llama.cpp के लिए',
+    gguf: 'GGUF फ़ाइल, LM Studio और llama.cpp के लिए',
     ollama: 'Ollama फ़ोल्डर, Modelfile के साथ',
     adapter: 'LoRA एडाप्टर, PEFT के लिए',
   },
@@ -553,6 +553,9 @@ export const hi: Texts = {
     resume: 'प्रशिक्षण फिर शुरू करें',
     resumeHow:
       'प्रशिक्षण रुका है। यह पीयर वोट करता रहता है और दूसरे पीयरों के अनुरोध पूरे करता है। प्रशिक्षण एक सेकंड के भीतर फिर शुरू होता है।',
+    inOllama: 'Ollama में इस्तेमाल करने के लिए इसे टर्मिनल में चलाएँ, फिर Ollama की सूची में मॉडल चुनें:',
+    inLmStudio:
+      'LM Studio में इस्तेमाल करने के लिए GGUF फ़ाइल को अपने यूज़र फ़ोल्डर के .lmstudio/models/murmuration/my-model में रखें, और My Models में उसे चुनें। या इसे टर्मिनल में चलाएँ:',
     exporting: 'मॉडल एक्सपोर्ट हो रहा है। बड़े मॉडल में कुछ समय लगता है…',
     saved: 'राउंड {round} का मॉडल {path} में एक्सपोर्ट हुआ।',
     earlier: 'राउंड {round} का मॉडल पहले से {path} में है।',

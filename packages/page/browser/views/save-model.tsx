@@ -36,10 +36,13 @@ export function SaveModel(props: ViewProps): preact.JSX.Element | null {
               asked: { replaces: true },
             }
       }
-      done={({ path = '', round = '', next }) => (
+      done={({ path = '', round = '', next, lmStudioImport }) => (
         <div class="finding good">
           <p>{say(texts.do.saved, { path, round })}</p>
-          {next && !props.words.isHome && <Command text={next} />}
+          {format === 'ollama' && <p>{texts.do.inOllama}</p>}
+          {next && (format === 'ollama' || !props.words.isHome) && <Command text={next} />}
+          {lmStudioImport && <p>{texts.do.inLmStudio}</p>}
+          {lmStudioImport && <Command text={lmStudioImport} />}
         </div>
       )}
     >

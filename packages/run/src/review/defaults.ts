@@ -17,3 +17,7 @@ export const studiedTokens = 40;
 
 /** Clips that a review offers to play. Each is at most 1.3 MB in the page. */
 export const playedClips = 4;
+
+/** The review offers so many kinds of tables, and names from chats. */
+export const askedTablesMax = 8;
+export const askedSpeakersMax = 200;

@@ -1,10 +1,18 @@
-import { existsSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
 import type { DataSettings } from '@murmuration/base';
-import { DocumentsError, noText } from '@murmuration/datasets';
-import { findTexts, isWithin, surveyFiles, type TextSurvey } from '@murmuration/datasets/internal';
+import { adviceIn } from '@murmuration/base/internal';
+import { DocumentsError, type LeftFile, noText } from '@murmuration/datasets';
+import {
+  findTexts,
+  isMail,
+  isPresent,
+  isWithin,
+  surveyFiles,
+  type TextSurvey,
+} from '@murmuration/datasets/internal';
 import { listPassages } from '../prepare/list-passages.ts';
 import { checkedBytesMax, listedFilesMax, sampled } from './defaults.ts';
+import { type Questions, questionsOf } from './questions.ts';
 
 export interface ReviewedFile {
   readonly path: string;
@@ -16,6 +24,8 @@ export interface ReviewedFile {
   readonly speaker?: string;
   /** The file that is read in its place. */
   readonly copyOf?: string;
+  /** A ZIP file in a folder, which is opened only if it is among the paths itself. */
+  readonly isClosed?: boolean;
 }
 
 interface Passage {
@@ -46,13 +56,18 @@ const spread = <Item>(items: readonly Item[], count: number): readonly Item[] =>
         (_, at) => items[Math.floor(((at + 0.5) * items.length) / count)] as Item,
       );
 
+type Settings = DataSettings & { readonly keeps?: (path: string) => boolean };
+
 async function passagesOf(
-  files: readonly { path: string; beginning: string }[],
-  settings: DataSettings,
+  files: Awaited<ReturnType<typeof surveyFiles>>['read'],
+  settings: Settings,
 ): Promise<readonly Passage[]> {
   const chosen: Passage[] = [];
-  for (const { path, beginning } of files) {
-    const { passages } = await listPassages([path], settings);
+  for (const { path, beginning, alignedWith = [{ path }] } of files) {
+    const { passages } = await listPassages(
+      alignedWith.map((file) => file.path),
+      settings,
+    );
     const texts = spread(passages, Math.ceil(sampled.passages / files.length)).map((passage) =>
       'turns' in passage ? passage.turns.map(({ content }) => content).join(' → ') : passage.text,
     );
@@ -65,11 +80,19 @@ async function passagesOf(
   return chosen;
 }
 
+const withoutOptions = ({ path, reason }: LeftFile): LeftFile => ({
+  path,
+  reason: reason.startsWith('excluded by')
+    ? 'excluded by your choice'
+    : adviceIn(reason).problem.replace(/\.$/, ''),
+});
+
 /** Reads the files as a peer would. Throws `DocumentsError`. */
 export async function reviewFiles(
   paths: readonly string[],
-  settings: DataSettings,
+  settings: Settings,
   onShare: (share: number) => void,
+  onQuestions?: (questions: Questions) => void,
 ): Promise<FilesReview> {
   const found = findTexts(paths, settings);
   if (found.files.length + found.left.length > listedFilesMax)
@@ -94,13 +117,20 @@ export async function reviewFiles(
     },
     checkedBytesMax,
   );
-  if (read.length + unchecked.length === 0) throw noText(paths, left);
+  onQuestions?.(questionsOf({ read, left }, unchecked.some(isMail)));
+  if (read.length + unchecked.length === 0) throw noText(paths, left.map(withoutOptions));
   const files = new Map<string, ReviewedFile>(unchecked.map((path) => [path, { path }]));
   for (const { path, bytes, speakers } of read)
     files.set(path, { path, bytes, ...(speakers && { speaker: speakers.learned }) });
   for (const { path, reason } of left) {
     const copyOf = /^same (?:file|text) as (.*)/s.exec(reason)?.[1];
-    files.set(path, { ...files.get(path), path, reason, ...(copyOf && { copyOf }) });
+    files.set(path, {
+      ...files.get(path),
+      path,
+      reason,
+      ...(copyOf && { copyOf }),
+      ...(reason.endsWith('the .zip file itself') && { isClosed: true }),
+    });
   }
   const excluded = new Set(
     left.filter(({ reason }) => reason.startsWith('excluded by')).map(({ path }) => basename(path)),
@@ -112,11 +142,11 @@ export async function reviewFiles(
     textBytes: bytes + (unchecked.length > 0 ? Math.max(0, found.bytes - checkedBytesMax) : 0),
     documents,
     moved: (settings.exclude ?? []).filter(
-      (path) => isAbsolute(path) && !files.has(path) && !existsSync(path) && !hasFollowed(path),
+      (path) => isAbsolute(path) && !files.has(path) && !isPresent(path) && !hasFollowed(path),
     ),
     passages: await passagesOf(
       spread(
-        read.filter(({ path }) => existsSync(path)),
+        read.filter(({ path }) => isPresent(path)),
         sampled.passages,
       ),
       settings,

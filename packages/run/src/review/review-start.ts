@@ -1,6 +1,8 @@
 /** What starting with a form would do, from the dry runs of `train` and `join`. Nothing derived from the data is sent. */
+import { isAbsolute, join } from 'node:path';
 import { dataSettingsOf, type RunConfig, roleNeeds, sizesOfRun } from '@murmuration/base';
-import { holdsClips } from '@murmuration/datasets/internal';
+import { modelNameOf } from '@murmuration/checkpoints';
+import { holdsClips, keptFilesIn } from '@murmuration/datasets/internal';
 import { machineMemory } from '@murmuration/machine';
 import { lastStatus, PeerError } from '@murmuration/peer';
 import {
@@ -24,13 +26,15 @@ import { baseModelIn } from '../monitor/open-watch.ts';
 import { firstRendezvous } from '../train/first-rendezvous.ts';
 import { planJoin, planTraining } from '../train/open-training.ts';
 import { termsOf } from '../train/recipes/terms.ts';
-import { savedIn, settledInitOf } from '../train/start-peer.ts';
+import { columnsFor, peerInitOf, savedIn } from '../train/start-peer.ts';
 import { taskNameOf } from '../train/tasks/tasks.ts';
 import { usualGuarantee } from './defaults.ts';
 import { estimateJoin } from './estimate-join.ts';
+import type { Questions } from './questions.ts';
 import { reviewClips } from './review-clips.ts';
+import { reviewDevice } from './review-device.ts';
 import { type FilesReview, reviewFiles } from './review-files.ts';
-import { requestOf, type StartForm, storedRun } from './start-form.ts';
+import { type Reading, requestOf, type StartForm, storedRun } from './start-form.ts';
 
 interface RunReview extends Pick<DataReview, 'audience'>, Pick<JoinPlan, 'baseModel' | 'hasEnded'> {
   readonly name: string;
@@ -47,13 +51,23 @@ interface RunReview extends Pick<DataReview, 'audience'>, Pick<JoinPlan, 'baseMo
   readonly warnings?: readonly string[];
 }
 
+export interface ReviewQuestions extends Questions {
+  readonly reading: Reading;
+}
+
 export interface StartReview extends FilesReview, RunReview {
+  /** The form's, on top of the saved choices that follow the data. */
+  readonly reading: Reading;
   /** Also present against the form's choice, if the run requires it or the data are protected already. */
   readonly privacy: PeerRequest['privacy'];
   readonly requiresPrivacy: boolean;
   readonly isTooSmallForPrivacy: boolean;
   readonly machineBytes: number;
+  readonly device: Awaited<ReturnType<typeof reviewDevice>>;
 }
+
+/** `moved` reports the unticked paths that match no file. */
+const isOfIdlePath = (warning: string): boolean => /^(Warning: )?the pattern ([a-z]:)?[\\/]/i.test(warning);
 
 const notText = (): Error =>
   badOption(
@@ -66,7 +80,7 @@ async function reviewNewRun({ model, name }: StartForm, base: PeerRequest): Prom
   const { run, task, estimate, studyObstacle } = await planTraining(request);
   return {
     name: run.name,
-    baseModel: model,
+    baseModel: model && isAbsolute(model) ? modelNameOf(model) : model,
     trusted: run.trusted,
     audience: audienceOf({ part: run.partOf, pool: run.pools, closed: termsOf(request).closed }),
     contactsDht: [...firstRendezvous(request, task), ...consentedNodes(request)].length > 0,
@@ -94,15 +108,15 @@ async function planChange(run: RunConfig, config: PeerRequest): Promise<JoinPlan
 }
 
 /** The request on top of what the peer has saved. */
-async function settledConfig(request: PeerRequest): Promise<PeerRequest> {
-  const [saved, { config }] = [savedIn(request.directory), await settledInitOf(request)];
+function settledConfig(request: PeerRequest): PeerRequest {
+  const [saved, { config }] = [savedIn(request.directory), peerInitOf(request)];
   return { ...saved, ...config, allow: saved.allow, ...settledPatterns(config, saved) };
 }
 
 async function reviewRun(form: StartForm, request: PeerRequest, textBytes: number): Promise<RunReview> {
   const stored = await storedRun(request.directory);
   const link = form.link ? parseRunLink(form.link) : undefined;
-  const config = { ...(await settledConfig(request)), ...(link && { bootstrap: [...link.peers] }) };
+  const config = { ...settledConfig(request), ...(link && { bootstrap: [...link.peers] }) };
   const plan = link ? await planJoin(link, request) : stored && (await planChange(stored, config));
   if (!plan) return reviewNewRun(form, request);
   const { run, review, baseModel, hasEnded = false, warnings = [] } = plan;
@@ -123,41 +137,55 @@ async function reviewRun(form: StartForm, request: PeerRequest, textBytes: numbe
   };
 }
 
+interface ReviewListeners extends Pick<Following, 'onProgress'> {
+  onRead(share: number): void;
+  /** Also before a failure, which an answer may repair. */
+  onQuestions?(questions: ReviewQuestions): void;
+}
+
 /** The files are read first, so that a wrong folder costs no download. Throws as `planTraining` and `planJoin`. */
 export async function reviewStart(
-  form: StartForm,
+  given: StartForm,
   directory: string,
-  { onProgress, onRead }: Pick<Following, 'onProgress'> & { onRead(share: number): void },
+  { onProgress, onRead, onQuestions }: ReviewListeners,
 ): Promise<StartReview> {
-  const config = await settledConfig(requestOf(form, { directory }));
-  const settings = dataSettingsOf(config);
+  const { columns, problem, notice } = await columnsFor(peerInitOf(requestOf(given, { directory })).config);
+  const reading = { ...columns, ...given.reading };
+  const form = { ...given, reading };
+  const config = settledConfig(requestOf(form, { directory }));
+  const settings = { ...dataSettingsOf(config), keeps: keptFilesIn(join(directory, 'engine', 'texts')) };
+  const device = reviewDevice(directory);
   const read = (isSpeech: boolean): Promise<FilesReview> =>
-    isSpeech ? reviewClips(form.data, settings.field, onRead) : reviewFiles(form.data, settings, onRead);
+    isSpeech
+      ? reviewClips(form.data, settings.field, onRead)
+      : reviewFiles(form.data, settings, onRead, (questions) => onQuestions?.({ ...questions, reading }));
   // Only the run shows whether transcripts are meant as text.
   const seemsSpeech = holdsClips(form.data);
   const guessed = await read(seemsSpeech);
   const isProtected = (await protectionWarnings({ ...config, privacy: undefined })).length > 0;
   async function reviewWith(required: PeerRequest['privacy']): Promise<StartReview> {
     const privacy = required ?? (form.choice === 'privacy' ? usualGuarantee : undefined);
-    const notices: string[] = [];
+    const notices = [problem, notice].filter((text) => text !== undefined);
     const request: PeerRequest = {
       ...requestOf(form, { directory, privacy }),
       onProgress: (progress) =>
-        progress.kind === 'notice'
-          ? notices.push(progress.message.replace(/^(Warning|Note): /, ''))
-          : onProgress?.(progress),
+        progress.kind === 'notice' ? notices.push(progress.message) : onProgress?.(progress),
     };
     const run = await reviewRun(form, request, guessed.textBytes);
     const files = run.isSpeech === seemsSpeech ? guessed : await read(run.isSpeech);
     return {
       ...files,
       ...run,
+      reading,
       privacy,
       requiresPrivacy: Boolean(required),
       isTooSmallForPrivacy: files.documents < privateExamplesMin && !files.uncheckedFiles,
       machineBytes: machineMemory().bytes,
+      device: await device,
       obstacle: request.memorize ? run.obstacle : undefined,
-      warnings: [...new Set([...(files.warnings ?? []), ...(run.warnings ?? []), ...notices])],
+      warnings: [...new Set([...(files.warnings ?? []), ...(run.warnings ?? []), ...notices])].filter(
+        (text) => !isOfIdlePath(text),
+      ),
     };
   }
   return reviewWith(config.privacy ?? (isProtected ? usualGuarantee : undefined)).catch((error: unknown) => {

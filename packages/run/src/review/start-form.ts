@@ -1,5 +1,5 @@
 /** All that an owner chooses on the home screen, and the request that it stands for. */
-import type { RunConfig } from '@murmuration/base';
+import type { RunConfig, TextSettings } from '@murmuration/base';
 import type { Peer } from '@murmuration/peer';
 import { keepColumns, recordChoices, saveConfig, settledPatterns } from '@murmuration/peer/internal';
 import { openStore } from '@murmuration/store';
@@ -7,6 +7,9 @@ import type { PeerRequest } from '../create/request.ts';
 import { settingsOf } from '../run-of.ts';
 import { join, train } from '../train/open-training.ts';
 import { savedIn, startPeer } from '../train/start-peer.ts';
+
+/** Columns, speaker and mail. `null` removes a saved choice. */
+export type Reading = Pick<PeerRequest, keyof TextSettings>;
 
 /** Without `link` and `model`, it changes the data of the run in a data directory. */
 export interface StartForm {
@@ -17,6 +20,7 @@ export interface StartForm {
   readonly data: readonly string[];
   /** Replaces the saved exclusions. */
   readonly exclude: readonly string[];
+  readonly reading?: Reading | undefined;
   readonly choice: 'style' | 'facts' | 'privacy';
   /** Absent: as the commands decide. */
   readonly rendezvous?: boolean | undefined;
@@ -31,12 +35,13 @@ export function savedForm(directory: string): StartForm {
 }
 
 export const requestOf = (
-  { data, exclude, choice, nickname, rendezvous, alwaysOn }: StartForm,
+  { data, exclude, reading, choice, nickname, rendezvous, alwaysOn }: StartForm,
   { directory, privacy }: PeerRequest,
 ): PeerRequest => ({
   directory,
   data: [...data],
   exclude: ['none', ...exclude],
+  ...reading,
   confirmData: true,
   nickname: nickname || null,
   ...(rendezvous !== undefined && { rendezvous }),
@@ -59,6 +64,7 @@ export function saveWithdrawals(form: StartForm, { directory, privacy }: PeerReq
     saveConfig(store, {
       data: privacy && !saved.privacy ? [] : saved.data.filter((path) => form.data.includes(path)),
       ...(exclude && { exclude }),
+      ...form.reading,
       ...(form.choice === 'style' && { memorize: false }),
       ...(form.rendezvous === false && { rendezvous: false }),
     });

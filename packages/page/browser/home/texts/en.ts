@@ -54,6 +54,7 @@ export const en = {
     title: 'Start a new run',
     model: 'These base models fit this computer. Larger ones answer better, and train slower.',
     needs: '{languages} · {download} download · about {memory} of memory',
+    onDisk: 'On this computer, from {source} · about {memory} of memory',
     english: 'Mostly English',
     multilingual: 'Many languages',
     speech: 'Speech to text, in any language',
@@ -106,9 +107,38 @@ export const en = {
     retry: 'Try again',
     start: 'Start training',
     speaker: 'teaches the replies of {name}',
+    open: 'Read the files in this ZIP',
     partly: 'Partly skipped',
     moved:
       'Files that you had unticked were moved or deleted ({count}). If they are in this list, untick them again. For example:',
+  },
+  questions: {
+    title: 'How your files are read',
+    speaker: 'Which one is you?',
+    guessed:
+      'A chat does not show who exported it, so the model would learn the replies of whoever wrote most. Choose your name.',
+    known:
+      'Each chat shows who exported it, and the model learns that person’s replies. If that is wrong, tick your names.',
+    absent: 'Tick each name that you use. Chats without a ticked name are skipped.',
+    sent: 'Only the mail that I sent',
+    sentHow: 'Otherwise the model also learns what others wrote to you.',
+    tables: 'Open a table to choose its columns. The choice applies to all your tables.',
+    kind: 'This table contains',
+    kinds: {
+      detected: 'Detect automatically',
+      languages: 'Translations',
+      pair: 'Prompts and answers',
+      text: 'Plain text',
+    },
+    asks: {
+      languages: 'This table is skipped until you name its languages.',
+      columns: 'This table is skipped until you choose its columns.',
+    },
+    languagesHow: 'Type the name of each column’s language, such as English. Leave other columns empty.',
+    prompt: 'Prompt',
+    answer: 'Answer',
+    text: 'Text',
+    apply: 'Use these columns',
   },
   reasons: {
     hidden: 'hidden or temporary',
@@ -205,6 +235,9 @@ export const en = {
     time: 'Time',
     memory: 'Memory',
     how: 'Rough estimates. Slower computers and other peers can make it take much longer. You can stop at any time.',
+    device: 'Device',
+    cpu: 'Processor (CPU)',
+    untried: '{gpu}, if it is faster than the CPU',
     tight: 'This computer probably has too little memory for this model.',
   },
   amendment: {

@@ -56,6 +56,7 @@ export const fr: HomeTexts = {
     model:
       'Ces modèles de base conviennent à cet ordinateur. Les plus grands répondent mieux, mais s’entraînent plus lentement.',
     needs: '{languages} · {download} à télécharger · environ {memory} de mémoire',
+    onDisk: 'Sur cet ordinateur, depuis {source} · environ {memory} de mémoire',
     english: 'Surtout l’anglais',
     multilingual: 'Multilingue',
     speech: 'Transcription de la parole, dans toute langue',
@@ -108,9 +109,39 @@ export const fr: HomeTexts = {
     retry: 'Réessayer',
     start: 'Démarrer l’entraînement',
     speaker: 'enseigne les réponses de {name}',
+    open: 'Lire les fichiers de ce ZIP',
     partly: 'En partie ignoré',
     moved:
       'Des fichiers décochés ont été déplacés ou supprimés ({count}). S’ils figurent ici, décochez-les de nouveau. Par exemple :',
+  },
+  questions: {
+    title: 'Comment vos fichiers sont lus',
+    speaker: 'Qui êtes-vous dans ces discussions ?',
+    guessed:
+      'Une discussion n’indique pas qui l’a exportée : le modèle apprendrait les réponses de la personne qui a le plus écrit. Choisissez votre nom.',
+    known:
+      'Chaque discussion indique qui l’a exportée, et le modèle apprend ses réponses. En cas d’erreur, cochez vos noms.',
+    absent: 'Cochez chacun de vos noms. Les discussions sans nom coché sont ignorées.',
+    sent: 'Seulement les e-mails que j’ai envoyés',
+    sentHow: 'Sinon, le modèle apprend aussi ce que les autres vous ont écrit.',
+    tables: 'Ouvrez un tableau pour choisir ses colonnes. Ce choix vaut pour tous vos tableaux.',
+    kind: 'Ce tableau contient',
+    kinds: {
+      detected: 'Détecter automatiquement',
+      languages: 'Des traductions',
+      pair: 'Des prompts et des réponses',
+      text: 'Du texte brut',
+    },
+    asks: {
+      languages: 'Ce tableau est ignoré tant que vous n’avez pas nommé ses langues.',
+      columns: 'Ce tableau est ignoré tant que vous n’avez pas choisi ses colonnes.',
+    },
+    languagesHow:
+      'Saisissez la langue de chaque colonne, par exemple English. Laissez les autres colonnes vides.',
+    prompt: 'Prompt',
+    answer: 'Réponse',
+    text: 'Texte',
+    apply: 'Utiliser ces colonnes',
   },
   reasons: {
     hidden: 'caché ou temporaire',
@@ -208,6 +239,9 @@ export const fr: HomeTexts = {
     time: 'Durée',
     memory: 'Mémoire',
     how: 'Estimations approximatives. Un ordinateur lent ou d’autres pairs peuvent beaucoup allonger la durée. Vous pouvez arrêter à tout moment.',
+    device: 'Appareil',
+    cpu: 'Processeur (CPU)',
+    untried: '{gpu}, s’il est plus rapide que le CPU',
     tight: 'Cet ordinateur manque probablement de mémoire pour ce modèle.',
   },
   amendment: {
