@@ -18,7 +18,7 @@ import { cachedParts, madeBytesMax, madeShareMax } from '../defaults.ts';
 import { elementBytes } from '../element-types.ts';
 import { plainNode } from '../plain-node.ts';
 import { type FrozenWeight, storedLayout } from './frozen-weights.ts';
-import { createReading, type Parts } from './reading.ts';
+import { createReading, type Parts, type Reading } from './reading.ts';
 
 /** Neighbouring rows of a weight as float32. */
 type Range = (from: number, to: number) => string;
@@ -56,7 +56,7 @@ function productInParts(graph: GraphBuilder, node: Node, rows: number, count: nu
   return plainNode('Identity', [sum], output);
 }
 
-const floatBytes = ({ shape }: FrozenWeight): number =>
+export const floatBytes = ({ shape }: FrozenWeight): number =>
   shape.reduce((product, size) => product * size, elementBytes.float32);
 
 const partBytesOf = (weights: readonly FrozenWeight[]): number =>
@@ -80,10 +80,18 @@ const lookedUp = (node: Node): string | undefined =>
  * else that a product needs is there (see order-nodes.ts). Of a weight that is larger than `bytesMax` as float32 some
  * rows are made at a time.
  */
-export function readStored(
+export const readStored = (
   model: Model,
   weights: readonly FrozenWeight[],
   bytesMax: number = partBytesOf(weights),
+): Model => readStoredBy(model, weights, createReading, (weight) => partCountOf(weight, weights, bytesMax));
+
+/** The same with other nodes for making a weight, and other numbers of parts. */
+export function readStoredBy(
+  model: Model,
+  weights: readonly FrozenWeight[],
+  readingOf: (graph: GraphBuilder) => Reading,
+  countOf: (weight: FrozenWeight) => number,
 ): Model {
   const { parts } = storedLayout(weights);
   const packed = new Map(weights.filter(({ bits }) => bits !== undefined).map((each) => [each.name, each]));
@@ -93,7 +101,7 @@ export function readStored(
   const builder = createGraphBuilder(model.graph.name, model);
   for (const name of read)
     for (const part of parts.get(name) ?? []) builder.input(part.name, part.type, part.shape);
-  const reading = createReading(builder);
+  const reading = readingOf(builder);
   const namesOf = (name: string): Parts => (parts.get(name) ?? []).map((part) => part.name);
   const made: Node[] = [];
   /** What a step adds to the graph, and its result. */
@@ -110,7 +118,7 @@ export function readStored(
       return [...added, plainNode('Identity', [rows], node.outputs[0] ?? '')];
     }
     const factor = packed.get(node.inputs[1] ?? '');
-    const count = factor ? partCountOf(factor, weights, bytesMax) : 1;
+    const count = factor ? countOf(factor) : 1;
     if (factor && count > 1 && canDivide(node, factor)) {
       const range: Range = (from, to) => {
         const [some, added] = adding(() => reading.range(factor, namesOf(factor.name), from, to));
