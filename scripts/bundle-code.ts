@@ -87,7 +87,7 @@ export async function bundleCode(dist: string): Promise<string[]> {
       'inspect-child': 'packages/evaluator/src/inspect-child.ts',
       'pdf-worker': 'packages/datasets/src/documents/pdf/pdf-worker.ts',
       'shard-worker': 'packages/engine/src/shards/shard-worker.ts',
-      'trial-child': 'packages/training/src/device/trial-child.ts',
+      'trial-child': 'packages/training/src/trials/trial-child.ts',
       ...Object.fromEntries(libraries.map((name) => [name, `packages/${name}/src/index.ts`])),
     },
     outdir: dist,

@@ -10,7 +10,7 @@ import { readModel, type Tensor, writeModel } from '@murmuration/onnx';
 import { InferenceSession, Tensor as RuntimeTensor } from 'onnxruntime-node';
 import { relativeError, trainingModel, weightingName } from '../packages/autodiff/test/models/compare.ts';
 import { caseFolders, readCase, readOnnx, readReference } from '../packages/autodiff/test/models/fixture.ts';
-import { webgpuProvider } from '../packages/training/src/runtime/provider-session.ts';
+import { webgpuProvider } from '../packages/training/src/runtime/providers.ts';
 import { rewriteForWebgpu } from '../packages/training/src/runtime/webgpu-graph.ts';
 import { swiftshader } from '../test/swiftshader.ts';
 

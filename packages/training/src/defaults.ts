@@ -42,12 +42,18 @@ export const rateShareMin: number = 2 ** -20;
 export const rateRise: number = 2 ** (1 / 100);
 
 /**
- * Rows of the square matrices that a device is tried with: many where its speed decides, few where it only must start.
- * Then their products per run, and runs after the first.
+ * Rows of the square matrices that a device is tried with: many where its speed decides, few where it only must start,
+ * and more to tell two GPUs apart. Then their products per run, and runs after the first.
  */
-export const trialSizes = { speed: 512, start: 64 } as const;
+export const trialSizes = { speed: 512, start: 64, adapter: 1_024 } as const;
 export const trialProducts = 8;
 export const trialRuns = 3;
+
+/** DirectML's adapters that are tried: a laptop has two, and virtual displays add some. */
+export const adaptersMax = 4;
+
+/** The test model of `murmur doctor`. Even a software driver takes its steps in seconds. */
+export const trialModel = { width: 128, vocabulary: 512, context: 64 } as const;
 
 /** A device that has not answered after this long does not work: shaders and drivers load in seconds. */
 export const trialTimeoutMs: number = 60 * second;
@@ -69,6 +75,9 @@ export const deviceSpeedMin = 1.5;
  * matrices are multiplied in float32 and 10⁻² in reduced precision; a wrong kernel leaves much more.
  */
 export const deviceErrorMax = 0.02;
+
+/** Frozen weights take so much more on a GPU than in their blob: its buffers come in few sizes, and scales are float32. */
+export const deviceWeightsFactor = 1.5;
 
 /** Steps on a device whose gradients are compared before it is trusted. */
 export const comparedSteps = 3;

@@ -9,7 +9,6 @@
 
 export { errorTailBytes } from './defaults.ts';
 export { rememberDevice, rememberedDevice } from './device/remembered-device.ts';
-export { measureDevices, resolveDevice } from './device/resolve-device.ts';
 export { checkRun } from './graph/check-run.ts';
 export { createPredictor, type Predict } from './graph/distributions.ts';
 export { checkSeeded, firstParameters, frozenWeights, seededPieces } from './graph/first-weights.ts';
@@ -59,4 +58,6 @@ export { whenDoubled } from './steps/when-doubled.ts';
 export type { OpenedTrainer } from './trainer/open-trainer.ts';
 export { cleanUpTrainer } from './trainer/trainer-folder.ts';
 export type { TrainingInit } from './training-init.ts';
+export { measureDevices } from './trials/measure-devices.ts';
+export { resolveDevice } from './trials/resolve-device.ts';
 export type { TrainingTrouble } from './trouble.ts';

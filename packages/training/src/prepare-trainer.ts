@@ -5,7 +5,7 @@ import { machineMemory } from '@murmuration/machine';
 import type { Head, ShardRunner, Vector } from '@murmuration/parameters';
 import { recipeWarnings } from '@murmuration/recipe';
 import { spareRowsMin } from './defaults.ts';
-import { rememberDevice, rememberedDevice } from './device/remembered-device.ts';
+import { rememberedDevice } from './device/remembered-device.ts';
 import { firstParameters } from './graph/first-weights.ts';
 import { factsOf, recipeIn } from './graph/recipe-facts.ts';
 import type { OpenedRun } from './open-run.ts';
@@ -168,8 +168,8 @@ export async function prepareTrainer(
       initial: () => firstParameters(init, runModel),
     });
   const stepBytesMax = stepMemoryOf(init, layout.length, frozen);
-  const onDevice = init.device.name !== 'cpu';
-  const isTimed = onDevice && rememberedDevice(init)?.name === init.device.name;
+  const isOnDevice = init.device.name !== 'cpu';
+  const isTimed = isOnDevice && rememberedDevice(init)?.name === init.device.name;
   const make = async (stepParts: StepParts): Promise<MadeLearner> => {
     const { batch, inner } = partedRun(run, stepParts);
     // A lot of units takes any number of micro-batches.
@@ -212,7 +212,7 @@ export async function prepareTrainer(
       batch + (hasSpare ? Math.max(spareRowsMin, batch >> 1) : 0),
       sampleShapes,
     );
-    const placed = protection
+    const { onDevice, ...placed } = protection
       ? await createLearnerByUnits({
           ...parts,
           packed,
@@ -223,7 +223,8 @@ export async function prepareTrainer(
           sampleShapes,
         })
       : await createLearner({ ...parts, packed, sizes, isTimed, recipe });
-    const replay = packed && createReplay(init, { ...parts, packed, sizes, tokenizer }, recipe.replay);
+    const replay =
+      packed && createReplay(init, { ...parts, packed, sizes, tokenizer, onDevice }, recipe.replay);
     const summed = run.sites && new SummedSteps(run, placed.learner, optimizer);
     return { ...placed, learner: summed?.learner ?? placed.learner, summed, replay, optimizer, stepParts };
   };
@@ -232,10 +233,9 @@ export async function prepareTrainer(
   const made = stepsElsewhere
     ? { optimizer: stepsElsewhere.memory }
     : await firstThatFits(ways.slice(init.waysPassed), make, init).catch((error: unknown) => {
-        throw onDevice ? deviceFailure(error) : error;
+        throw isOnDevice ? deviceFailure(error) : error;
       });
   const { optimizer, ...placed }: MadeLearner = made;
-  if (onDevice && !isTimed && placed.device) rememberDevice(init, placed.device);
   return {
     ...placed,
     recipe,

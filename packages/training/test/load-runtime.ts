@@ -1,7 +1,7 @@
 /** Loads onnxruntime both ways that murmur does, in this process and in a child, and computes with each. */
 import { createGraphBuilder, float32Tensor, writeModel } from '@murmuration/onnx';
-import { resolveDevice } from '../src/device/resolve-device.ts';
 import { loadRuntime } from '../src/runtime/load-runtime.ts';
+import { resolveDevice } from '../src/trials/resolve-device.ts';
 
 const builder = createGraphBuilder('sum');
 builder.initializer(float32Tensor('weight', [1, 2], [2]));

@@ -149,7 +149,12 @@ function machineInWords(
       name: 'device',
       verdict: device.verdict,
       text: device.name === undefined ? device.reason : `${device.name}: ${device.reason}`,
-      details: device.measured ?? [],
+      details: device.measured
+        ? [
+            ...device.measured,
+            'To report on this GPU, paste these lines into a bug report. They contain no name, address or data of yours.',
+          ]
+        : [],
     },
     ...(pytorch
       ? [{ name: 'pytorch', verdict: pytorch.verdict, text: pytorchInWords(pytorch), details: [] }]

@@ -82,6 +82,7 @@ export type ServedCalls = {
 
 /** The calls, and what some of them must wait for. */
 export interface ServedEngine extends ServedCalls {
+  readonly device: EngineState['device'];
   /** Called right before each call. */
   prepare(call: Work): Promise<void> | undefined;
   /** For experiments in the same process, such as another rule to merge. */
@@ -226,6 +227,7 @@ export function serveEngine(parts: Parts): ServedEngine {
   });
 
   return {
+    device: parts.device,
     ...parameters,
     ...evaluator,
     open(genesis) {

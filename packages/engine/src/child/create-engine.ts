@@ -15,18 +15,11 @@ import { watcherOf } from '@murmuration/files/internal';
 import { machineMemory, memoryShareMax, watchMemory } from '@murmuration/machine';
 import { startWatchdog, type Watchdog } from '@murmuration/machine/internal';
 import type { DeviceChoice } from '@murmuration/training';
-import {
-  childSettings,
-  cleanUpTrainer,
-  errorTailBytes,
-  loadRuntime,
-  rememberDevice,
-  rememberedDevice,
-  resolveDevice,
-} from '@murmuration/training';
+import { childSettings, cleanUpTrainer, errorTailBytes, loadRuntime } from '@murmuration/training';
 import { callsMax, closeSilenceMs } from '../defaults.ts';
 import type { Engine, EngineInit, FullEngine } from '../engine.ts';
 import type { ChildInit, EngineCall, EngineCalls, Request, Response } from '../process/messages.ts';
+import { leaveDevice, startOnDevice } from './start-on-device.ts';
 
 interface Waiting {
   resolve(value: unknown): void;
@@ -75,7 +68,7 @@ const callNames: { readonly [Call in EngineCall]: true } = {
 class EngineProcess {
   readonly #child: ChildProcess;
   readonly #init: ProcessInit;
-  readonly #device: DeviceChoice;
+  #device: DeviceChoice;
   readonly #waiting = new Map<number, Waiting>();
   readonly #exited: Promise<void>;
   #nextId = 1;
@@ -123,6 +116,10 @@ class EngineProcess {
 
   get pid(): number {
     return this.#child.pid ?? 0;
+  }
+
+  get device(): DeviceChoice {
+    return this.#device;
   }
 
   /** Sends the init and waits for the child's `ready`. */
@@ -190,6 +187,7 @@ class EngineProcess {
   #receive(response: Response): void {
     switch (response.kind) {
       case 'ready':
+        this.#device = response.device;
         this.#ready?.resolve(undefined);
         this.#ready = undefined;
         return;
@@ -306,18 +304,7 @@ class EngineProcess {
 /** What a process is started with: nobody's folder but its own. */
 type ProcessInit = Omit<EngineInit, 'isReader'> & Pick<ChildInit, 'reads'>;
 
-/** The CPU in place of a device that failed, which `auto` remembers. */
-function leaveDevice(init: ProcessInit, { wish, name }: DeviceChoice, error: EngineError): DeviceChoice {
-  const reason = error.code === 'engine-died' ? error.message : `${name} is not used: ${error.message}`;
-  const choice = { wish, name: 'cpu', reason } as const;
-  rememberDevice(init, choice);
-  return choice;
-}
-
-/**
- * A process that has read graph and data. If its device fails, a new one starts on the CPU: only the end of a process
- * frees all that a driver holds.
- */
+/** A process that has read graph and data. */
 async function startProcess(init: ProcessInit, device: DeviceChoice): Promise<EngineProcess> {
   const child = new EngineProcess(init, device);
   try {
@@ -327,9 +314,7 @@ async function startProcess(init: ProcessInit, device: DeviceChoice): Promise<En
     await child.close().catch(() => undefined);
     if (init.signal?.aborted)
       throw new EngineError('The engine was stopped before it was ready.', { code: 'closed' });
-    const failure = error as EngineError;
-    if (device.name === 'cpu' || !['engine-died', 'device-failed'].includes(failure.code)) throw error;
-    return startProcess(init, leaveDevice(init, device, failure));
+    throw error;
   }
 }
 
@@ -349,17 +334,6 @@ function folderOf({ isReader = false, ...init }: EngineInit): ProcessInit & { le
   }
 }
 
-/** Where the engine makes inner steps; where it makes none nothing is tried. */
-async function deviceOf(init: EngineInit): Promise<DeviceChoice> {
-  const { device: wish = 'cpu', data, trainer, privacy, run } = init;
-  if (data.length === 0) return { wish, name: 'cpu', reason: 'not training' };
-  if (trainer) return { wish, name: 'cpu', reason: 'an external trainer is in use' };
-  if (run.probe && (privacy || run.probe.adapters.length === 0))
-    return { wish, name: 'cpu', reason: 'the frozen encoder runs on the CPU' };
-  if (privacy && wish !== 'cpu') return { wish, name: 'cpu', reason: 'DP-SGD steps run on the CPU' };
-  return (wish === 'auto' && rememberedDevice(init)) || resolveDevice(wish);
-}
-
 /**
  * Starts an engine's process, which reads the graph and the data. Throws `EngineError`: `bad-graph`, `bad-data-path`,
  * `too-little-text`, `too-much-text`, `disk-full`, `disk`, `engine-died`, `no-runtime`, `closed`,
@@ -372,9 +346,8 @@ export function createEngine(given: EngineInit): Promise<Engine> {
 export async function createFullEngine(given: EngineInit): Promise<FullEngine> {
   // Before any data is read. An engine that does not train loads it when an evaluation first needs it.
   if (given.data.length > 0) await loadRuntime();
-  const device = await deviceOf(given);
   const { leave, ...init } = folderOf(given);
-  const child = await startProcess(init, device).catch((error: unknown) => {
+  const child = await startOnDevice(init, (device) => startProcess(init, device)).catch((error: unknown) => {
     leave();
     throw error;
   });

@@ -69,7 +69,7 @@ export function serveParent(process: NodeJS.Process): void {
         },
       );
       setInterval(saveIfDue, checkpointPollMs).unref();
-      send({ kind: 'ready' });
+      send({ kind: 'ready', device: engine.device });
     } catch (error) {
       send({ kind: 'failed', error: messageOf(error) });
     }

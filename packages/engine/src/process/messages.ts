@@ -50,7 +50,7 @@ export type CheckpointReport =
 
 export type Response =
   | CheckpointReport
-  | { readonly kind: 'ready' }
+  | { readonly kind: 'ready'; readonly device: DeviceChoice }
   | { readonly kind: 'held'; readonly path: string }
   | { readonly kind: 'device-call'; readonly timeoutMs: number | undefined }
   | { readonly kind: 'device-failed'; readonly cause: string }

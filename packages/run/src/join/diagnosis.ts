@@ -64,7 +64,7 @@ export interface MachineDiagnosis {
     readonly verdict: Verdict;
     readonly name?: DeviceChoice['name'];
     readonly reason: string;
-    /** A line for the processor, and one with each device's speed; absent without a GPU. */
+    /** Lines for a bug report: versions, processor, GPUs, and each backend's results; absent without a GPU. */
     readonly measured?: readonly string[];
   };
   /** What `murmur start --trainer torch` would find. */

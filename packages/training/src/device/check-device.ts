@@ -114,7 +114,7 @@ export async function compareLearners(learner: Learner, host: Learner, init: Che
   forgetSteps(learner, optimizer);
 }
 
-/** Milliseconds of a few steps after the first. Their samples differ in length: a driver may compile for each anew. */
+/** Mean milliseconds of a few steps after the first. Their samples differ in length: a driver may compile for each anew. */
 export async function timeSteps(learner: Learner, init: CheckInit): Promise<number> {
   let sumMs = 0;
   for (let step = 0; step <= timedSteps; step++) {
@@ -125,5 +125,5 @@ export async function timeSteps(learner: Learner, init: CheckInit): Promise<numb
     if (step > 0) sumMs += performance.now() - startedMs;
   }
   forgetSteps(learner, init.optimizer);
-  return sumMs;
+  return sumMs / timedSteps;
 }

@@ -8,9 +8,11 @@ export type OnDeviceCall = (timeoutMs: number | undefined) => void;
 
 export interface DeviceDeadlines {
   call<Result>(work: () => Promise<Result>): Promise<Result>;
+  /** The same for training, with a longer deadline that stays. Throws `EngineError` `device-failed`. */
+  callInTraining<Result>(work: () => Promise<Result>): Promise<Result>;
   /** The learner with a deadline for each call. */
   watch(learner: Learner): Learner;
-  /** The same for training, with a longer deadline that stays. */
+  /** The same with `callInTraining`. */
   afterTrial(learner: Learner): Learner;
 }
 
@@ -69,6 +71,7 @@ export function createDeviceDeadlines(onCall: OnDeviceCall | undefined): DeviceD
   }
   return {
     call,
+    callInTraining,
     watch: (learner) => withCalls(learner, call),
     afterTrial: (learner) => withCalls(learner, callInTraining, renew),
   };

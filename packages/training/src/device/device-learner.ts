@@ -9,6 +9,7 @@ import type { Tensor } from 'onnxruntime-node';
 import { type TrainingGraph, wantedBy } from '../graph/training-graph.ts';
 import { type Blend, type Optimizer, plainSum, warmupShareAt } from '../optimizers/optimizer.ts';
 import { createTensor } from '../runtime/load-runtime.ts';
+import { optimizersAgainstMemory } from '../runtime/session.ts';
 import type { Learner } from '../steps/learner.ts';
 import {
   createDeviceSession,
@@ -23,7 +24,8 @@ import { createNormGraph, createSumGraph, createUpdateGraph, type UpdateGraph } 
 export interface DeviceLearnerInit {
   readonly declarations: readonly ParameterDeclaration[];
   readonly layout: ParameterLayout;
-  readonly frozen: { readonly layout: ParameterLayout; readonly values: Float32Array };
+  /** What the graph is fed for its frozen weights. */
+  readonly frozen: DeviceTensors;
   readonly inner: RunConfig['inner'];
   readonly graph: TrainingGraph;
   /** The number of each symbolic size in the graph. */
@@ -52,7 +54,6 @@ class DeviceLearner implements Learner {
   readonly #sessions: Readonly<Record<'gradient' | 'sum' | 'norm' | 'update', DeviceSession>>;
   readonly #update: UpdateGraph;
   readonly #parameters: DeviceVector;
-  readonly #frozen: DeviceVector;
   readonly #collected: DeviceVector;
   readonly #states: Readonly<Record<string, DeviceVector>>;
 
@@ -61,12 +62,11 @@ class DeviceLearner implements Learner {
     sessions: Readonly<Record<'gradient' | 'sum' | 'norm' | 'update', DeviceSession>>,
     update: UpdateGraph,
   ) {
-    const { layout, frozen, optimizer } = init;
+    const { layout, optimizer } = init;
     this.#init = init;
     this.#sessions = sessions;
     this.#update = update;
     this.#parameters = new DeviceVector(optimizer.parameters, layout.slots);
-    this.#frozen = new DeviceVector(frozen.values, frozen.layout.slots);
     this.#collected = new DeviceVector(optimizer.sum ?? optimizer.gradient, layout.slots);
     this.#states = Object.fromEntries(
       Object.entries(update.states).map(([state, parts]) => [
@@ -91,7 +91,7 @@ class DeviceLearner implements Learner {
     const outputs = await this.#sessions.gradient.run(
       wantedBy(wanted, {
         ...(await this.#parameters.tensors()),
-        ...(await this.#frozen.tensors()),
+        ...this.#init.frozen,
         ...graph.feeds,
       }),
     );
@@ -172,8 +172,9 @@ class DeviceLearner implements Learner {
 export async function createDeviceLearner(init: DeviceLearnerInit): Promise<Learner> {
   const { declarations, layout, inner, graph, dimensions } = init;
   const update = createUpdateGraph(declarations, layout, inner);
+  const disabled = Object.keys(init.frozen).length > 0 ? optimizersAgainstMemory : [];
   const sessions = {
-    gradient: await createDeviceSession(graph.model, ['loss'], dimensions),
+    gradient: await createDeviceSession(graph.model, ['loss'], dimensions, disabled),
     sum: await createDeviceSession(createSumGraph(layout)),
     norm: await createDeviceSession(createNormGraph(declarations, layout), ['squares']),
     update: await createDeviceSession(update.model),

@@ -8,7 +8,7 @@ import { EngineError } from '@murmuration/base';
 import { createGraphBuilder, type Model, writeModel } from '@murmuration/onnx';
 import type { InferenceSession, Tensor } from 'onnxruntime-node';
 import { createTensor, ownErrorsOnly, runtime } from '../runtime/load-runtime.ts';
-import { webgpuProvider } from '../runtime/provider-session.ts';
+import { webgpuProvider } from '../runtime/providers.ts';
 import { rewriteForWebgpu } from '../runtime/webgpu-graph.ts';
 
 /** A place of a flat vector that is one tensor of a graph. */
@@ -39,6 +39,7 @@ async function load(
   model: Model,
   hostOutputs: readonly string[],
   dimensions: Readonly<Record<string, number>>,
+  disabledOptimizers: readonly string[] = [],
 ): Promise<InferenceSession> {
   const { InferenceSession } = runtime();
   try {
@@ -47,6 +48,7 @@ async function load(
       graphOptimizationLevel: 'all',
       freeDimensionOverrides: dimensions,
       logSeverityLevel: ownErrorsOnly,
+      extra: { optimization: { disable_specified_optimizers: disabledOptimizers.join(';') } },
       preferredOutputLocation: Object.fromEntries(
         model.graph.outputs.map(({ name }) => [name, hostOutputs.includes(name) ? 'cpu' : 'gpu-buffer']),
       ),
@@ -64,8 +66,9 @@ export async function createDeviceSession(
   model: Model,
   hostOutputs: readonly string[] = [],
   dimensions: Readonly<Record<string, number>> = {},
+  disabledOptimizers: readonly string[] = [],
 ): Promise<DeviceSession> {
-  const session = await load(rewriteForWebgpu(model), hostOutputs, dimensions);
+  const session = await load(rewriteForWebgpu(model), hostOutputs, dimensions, disabledOptimizers);
   return {
     async run(feeds) {
       try {

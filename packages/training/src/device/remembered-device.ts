@@ -25,13 +25,18 @@ interface Remembered {
   readonly key: string;
   readonly atMs: number;
   readonly choice: DeviceChoice;
+  /** The other devices that were faster than the CPU, the fastest first. */
+  readonly spares?: readonly DeviceChoice[];
 }
 
-function readRemembered(directory: string): Remembered | undefined {
+function readRemembered(directory: string, ageMaxMs: number = deviceChoiceMs): Remembered | undefined {
   try {
     const found: Remembered = JSON.parse(readFileSync(pathOf(directory), 'utf8'));
-    const isFresh = Math.abs(Date.now() - found.atMs) < deviceChoiceMs;
-    return isFresh && ['cpu', ...acceleratorNames].includes(found.choice.name) ? found : undefined;
+    const isFresh = Math.abs(Date.now() - found.atMs) < ageMaxMs;
+    const areKnown = [found.choice, ...(found.spares ?? [])].every(({ name }) =>
+      ['cpu', ...acceleratorNames].includes(name),
+    );
+    return isFresh && areKnown ? found : undefined;
   } catch {
     return undefined;
   }
@@ -47,12 +52,22 @@ export function rememberedDevice(conditions: Conditions): DeviceChoice | undefin
   return found?.key === keyOf(conditions) ? found.choice : undefined;
 }
 
+/** What takes the place of the remembered device if that fails, also after more than a week of training. */
+export function spareDevices(conditions: Conditions): readonly DeviceChoice[] {
+  const found = readRemembered(conditions.directory, Number.POSITIVE_INFINITY);
+  return (found?.key === keyOf(conditions) && found.spares) || [];
+}
+
 /** A device that was asked for by name is tried at every start. */
-export function rememberDevice(conditions: Conditions, choice: DeviceChoice): void {
+export function rememberDevice(
+  conditions: Conditions,
+  choice: DeviceChoice,
+  spares: readonly DeviceChoice[] = [],
+): void {
   if (choice.wish !== 'auto') return;
   try {
     makeFolder(conditions.directory, 0o700);
-    const text = JSON.stringify({ key: keyOf(conditions), atMs: Date.now(), choice });
+    const text = JSON.stringify({ key: keyOf(conditions), atMs: Date.now(), choice, spares });
     writeFileSync(pathOf(conditions.directory), text, { mode: 0o600 });
   } catch {
     // A full disk is reported where it matters.

@@ -6,16 +6,18 @@ import {
   type StoredPart,
   storedLayout,
 } from '@murmuration/autodiff';
-import { createLayout } from '@murmuration/base';
+import { type DevicePiece, readOnDevice } from '@murmuration/autodiff/internal';
+import { createLayout, fromHalves } from '@murmuration/base';
 import type { ByteMatrix, NibbleMatrix } from '@murmuration/checkpoints';
 import type { NamedFile } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
 import { largeFrozenValues } from '../defaults.ts';
-import { createTensor } from '../runtime/load-runtime.ts';
+import { createTensor, halfTensor } from '../runtime/load-runtime.ts';
+import type { DeviceWeights } from '../runtime/webgpu-weights.ts';
 
 /** The weights of a run that never train, in memory as they are in their blob, or still on disk. */
-export interface FrozenWeights extends FrozenValues {
+export interface FrozenWeights extends FrozenValues, DeviceWeights {
   /** Absent if the blob was given in memory. */
   readonly file?: NamedFile | undefined;
   /** Whether graphs must save memory at the cost of time. */
@@ -32,13 +34,6 @@ export interface FrozenWeights extends FrozenValues {
   readBy(model: Model): Model;
   readonly feeds: Readonly<Record<string, Tensor>>;
 }
-
-/**
- * onnxruntime's binding takes half precision as `Uint16Array`, while `Tensor` makes a `Float16Array` of it where there
- * is one, of which the binding sees no bytes.
- */
-const halfTensor = (bits: Uint16Array, shape: readonly number[]): Tensor =>
-  Object.assign(createTensor('float16', bits, shape), { cpuData: bits });
 
 function tensorIn({ buffer, byteOffset }: Uint8Array, { type, shape, offset, bytes }: StoredPart): Tensor {
   const start = byteOffset + offset;
@@ -91,6 +86,16 @@ export function openFrozenWeights(
     ];
     return { numbers: new Int8Array(numbers.buffer), scales: new Uint16Array(halves.buffer) };
   }
+  function piece(wanted: DevicePiece): Tensor {
+    const { type, storedType, shape, offset, bytes } = wanted;
+    const stored = bytesAt(offset, bytes);
+    if (type === storedType) return tensorIn(stored, { ...wanted, offset: 0 });
+    return createTensor(
+      'float32',
+      fromHalves(new Uint16Array(stored.buffer, stored.byteOffset, bytes / 2)),
+      shape,
+    );
+  }
   function load(): FrozenWeights['feeds'] {
     const whole = blob ?? (file as NamedFile).readAll();
     blob = whole;
@@ -100,12 +105,14 @@ export function openFrozenWeights(
     tensor,
     nibbles,
     bytes,
+    piece,
     file,
     isLarge: createLayout(weights).length > largeFrozenValues,
     get unloadedBytes() {
       return blob ? 0 : source.length;
     },
     readBy: (graph) => readStored(graph, weights),
+    readOnDevice: (graph, hasHalves) => readOnDevice(graph, weights, hasHalves),
     get feeds() {
       feeds ??= load();
       return feeds;

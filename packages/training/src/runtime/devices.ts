@@ -18,6 +18,10 @@ export interface DeviceChoice {
   readonly reason: string;
   /** How many times as fast as the CPU it multiplies matrices; absent unless that was measured. */
   readonly speed?: number;
+  /** Milliseconds of a step of the run on random samples; absent unless that was measured. */
+  readonly stepMs?: number;
+  /** DirectML's index of the fastest GPU. */
+  readonly adapter?: number;
 }
 
 /** Messages of drivers can be pages long. */
@@ -39,4 +43,15 @@ export interface TrialFailure {
 /** What a device did with the trial's products of matrices. */
 export type TrialResult =
   /** How many times as fast as the CPU, and its own rate in GFLOPS. */
-  { readonly kind: 'ran'; readonly speed: number; readonly gflops?: number } | TrialFailure;
+  | { readonly kind: 'ran'; readonly speed: number; readonly gflops?: number; readonly adapter?: number }
+  | TrialFailure;
+
+/** What a device did with steps of a test model. If it `ran`, its gradient was the CPU's. */
+export type StepResult =
+  | {
+      readonly kind: 'ran';
+      readonly stepMs: number;
+      readonly cpuStepMs: number;
+      readonly operatorsOnCpu: readonly string[];
+    }
+  | TrialFailure;

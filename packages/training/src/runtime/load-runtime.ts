@@ -90,3 +90,10 @@ export const loadRuntime = (
 /** A tensor that shares the memory of `data`. */
 export const createTensor = (type: Tensor.Type, data: Tensor.DataType, shape: readonly number[]): Tensor =>
   new (runtime().Tensor)(type, data, shape);
+
+/**
+ * onnxruntime's binding takes half precision as `Uint16Array`, while `Tensor` makes a `Float16Array` of it where there
+ * is one, of which the binding sees no bytes.
+ */
+export const halfTensor = (bits: Uint16Array, shape: readonly number[]): Tensor =>
+  Object.assign(createTensor('float16', bits, shape), { cpuData: bits });

@@ -1,26 +1,25 @@
 /**
  * A training graph on a device, beside an optimizer on the host: parameters and gradients travel each time. Frozen
- * weights are initializers, which onnxruntime copies to the device once.
+ * weights stay on the device as they are stored, and each product dequantizes its own matrix.
  */
 
 import { EngineError, type ParameterLayout } from '@murmuration/base';
-import { type Model, withRunnableOpset } from '@murmuration/onnx';
+import { type Model, type Tensor, withRunnableOpset } from '@murmuration/onnx';
 import type { InferenceSession } from 'onnxruntime-node';
 import { type AcceleratorName, oneLine } from './devices.ts';
+import type { Profile } from './profile.ts';
+import { providerOf } from './providers.ts';
 import { type InPlaceSession, loadSession, optimizersAgainstMemory } from './session.ts';
 import { rewriteForWebgpu } from './webgpu-graph.ts';
+import { type DeviceWeights, withWebgpuWeights } from './webgpu-weights.ts';
 import { createWeightFiles, type WeightFiles } from './weight-files.ts';
-
-/** Channels stay where they are: moving them to the end breaks graphs with Resize in this version of onnxruntime. */
-export const webgpuProvider: InferenceSession.WebGpuExecutionProviderOption = {
-  name: 'webgpu',
-  preferredLayout: 'NCHW',
-};
 
 interface ProviderInit {
   readonly runModel: { readonly frozen: ParameterLayout };
-  readonly frozen: { tensor(name: string): Float32Array };
+  readonly frozen: DeviceWeights & { tensor(name: string): Float32Array };
+  readonly device?: { readonly adapter?: number };
   readonly threads: number;
+  readonly profile?: Profile;
 }
 
 /** DirectML has no kernels for opsets 22 and 23 (`OperatorVersions.h` in onnxruntime). */
@@ -32,14 +31,26 @@ export function modelFor(provider: AcceleratorName, model: Model): Model {
   return withRunnableOpset({ ...model, graph: { ...model.graph, nodes } }, true);
 }
 
-function withFrozen(model: Model, { runModel, frozen }: ProviderInit, files: WeightFiles): Model {
+/** CoreML multiplies only by constant float32 matrices. */
+export const keepsStoredWeights = (provider: AcceleratorName): boolean => provider !== 'coreml';
+
+/** As initializers, of which each session has its own copy: the binding for Node has buffers only of WebGPU. */
+function withFrozen(given: Model, provider: AcceleratorName, init: ProviderInit, files: WeightFiles): Model {
+  const { runModel, frozen } = init;
+  const { model, pieces } = keepsStoredWeights(provider)
+    ? frozen.readOnDevice(given, true)
+    : { model: given };
   const { graph } = model;
-  const shapes = new Map(runModel.frozen.slots.map(({ name, shape }) => [name, shape]));
-  const weights = graph.inputs.flatMap(({ name }) => {
-    const shape = shapes.get(name);
-    return shape ? [files.put({ name, type: 'float32', shape, data: frozen.tensor(name) })] : [];
-  });
-  const inputs = graph.inputs.filter(({ name }) => !shapes.has(name));
+  const weights = pieces
+    ? pieces.map((piece) => {
+        const { name, type, shape } = piece;
+        return files.put({ name, type, shape, data: frozen.piece(piece).data } as Tensor);
+      })
+    : runModel.frozen.slots
+        .filter((slot) => graph.inputs.some(({ name }) => name === slot.name))
+        .map(({ name, shape }) => files.put({ name, type: 'float32', shape, data: frozen.tensor(name) }));
+  const names = new Set(weights.map(({ name }) => name));
+  const inputs = graph.inputs.filter(({ name }) => !names.has(name));
   return { ...model, graph: { ...graph, inputs, initializers: [...graph.initializers, ...weights] } };
 }
 
@@ -55,20 +66,21 @@ export async function createProviderSession(
 ): Promise<InPlaceSession> {
   const files = createWeightFiles();
   try {
-    const model = withFrozen(modelFor(provider, given), init, files);
-    const session = await loadSession(
-      model,
-      init.threads,
-      dimensions ?? {},
-      dimensions ? optimizersAgainstMemory : 'all',
-      {
+    const runnable = modelFor(provider, given);
+    const { model, feeds: weights } =
+      provider === 'webgpu'
+        ? await withWebgpuWeights(runnable, init.frozen)
+        : { model: withFrozen(runnable, provider, init, files), feeds: {} };
+    const load = (more: InferenceSession.SessionOptions): Promise<InferenceSession> =>
+      loadSession(model, init.threads, dimensions ?? {}, dimensions ? optimizersAgainstMemory : 'all', {
+        more,
         weightsFolder: files.folder,
-        provider: provider === 'webgpu' ? webgpuProvider : provider,
-      },
-    );
+        provider: providerOf(provider, init.device?.adapter),
+      });
+    const session = await (init.profile ? init.profile.record(load) : load({}));
     return {
       async run(feeds, fetches) {
-        await session.run(feeds, fetches).catch((cause: Error) => {
+        await session.run({ ...feeds, ...weights }, fetches).catch((cause: Error) => {
           throw new EngineError(
             `${provider} failed to run the graph: ${oneLine(cause.message)}`,
             { code: 'device-failed', provider },

@@ -44,13 +44,18 @@ export async function loadSession(
     freesMemory = false,
     weightsFolder,
     provider = 'cpu',
-  }: SessionOptions & { readonly provider?: InferenceSession.ExecutionProviderConfig },
+    more,
+  }: SessionOptions & {
+    readonly provider?: InferenceSession.ExecutionProviderConfig;
+    readonly more?: InferenceSession.SessionOptions;
+  },
 ): Promise<InferenceSession> {
   const { InferenceSession } = runtime();
   try {
     return await InferenceSession.create(
       writeModelWithShapes(model, disabledOptimizers === 'all' ? lostShapesIn(model) : []),
       {
+        ...more,
         executionProviders: [provider],
         intraOpNumThreads: threads,
         interOpNumThreads: 1,

@@ -1,13 +1,14 @@
 /** Makes the learner of a run on the chosen device. */
 
-import { EngineError, type ParameterLayout, type RunConfig } from '@murmuration/base';
+import { frozenOf, storedLayout } from '@murmuration/autodiff';
+import { EngineError, type RunConfig } from '@murmuration/base';
 import { isEncoderGraph } from '@murmuration/checkpoints';
 import { isSpeechGraph } from '@murmuration/checkpoints/internal';
 import { machineMemory } from '@murmuration/machine';
 import type { Recipe } from '@murmuration/recipe';
-import { deviceSpeedMin, integerShareMax } from '../defaults.ts';
+import { deviceSpeedMin, deviceWeightsFactor, integerShareMax } from '../defaults.ts';
 import { compareLearners, timeSteps } from '../device/check-device.ts';
-import { createDeviceDeadlines, type OnDeviceCall } from '../device/device-deadline.ts';
+import { createDeviceDeadlines, type DeviceDeadlines, type OnDeviceCall } from '../device/device-deadline.ts';
 import { createDeviceLearner } from '../device/device-learner.ts';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
 import { createIntegerWeights } from '../graph/integer-weights.ts';
@@ -20,13 +21,17 @@ import { createTrainingGraph, type TrainingGraphInit } from '../graph/training-g
 import { createTrimmedTraining, createWindowTraining } from '../graph/trimmed-program.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
 import { deviceFailure } from '../runtime/device-error.ts';
-import type { DeviceChoice } from '../runtime/devices.ts';
+import type { AcceleratorName, DeviceChoice } from '../runtime/devices.ts';
+import { keepsStoredWeights } from '../runtime/provider-session.ts';
+import { withWebgpuWeights } from '../runtime/webgpu-weights.ts';
 import { createHostLearner, type Learner } from './learner.ts';
 
 /** A learner, and where it works. */
 export interface PlacedLearner {
   readonly learner: Learner;
   readonly device: DeviceChoice;
+  /** Runs other work on the learner's GPU, with its deadline and its errors. Absent where that stays on the CPU. */
+  readonly onDevice?: DeviceDeadlines['call'];
 }
 
 /** What a learner is made of; its optimizer is fresh. */
@@ -63,16 +68,11 @@ function createProgram(given: LearnerInit & ProgramInit, integerBytesMax: number
 const createHost = async (init: LearnerInit & ProgramInit, integerBytesMax = 0): Promise<Learner> =>
   createHostLearner(await createProgram(init, integerBytesMax), init.optimizer);
 
-/** All of them as float32, since a device gets them once. */
-function flatWeights({ slots, length }: ParameterLayout, frozen: FrozenWeights): Float32Array {
-  const vector = new Float32Array(length);
-  for (const { name, offset } of slots) vector.set(frozen.tensor(name), offset);
-  return vector;
-}
-
-function createRemote(init: LearnerInit): Promise<Learner> {
+async function createRemote(init: LearnerInit): Promise<Learner> {
   const { optimizer, runModel, sizes, inner, frozen } = init;
   const { declarations, layout } = runModel;
+  const graph = createTrainingGraph(init);
+  const { model, feeds } = await withWebgpuWeights(graph.model, frozen);
   return createDeviceLearner({
     declarations,
     layout,
@@ -80,22 +80,44 @@ function createRemote(init: LearnerInit): Promise<Learner> {
     optimizer,
     warmupSteps: init.warmupSteps,
     dimensions: sizes.sizes,
-    frozen: { layout: runModel.frozen, values: flatWeights(runModel.frozen, frozen) },
-    graph: createTrainingGraph(init),
+    frozen: feeds,
+    graph: { ...graph, model },
   });
 }
 
+/** Without shared buffers, replay's two sessions hold copies of their own: it moves only if all are smaller than float32. */
+function weightsOn(
+  name: AcceleratorName,
+  { runModel, packed, recipe }: LearnerInit,
+): { readonly bytes: number; readonly takesReplay: boolean } {
+  const floatBytes = Float32Array.BYTES_PER_ELEMENT * runModel.frozen.length;
+  if (!keepsStoredWeights(name)) return { bytes: floatBytes, takesReplay: false };
+  const storedBytes = storedLayout(frozenOf(runModel.model)).bytes;
+  const copies = name !== 'webgpu' && packed && recipe?.replay.weight ? 3 : 1;
+  const takesReplay = copies * storedBytes <= floatBytes;
+  return { bytes: Math.min(floatBytes, copies * deviceWeightsFactor * storedBytes), takesReplay };
+}
+
+/** A GPU's memory is small and of unknown size, so a language model with frozen weights recomputes its activations there. */
+export const recomputesOnDevice = ({ checkpointActivations, packed, runModel }: LearnerInit): boolean =>
+  checkpointActivations || (packed !== undefined && runModel.frozen.length > runModel.layout.length);
+
 /**
- * A laptop's GPU shares the host's memory, so its float32 weights count, beside the CPU's integer copies. For graphs of
- * one size, WebGPU's learner keeps parameters and states on the device, and a copy of the frozen weights on the host.
+ * A laptop's GPU shares the host's memory, so its weights count, beside the CPU's integer copies. For graphs of one size,
+ * WebGPU's learner keeps parameters and states on the device.
  */
-async function createOnDevice(init: LearnerInit): Promise<Learner> {
-  const { device, runModel, packed, stepBytesMax = machineMemory().bytes } = init;
+async function createOnDevice(name: AcceleratorName, init: LearnerInit): Promise<Learner> {
+  const { runModel, packed, stepBytesMax = machineMemory().bytes } = init;
   const hasOneSize = !(packed || isEncoderGraph(runModel.model) || isSpeechGraph(runModel.model));
-  const isRemote = device.name === 'webgpu' && hasOneSize;
+  const isRemote = name === 'webgpu' && hasOneSize;
   const integers = packed && createIntegerWeights({ ...init, packed, integerBytesMax: integerBytesOf(init) });
-  const weightBytes = (isRemote ? 8 : 4) * runModel.frozen.length + (integers?.bytes ?? 0);
-  const placed = { ...init, provider: device.name, stepBytesMax: stepBytesMax - weightBytes };
+  const weightBytes = weightsOn(name, init).bytes + (integers?.bytes ?? 0);
+  const placed = {
+    ...init,
+    provider: name,
+    checkpointActivations: recomputesOnDevice(init),
+    stepBytesMax: stepBytesMax - weightBytes,
+  };
   return isRemote ? createRemote(placed) : createHost(placed);
 }
 
@@ -105,22 +127,28 @@ async function createOnDevice(init: LearnerInit): Promise<Learner> {
  */
 export async function createLearner(init: LearnerInit): Promise<PlacedLearner> {
   const { device } = init;
-  if (device.name === 'cpu') return { learner: await createHost(init, integerBytesOf(init)), device };
+  const { name } = device;
+  if (name === 'cpu') return { learner: await createHost(init, integerBytesOf(init)), device };
   const deadlines = createDeviceDeadlines(device.wish === 'auto' ? init.onDeviceCall : undefined);
   const reference = { ...init, freesMemory: true };
   const exact = await createHost(reference);
   const needsTiming = device.wish === 'auto' && !init.isTimed;
   const usual = needsTiming && init.packed ? await createHost(reference, integerBytesOf(init)) : exact;
   const learner = await deadlines
-    .call(() => createOnDevice(init))
+    .call(() => createOnDevice(name, init))
     .catch((error: unknown) => {
       throw device.wish === 'auto' ? deviceFailure(error) : error;
     });
   const watched = deadlines.watch(learner);
   await compareLearners(watched, exact, init);
-  if (!needsTiming) return { learner: deadlines.afterTrial(learner), device };
-  const speed = (await timeSteps(usual, init)) / (await timeSteps(watched, init));
+  const placed = {
+    learner: deadlines.afterTrial(learner),
+    ...(weightsOn(name, init).takesReplay && { onDevice: deadlines.callInTraining }),
+  };
+  if (!needsTiming) return { ...placed, device };
+  const [cpuStepMs, stepMs] = [await timeSteps(usual, init), await timeSteps(watched, init)];
+  const speed = cpuStepMs / stepMs;
   const reason = `a training step runs at ${speed.toFixed(2)} times the speed of the CPU`;
   if (speed < deviceSpeedMin) throw new EngineError(reason, { code: 'device-failed' });
-  return { learner: deadlines.afterTrial(learner), device: { ...device, reason } };
+  return { ...placed, device: { ...device, reason, stepMs } };
 }

@@ -1,7 +1,7 @@
 /**
  * Replay against catastrophic forgetting: a step adds the gradient of KL(base model ‖ model) on a few general samples
- * (Li and Hoiem 2016, "Learning without Forgetting"). It is computed on the CPU, whichever learner makes the step. With
- * DP-SGD it is added after the noise, and reads no private data.
+ * (Li and Hoiem 2016, "Learning without Forgetting"). It is computed on the learner's GPU, if there is `onDevice`.
+ * With DP-SGD it is added after the noise, and reads no private data.
  */
 
 import { peerSeedsOf } from '@murmuration/base/internal';
@@ -14,17 +14,23 @@ import { firstParameters } from '../graph/first-weights.ts';
 import { createIntegerWeights } from '../graph/integer-weights.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
 import { loadPass, type RunPass } from '../graph/packed-program.ts';
-import { countedIn, passesOf, sequencesIn } from '../graph/passes.ts';
+import { countedIn, type Pass, passesOf, sequencesIn } from '../graph/passes.ts';
 import { movedRangesOf } from '../graph/recipe-facts.ts';
 import { textContextOf } from '../graph/text-model.ts';
 import { differentiateModel } from '../graph/training-graph.ts';
 import { clipFactor } from '../optimizers/clip-factor.ts';
 import { addInRanges } from '../optimizers/ranges.ts';
 import type { TrainingInit } from '../training-init.ts';
-import { integerBytesOf, type LearnerInit } from './create-learner.ts';
+import {
+  integerBytesOf,
+  type LearnerInit,
+  type PlacedLearner,
+  recomputesOnDevice,
+} from './create-learner.ts';
 import type { Learner } from './learner.ts';
 
 interface ReplayParts extends LearnerInit {
+  readonly onDevice?: PlacedLearner['onDevice'];
   readonly packed: PackedModel;
   readonly tokenizer: Tokenizer;
 }
@@ -55,19 +61,37 @@ export function createReplay(
 ): Replay | undefined {
   const { weight, samples, clipShare } = recipe;
   if (weight * samples === 0) return undefined;
-  const { packed, optimizer, runModel, tokenizer, stepBytesMax } = parts;
+  const { packed, optimizer, runModel, tokenizer, stepBytesMax, onDevice } = parts;
   const { parameters } = optimizer;
   const encoding = { tokenizer, context: textContextOf(init.run, runModel) };
-  const program = { ...parts, parameters, ...(stepBytesMax !== undefined && { freesMemory: true }) };
+  const call = onDevice ?? ((work) => work());
+  const provider = onDevice ? parts.device.name : 'cpu';
+  const program = {
+    ...parts,
+    parameters,
+    provider,
+    ...(stepBytesMax !== undefined && { freesMemory: true }),
+  };
+  const graphInit = onDevice ? { ...parts, checkpointActivations: recomputesOnDevice(parts) } : parts;
   const integers = createIntegerWeights({
     ...parts,
-    integerBytesMax: init.trainer ? 0 : integerBytesOf(parts),
+    integerBytesMax: init.trainer || onDevice ? 0 : integerBytesOf(parts),
   });
   let predict: Predict | undefined;
   let distill: RunPass | undefined;
   const base = firstParameters(init, runModel);
   const gradient = new Float32Array(parameters.length);
   const moved = movedRangesOf(runModel);
+  async function differentiate(pass: Pass): Promise<void> {
+    predict ??= await createPredictor(packed, program, integers);
+    distill ??= await loadPass(differentiateModel(distillationModel(packed), graphInit), program, integers);
+    const teacher = {
+      type: 'float32',
+      shape: [1, pass.counted, packed.vocabulary],
+      data: await predict(base, pass),
+    } as const;
+    await distill({ ...pass.inputs, teacher }, gradient);
+  }
   return async (learner, step) => {
     if (replayWeightAt(step, recipe) === 0) return;
     const sequences = sequencesIn(inputsOfSamples(replayedAt(init, encoding, step, samples), -1), -1);
@@ -75,15 +99,8 @@ export function createReplay(
     const scale = (replayWeightAt(step, recipe) * learner.collected) / countedIn(sequences);
     await learner.pull('all');
     if (parameters.every((value, at) => value === base[at])) return;
-    predict ??= await createPredictor(packed, program, integers);
-    distill ??= await loadPass(differentiateModel(distillationModel(packed), parts), program, integers);
     for (const pass of passesOf(sequences, -1, packed.tokensMax)) {
-      const teacher = {
-        type: 'float32',
-        shape: [1, pass.counted, packed.vocabulary],
-        data: await predict(base, pass),
-      } as const;
-      await distill({ ...pass.inputs, teacher }, gradient);
+      await call(() => differentiate(pass));
       const normMax = pass.counted * clipShare * init.run.inner.clipNorm;
       const factor = scale * (clipShare ? clipFactor(gradient, moved, normMax) : 1);
       addInRanges(sum, gradient, factor, moved);

@@ -1,9 +1,16 @@
 /** Runs in a process of its own, which has a driver for WebGPU: see webgpu.test.ts. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { createRandom, exampleRun, type ParameterLayout, type RunConfigInput } from '@murmuration/base';
+import { frozenOf, prepareTraining, storeWeights } from '@murmuration/autodiff';
+import {
+  createLayout,
+  createRandom,
+  exampleRun,
+  type ParameterLayout,
+  type RunConfigInput,
+} from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
-import { gpt, initializeParameters, type Model } from '@murmuration/onnx';
+import { createGraphBuilder, gpt, initializeParameters, type Model, parametersOf } from '@murmuration/onnx';
 import type { Learner } from '@murmuration/training';
 import {
   createLearner,
@@ -15,6 +22,7 @@ import {
   rememberDevice,
   rememberedDevice,
 } from '@murmuration/training';
+import { tryStep } from '@murmuration/training/internal';
 import { block, createSetting, genesis, peer, settingOf } from '../../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { isThorough, sampleOf } from '../../../../../test/thorough.ts';
@@ -110,6 +118,13 @@ for (const [name, model, shapes, classes] of sampleOf(compared, compared.length)
       assertClose(ours, theirs, `the gradient of ${parameter}`);
     }
     assertClose([await device.learner.gradientNorm()], [await host.learner.gradientNorm()], 'norm');
+  });
+
+for (const bits of sampleOf([8, 4, 16] as const, 3))
+  test(`Learner on WebGPU gives the CPU's gradient from weights on ${bits} bits, and multiplies them there`, async (t) => {
+    const step = await tryStep({ name: 'webgpu' }, temporaryFolder(t), bits);
+    assert.ok(step.kind === 'ran' && step.operatorsOnCpu.includes('Shape'));
+    assert.doesNotMatch(step.operatorsOnCpu.join(), /MatMul|Gemm|Dequantize/);
   });
 
 const momentum = { momentum: 0.9, nesterov: true } as const;
@@ -284,6 +299,52 @@ if (isThorough) {
         await learner.collect(0);
       }
       assertClose(device.optimizer.gradient, host.optimizer.gradient, `the gradient of ${length} tokens`);
+    }
+  });
+
+  test("Learner on WebGPU gives the CPU's gradient from quantized weights in a graph of one size", async () => {
+    for (const frozenBits of [8, 4] as const) {
+      const network = createGraphBuilder('network');
+      const weight = (name: string, shape: number[]): string => {
+        const data = Float32Array.from(
+          { length: 64 * 64 },
+          (_, at) => Math.sin(at * at + name.length ** 2 + name.charCodeAt(0)) / 4,
+        );
+        return network.initializer({ name, type: 'float32', shape, data });
+      };
+      const found = network.node('Gather', [
+        weight('table', [64, 64]),
+        network.input('ids', 'int64', ['batch']),
+      ]);
+      const hidden = network.node('Tanh', [network.node('MatMul', [found, weight('first', [64, 64])])]);
+      network.output(network.node('MatMul', [hidden, weight('second', [64, 64])]), 'float32', ['batch', 64]);
+      const request = {
+        loss: { kind: 'cross-entropy' },
+        trains: { kind: 'lora', rank: 2 },
+        frozenBits,
+      } as const;
+      const { model, frozen } = prepareTraining(network.model(), request);
+      const [weights, declarations] = [frozenOf(model), parametersOf(model)];
+      assert.deepEqual(
+        weights.map(({ bits }) => bits),
+        Array(3).fill(frozenBits),
+      );
+      const inputs = model.graph.inputs.filter(({ type }) => type === 'int64');
+      const layouts = { layout: createLayout(declarations), frozen: createLayout(weights) };
+      const runModel = { model, declarations, inputs, ...layouts, averages: [], kept: [], moments: [] };
+      // It compares the gradients.
+      const { learner } = await createLearner({
+        inner,
+        runModel,
+        optimizer: createOptimizer({ ...runModel, inner, threads: 1 }),
+        threads: 1,
+        noiseSeed: '',
+        checkpointActivations: false,
+        frozen: openFrozenWeights(model, storeWeights(weights, frozen)),
+        sizes: sizeInputs(inputs, batch, { ids: [], targets: [] }),
+        device: { wish: 'webgpu', name: 'webgpu', reason: '' },
+      });
+      assert.ok(learner.isRemote);
     }
   });
 

@@ -31,5 +31,5 @@ test('WebGPU on SwiftShader computes what the CPU computes', {
   const code = await new Promise((resolve) => child.once('close', (exit, signal) => resolve(signal ?? exit)));
   assert.equal(code, 0, output);
   const passed = Number(/^# pass (\d+)$/m.exec(output)?.[1]);
-  assert.equal(passed, isThorough ? 15 : 4, output);
+  assert.equal(passed, isThorough ? 19 : 5, output);
 });

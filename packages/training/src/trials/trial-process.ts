@@ -5,12 +5,17 @@ import { fileURLToPath } from 'node:url';
 import { type GraphicsCard, startWatchdog } from '@murmuration/machine/internal';
 import { cardsTimeoutMs, trialTimeoutMs } from '../defaults.ts';
 import { childSettings } from '../runtime/child-options.ts';
-import type { AcceleratorName, TrialFailure } from '../runtime/devices.ts';
+import type { AcceleratorName, DeviceChoice, TrialFailure } from '../runtime/devices.ts';
 
 /** What the child does. */
 export type TrialOrder =
   | { readonly kind: 'cards' }
-  | { readonly kind: 'products'; readonly device: AcceleratorName; readonly size: number };
+  | { readonly kind: 'products'; readonly device: AcceleratorName; readonly size: number }
+  | {
+      readonly kind: 'step';
+      readonly device: Pick<DeviceChoice, 'name' | 'adapter'>;
+      readonly folder: string;
+    };
 
 /** Device files of graphics processors on Linux: the kernel's renderers, Nvidia's, those of WSL. */
 const graphicsPaths = ['/dev/dri', '/dev/nvidia0', '/dev/dxg'];

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
+import { homedir } from 'node:os';
 import { test } from 'node:test';
-import { type DeviceFacts, measureDevices, resolveDevice } from '../../src/device/resolve-device.ts';
 import type { TrialResult } from '../../src/runtime/devices.ts';
+import { measureDevices } from '../../src/trials/measure-devices.ts';
+import { type DeviceFacts, rankDevices, resolveDevice } from '../../src/trials/resolve-device.ts';
 
 /** A machine whose devices do as the table says; what it lacks is not offered. */
 function machine(
@@ -23,7 +25,7 @@ function machine(
 const ran = (speed: number): TrialResult => ({ kind: 'ran', speed });
 const failed = (reason: string): TrialResult => ({ kind: 'failed', reason });
 
-test('resolveDevice auto takes the first that starts and is faster than the CPU, and says why', async () => {
+test('resolveDevice auto takes the fastest that starts and is faster than the CPU, and says why', async () => {
   const facts = machine({ webgpu: ran(20), cuda: failed('no\n  library'), coreml: ran(0.5) });
   assert.deepEqual(await resolveDevice('auto', facts), {
     wish: 'auto',
@@ -36,7 +38,18 @@ test('resolveDevice auto takes the first that starts and is faster than the CPU,
   assert.deepEqual(facts.attempts, ['cuda', 'coreml', 'webgpu']);
   const nvidia = machine({ webgpu: ran(20), cuda: ran(30) });
   assert.equal((await resolveDevice('auto', nvidia)).name, 'cuda');
-  assert.deepEqual(nvidia.attempts, ['cuda']);
+});
+
+test('rankDevices keeps a slower backend as the next choice, with its adapter', async () => {
+  const facts = machine({ dml: { kind: 'ran', speed: 1.6, adapter: 1 }, webgpu: ran(20), coreml: ran(1.4) });
+  assert.deepEqual(
+    (await rankDevices('auto', facts)).map(({ name, adapter }) => [name, adapter]),
+    [
+      ['webgpu', undefined],
+      ['dml', 1],
+    ],
+  );
+  assert.equal((await resolveDevice('dml', facts)).adapter, 1);
 });
 
 test('resolveDevice auto stays on the CPU where a driver only imitates, and tries nothing where there is none', async () => {
@@ -114,12 +127,25 @@ test('measureDevices tries each device once, and reports its speed or its missin
     dml: { kind: 'ran', speed: 3, gflops: 300 },
     webgpu: { kind: 'ran', speed: 2, gflops: 200 },
   });
-  const { name, measured } = await measureDevices('auto', facts);
+  const { name, measured } = await measureDevices('auto', facts, {
+    cards: async () => [{ name: 'RTX 4060', kind: 'discrete', memoryBytes: 8e9, driver: '560.94' }],
+    step: async (device) =>
+      device.name === 'dml'
+        ? { kind: 'failed', reason: `cannot open ${homedir()}/weights` }
+        : { kind: 'ran', stepMs: 3, cpuStepMs: 9, operatorsOnCpu: ['Cos', 'Sin'] },
+  });
   assert.deepEqual([name, facts.attempts], ['dml', ['cuda', 'dml', 'webgpu']]);
   assert.match(
-    measured.join('\n'),
-    /^cpu: .*\ncuda .*libcublasLt.so.13: it needs CUDA 13.*\ndml: 300.0 GFLOPS.*\nwebgpu: 200/,
+    measured.slice(0, 4).join('\n'),
+    /^murmur .*, onnxruntime 1\..*\ncpu: .*\ngpu: RTX 4060, discrete, 8.0 GB, driver 560.94\ncuda .*libcublasLt.so.13: it needs CUDA 13/,
   );
+  assert.deepEqual(measured.slice(4), [
+    'dml: 300.0 GFLOPS in float32, 3.00 times the speed of the CPU',
+    'dml: a LoRA step of a test model failed: cannot open ~/weights',
+    'webgpu: 200.0 GFLOPS in float32, 2.00 times the speed of the CPU',
+    "webgpu: a LoRA step of a test model gives the CPU's gradient, in 3 ms (CPU: 9 ms)",
+    'webgpu leaves to the CPU some nodes of: Cos, Sin',
+  ]);
 });
 
 test('resolveDevice words a C++ exception plainly, and measureDevices keeps an unknown one', async () => {

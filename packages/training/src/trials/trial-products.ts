@@ -6,9 +6,10 @@
 import { availableParallelism } from 'node:os';
 import { createGraphBuilder, type Model, writeModel } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
-import { trialProducts, trialRuns } from '../defaults.ts';
+import { adaptersMax, trialProducts, trialRuns, trialSizes } from '../defaults.ts';
 import type { AcceleratorName, TrialResult } from '../runtime/devices.ts';
 import { createTensor, runtime } from '../runtime/load-runtime.ts';
+import { providerOf } from '../runtime/providers.ts';
 
 /** A product of many matrices, and the mean of what comes out. */
 function trialModel(size: number): Model {
@@ -24,11 +25,11 @@ function trialModel(size: number): Model {
 /** The mean, and the shortest time of a run after the first. */
 async function measure(
   device: AcceleratorName | 'cpu',
-  bytes: Uint8Array,
   size: number,
+  adapter?: number,
 ): Promise<[number, number]> {
-  const session = await runtime().InferenceSession.create(bytes, {
-    executionProviders: [device],
+  const session = await runtime().InferenceSession.create(writeModel(trialModel(size)), {
+    executionProviders: [providerOf(device, adapter)],
     intraOpNumThreads: availableParallelism(),
     logSeverityLevel: 4,
   });
@@ -46,14 +47,32 @@ async function measure(
   return [mean, shortestMs];
 }
 
+/** DirectML's first adapter is the display's: in a laptop usually the integrated GPU. Missing and software adapters fail. */
+async function fastestAdapter(): Promise<number> {
+  const timesMs: number[] = [];
+  for (let adapter = 0; adapter < adaptersMax; adapter++)
+    timesMs.push(
+      await measure('dml', trialSizes.adapter, adapter).then(
+        ([, ms]) => ms,
+        () => Number.POSITIVE_INFINITY,
+      ),
+    );
+  return timesMs.indexOf(Math.min(...timesMs));
+}
+
 export async function tryProducts(device: AcceleratorName, size: number): Promise<TrialResult> {
-  const bytes = writeModel(trialModel(size));
-  const [mean, deviceMs] = await measure(device, bytes, size);
-  const [expected, cpuMs] = await measure('cpu', bytes, size);
+  const adapter = device === 'dml' ? await fastestAdapter() : undefined;
+  const [mean, deviceMs] = await measure(device, size, adapter);
+  const [expected, cpuMs] = await measure('cpu', size);
   if (!(Math.abs(mean - expected) <= 1e-2 * Math.abs(expected)))
     return {
       kind: 'failed',
       reason: `matrix multiplication gave a wrong result: expected a mean of ${expected}, got ${mean}`,
     };
-  return { kind: 'ran', speed: cpuMs / deviceMs, gflops: (2 * trialProducts * size ** 3) / deviceMs / 1e6 };
+  return {
+    kind: 'ran',
+    speed: cpuMs / deviceMs,
+    gflops: (2 * trialProducts * size ** 3) / deviceMs / 1e6,
+    ...(adapter !== undefined && { adapter }),
+  };
 }

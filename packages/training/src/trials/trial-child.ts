@@ -8,6 +8,8 @@ async function answer(order: TrialOrder): Promise<object> {
       return graphicsCards();
     case 'products':
       return (await import('./trial-products.ts')).tryProducts(order.device, order.size);
+    case 'step':
+      return (await import('./trial-step.ts')).tryStep(order.device, order.folder);
   }
 }
 

@@ -1,0 +1,92 @@
+/** LoRA steps of a small random Llama on a device, as in a run: for a report, where there may be no run. */
+import { frozenOf, prepareTraining, type StoredWidth, storeWeights } from '@murmuration/autodiff';
+import { createLayout, createRandom, exampleRun } from '@murmuration/base';
+import { type Checkpoint, graphOf } from '@murmuration/checkpoints';
+import { sizeInputs } from '@murmuration/datasets';
+import { machineCores } from '@murmuration/machine';
+import { parametersOf } from '@murmuration/onnx';
+import { trialModel } from '../defaults.ts';
+import { timeSteps } from '../device/check-device.ts';
+import { openFrozenWeights } from '../graph/frozen-weights.ts';
+import { packedModelOf } from '../graph/packed-model.ts';
+import type { RunModel } from '../graph/run-model.ts';
+import { createOptimizer } from '../optimizers/optimizer.ts';
+import type { DeviceChoice, StepResult } from '../runtime/devices.ts';
+import { createProfile } from '../runtime/profile.ts';
+import { createLearner } from '../steps/create-learner.ts';
+
+export function randomLlama(): Checkpoint {
+  const { width, vocabulary, context } = trialModel;
+  const random = createRandom('trial');
+  const products = ['q', 'k', 'v', 'o']
+    .map((name) => `self_attn.${name}`)
+    .concat('mlp.gate', 'mlp.up', 'mlp.down');
+  const shapes: [string, number[]][] = [
+    ['embed_tokens', [vocabulary, width]],
+    ['norm', [width]],
+    ['layers.0.input_layernorm', [width]],
+    ['layers.0.post_attention_layernorm', [width]],
+    ...products.map((name): [string, number[]] => [`layers.0.${name}_proj`, [width, width]]),
+  ];
+  const tensors = shapes.map(([name, shape]) => {
+    const length = shape.reduce((product, size) => product * size);
+    const values = Float32Array.from({ length }, () => (shape.length > 1 ? (random.unit() - 0.5) / 4 : 1));
+    return [`model.${name}.weight`, { shape, storage: 'float32', read: () => values }] as const;
+  });
+  const config = {
+    model_type: 'llama',
+    vocab_size: vocabulary,
+    hidden_size: width,
+    intermediate_size: width,
+    num_hidden_layers: 1,
+    num_attention_heads: 4,
+    max_position_embeddings: context,
+    tie_word_embeddings: true,
+  };
+  return { config, tensors: new Map(tensors), tokenizer: undefined };
+}
+
+/** `folder` is empty, and gets profiles. Throws as `createLearner`, and so if the gradient is not the CPU's. */
+export async function tryStep(
+  device: Pick<DeviceChoice, 'name' | 'adapter'>,
+  folder: string,
+  frozenBits: StoredWidth = 8,
+): Promise<StepResult> {
+  const { context } = trialModel;
+  const { model, frozen } = prepareTraining(graphOf(randomLlama()), {
+    loss: { kind: 'cross-entropy', ignoreIndex: -100 },
+    trains: { kind: 'lora', rank: 8 },
+    frozenBits,
+    text: {},
+  });
+  const declarations = parametersOf(model);
+  const runModel: RunModel = {
+    model,
+    declarations,
+    layout: createLayout(declarations),
+    frozen: createLayout(frozenOf(model)),
+    averages: [],
+    kept: [],
+    moments: [],
+    inputs: model.graph.inputs.filter(({ name }) => name === 'tokens' || name === 'targets'),
+  };
+  const [inner, threads] = [{ ...exampleRun.inner, accumulate: 1 }, Math.ceil(machineCores())];
+  const init = {
+    runModel,
+    inner,
+    threads,
+    packed: packedModelOf(runModel, context),
+    frozen: openFrozenWeights(model, storeWeights(frozenOf(model), frozen)),
+    optimizer: createOptimizer({ ...runModel, inner, threads }),
+    sizes: sizeInputs(runModel.inputs, 1, { tokens: [context], targets: [context] }),
+    noiseSeed: 'trial',
+    checkpointActivations: false,
+    profile: createProfile(folder),
+  };
+  async function stepMsOn(place: typeof device): Promise<number> {
+    const { learner } = await createLearner({ ...init, device: { ...place, wish: place.name, reason: '' } });
+    return timeSteps(learner, init);
+  }
+  const [stepMs, cpuStepMs] = [await stepMsOn(device), await stepMsOn({ name: 'cpu' })];
+  return { kind: 'ran', stepMs, cpuStepMs, operatorsOnCpu: init.profile.operators().onCpu };
+}
