@@ -26,7 +26,6 @@ export {
 export { noPattern, patternsOf, problemOfPatterns } from './file-patterns.ts';
 export { type Advice, adviceIn, withHint } from './hint.ts';
 export { type ImageResize, imageResizeInWords, imageResizeOf, imageResizeSchema } from './image-resize.ts';
-export { textSettings } from './local-settings.ts';
 export { maskedParametersMax, maskedTraffic } from './masked-size.ts';
 export { problemOfFields, replacingFields } from './named-fields.ts';
 export { createPermutation } from './permutation.ts';

@@ -9,7 +9,7 @@ import * as z from 'zod';
  * Which text of a file is read. These are part of the cache key of token files, so each must be unset by default:
  * otherwise existing stores would tokenize their data again. `null` removes a saved one.
  */
-export const textSettings = {
+const textSettings = {
   /** The column or field with the text, in tables and JSON. By default it is detected by name and content. */
   field: z.string().min(1).nullable().default(null),
   /** Both in place of `field`: each record is a conversation of this prompt and this answer. */

@@ -1,6 +1,6 @@
 /** What the home screen can request, with every field that it accepts. No field names a program. */
 import { isAbsolute } from 'node:path';
-import { textSettings } from '@murmuration/base/internal';
+import { dataSettings } from '@murmuration/base';
 import type { AmendmentPlan, PeerStatus } from '@murmuration/run';
 import type { OfferedModel, ReviewQuestions, StartForm, StartReview } from '@murmuration/run/internal';
 import * as z from 'zod';
@@ -29,7 +29,11 @@ export const homeFields = {
     choice: z.enum(['style', 'facts', 'privacy']),
     rendezvous: z.boolean().optional(),
     alwaysOn: z.boolean().optional(),
-    reading: z.strictObject({ ...textSettings, field: textSettings.field.unwrap().optional() }).optional(),
+    reading: z
+      .strictObject(dataSettings)
+      .pick({ promptField: true, answerField: true, speaker: true, languages: true, sentMail: true })
+      .extend({ field: dataSettings.field.unwrap().optional() })
+      .optional(),
   }),
   reviewed: z.strictObject({ review: text }),
   confirm: z.strictObject({ review: text }),

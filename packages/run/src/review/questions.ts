@@ -31,7 +31,7 @@ export function questionsOf({ read, left }: Survey, hasUncheckedMail: boolean): 
       ? [{ path, columns, question: 'question' in file ? file.question : undefined }]
       : [],
   );
-  const alike = Map.groupBy(tables, ({ columns }) => JSON.stringify(columns.map(({ name }) => name)));
+  const alike = Map.groupBy(tables, ({ columns }) => columns.map(({ name }) => name).join('\0'));
   const names = [
     ...read.flatMap(({ speakers }) => speakers?.names ?? []),
     ...left.flatMap(({ speakers }) => speakers ?? []),

@@ -35,16 +35,13 @@ export function oneLine(text: string): string {
   return `${cut.slice(0, Math.max(cut.lastIndexOf(' '), reasonLengthMax / 2))} …`;
 }
 
-export interface TrialFailure {
-  readonly kind: 'failed';
-  readonly reason: string;
-}
-
 /** What a device did with the trial's products of matrices. */
 export type TrialResult =
   /** How many times as fast as the CPU, and its own rate in GFLOPS. */
   | { readonly kind: 'ran'; readonly speed: number; readonly gflops?: number; readonly adapter?: number }
-  | TrialFailure;
+  | { readonly kind: 'failed'; readonly reason: string };
+
+export type TrialFailure = Extract<TrialResult, { kind: 'failed' }>;
 
 /** What a device did with steps of a test model. If it `ran`, its gradient was the CPU's. */
 export type StepResult =
