@@ -22,7 +22,13 @@ for (const language of Object.keys(languages))
     const command = /--[a-z]|\bmurmur\b|`|\{privacy\}/;
     assert.deepEqual(matching(true, command), []);
     assert.ok(matching(false, command).includes('do.leaveHow'));
-    assert.deepEqual(matching(true, /:$/), ['learning.sample', 'evaluations.after']);
+    // What these introduce is shown in the home screen, too.
+    assert.deepEqual(matching(true, /:$/), [
+      'learning.sample',
+      'evaluations.after',
+      'do.inOllama',
+      'do.inLmStudio',
+    ]);
     assert.deepEqual(matching(true, /^/), matching(false, /^/));
     for (const page of shown(true)
       .join()

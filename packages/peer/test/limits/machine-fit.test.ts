@@ -28,7 +28,7 @@ test('misfitInWords proposes only the roles that fit', () => {
     misfitInWords(billion, 'training', { memoryBytes, diskBytes });
   assert.equal(words(32e9, 1e12), undefined);
   assert.match(words(16e9, 1e12) ?? '', /26\.4 GB of memory.*--trainer torch.*\(9\.40 GB\), or --observer/);
-  assert.match(words(8e9, 1e12) ?? '', /available\. Pass --observer .*\(1\.00 GB\); or use a machine/);
+  assert.match(words(8e9, 1e12) ?? '', /available\. Hint: Pass --observer .*\(1\.00 GB\); or use a machine/);
   assert.match(words(32e9, 1e9) ?? '', /of disk space, and 1\.00 GB are available\. Hint: Free some space/);
   assert.equal(
     misfitInWords({ ...billion, parameters: 1e6 }, 'training', { memoryBytes: 3e8, diskBytes: 1e7 }),
