@@ -64,7 +64,7 @@ export const ownerMutants: readonly OwnerMutant[] = [
     name: 'dropped column',
     breaks: 'left-out',
     seed: 41,
-    edits: [['peer/src/files/saved-columns.ts', 'from[key] ?? null', 'null']],
+    edits: [['peer/src/files/saved-columns.ts', 'all[key] ?? null', 'null']],
   },
   {
     name: 'moved diary',

@@ -5,8 +5,12 @@ import { lapsedConsent, noReplay } from '@murmuration/peer/internal';
 import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 
-export const idleMemorize = (replays: boolean, obstacle: string): string =>
-  `Warning: memorizing makes no study material: ${replays ? obstacle : noReplay}. It still tags text for generative replay, so that others can draw it from the model.`;
+export function idleMemorize(replays: boolean, obstacle: string): string {
+  const problem = `Warning: memorizing makes no study material: ${replays ? obstacle : noReplay}. It still tags text for generative replay, so that others can draw it from the model.`;
+  return replays
+    ? problem
+    : withHint(problem, 'Study material needs a pretrained model, without --replay 0.');
+}
 
 const unchosen = withHint(
   'Warning: the model learns to recite your data, because this peer has no saved choice.',
