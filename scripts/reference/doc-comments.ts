@@ -1,11 +1,6 @@
 /** Doc comments, including those on the members of a union, which TypeScript does not attach to anything. */
-import {
-  isTypeAliasDeclaration,
-  isTypeReferenceNode,
-  isUnionTypeNode,
-  type Node,
-} from 'typescript/unstable/ast';
-import { type Checker, SymbolFlags } from 'typescript/unstable/sync';
+import { isTypeAliasDeclaration, isTypeReferenceNode, isUnionTypeNode, type Node } from 'typescript/ast';
+import { type Checker, SymbolFlags } from 'typescript/sync';
 
 /** The doc comment directly before a node or its `|`, as one line. Throws if there is none. */
 export function descriptionOf(node: Node, subject: string): string {

@@ -1,5 +1,5 @@
 /** docs/reference/errors.md, from the doc comments on the subclasses of `FactError` and on their codes. */
-import { type ClassDeclaration, isClassDeclaration } from 'typescript/unstable/ast';
+import { type ClassDeclaration, isClassDeclaration } from 'typescript/ast';
 import type { Sources } from '../surface/sources.ts';
 import { descriptionOf, unionMembers } from './doc-comments.ts';
 import { code, linkTo, list } from './markdown.ts';
@@ -33,7 +33,7 @@ export function errorsPage(sources: Sources): string[] {
   const classes = sources
     .filesWith(/extends FactError</)
     .flatMap(({ statements }) => statements.filter(isClassDeclaration))
-    .filter(({ heritageClauses }) => heritageClauses?.[0]?.types[0]?.expression.getText() === 'FactError')
+    .filter(({ heritageClauses }) => heritageClauses?.[0]?.types[0]?.getText().startsWith('FactError<'))
     .map((declaration) => ({ name: declaration.name?.text ?? '', declaration }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   return [

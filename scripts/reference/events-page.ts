@@ -1,6 +1,6 @@
 /** docs/reference/events.md, from the doc comments on the variants of `PeerEvent` and where the command prints its own. */
-import { isBlock, isTypeAliasDeclaration, type Node } from 'typescript/unstable/ast';
-import type { Type } from 'typescript/unstable/sync';
+import { isBlock, isTypeAliasDeclaration, type Node } from 'typescript/ast';
+import type { Type } from 'typescript/sync';
 import { printedBy } from '../surface/command-outputs.ts';
 import type { Sources } from '../surface/sources.ts';
 import { descriptionOf, unionMembers } from './doc-comments.ts';

@@ -8,8 +8,8 @@ import {
   isPropertySignatureDeclaration,
   isVariableDeclaration,
   type Node,
-} from 'typescript/unstable/ast';
-import { type Checker, type Symbol as Declared, SymbolFlags, type Type } from 'typescript/unstable/sync';
+} from 'typescript/ast';
+import { type Checker, type Symbol as Declared, SymbolFlags, type Type } from 'typescript/sync';
 import { type Setting, settingTable } from '../../packages/run/src/create/setting-table.ts';
 import type { Sources } from '../surface/sources.ts';
 import { code, linkTo, list, plain } from './markdown.ts';
@@ -98,8 +98,8 @@ function signatureOf(checker: Checker, name: string, symbol: Declared, names: Re
       return `type ${name} = ${checker.typeToString(type, undefined, typeFormat | (1 << 23))}`;
   }
   const declaration = isInterfaceDeclaration(node) || isClassDeclaration(node) ? node : undefined;
-  const bases = (declaration?.heritageClauses?.[0]?.types ?? []).filter(({ expression }) =>
-    names.has(expression.getText()),
+  const bases = (declaration?.heritageClauses?.[0]?.types ?? []).filter((base) =>
+    names.has(base.getText().replace(/<.*/s, '')),
   );
   const inherited = bases
     .flatMap((base) => checker.getPropertiesOfType(checker.getTypeAtLocation(base) as Type))

@@ -1,5 +1,5 @@
 /** Types as Markdown, in the form that `JSON.stringify` gives their values. */
-import { type Checker, SymbolFlags, type Type, TypeFlags } from 'typescript/unstable/sync';
+import { type Checker, SymbolFlags, type Type, TypeFlags } from 'typescript/sync';
 import { isOwn } from '../surface/sources.ts';
 import { code, linkTo } from './markdown.ts';
 

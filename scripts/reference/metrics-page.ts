@@ -1,6 +1,6 @@
 /** docs/reference/metrics.md, from what `/metrics` serves. */
-import { isTypeAliasDeclaration } from 'typescript/unstable/ast';
-import type { Type } from 'typescript/unstable/sync';
+import { isTypeAliasDeclaration } from 'typescript/ast';
+import type { Type } from 'typescript/sync';
 import { allMetricsText } from '../surface/metrics.ts';
 import type { Sources } from '../surface/sources.ts';
 import { kindsOf } from './json-types.ts';

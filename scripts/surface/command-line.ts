@@ -23,8 +23,13 @@ function optionLines(command: Command, option: Option): string[] {
   const { implied, conflictsWith } = option as Option & { implied?: object; conflictsWith: string[] };
   const value = `${option.required ? ' <value>' : option.optional ? ' [value]' : ''}${option.variadic ? '...' : ''}`;
   const conflicts = conflictsWith.length > 0 ? `, not with ${conflictsWith.toSorted().join(' or ')}` : '';
+  // Commander gives `--no-x` without `--x` its default only when it parses.
+  const isLoneNegation =
+    option.negate &&
+    !command.options.some((other) => !other.negate && other.attributeName() === option.attributeName());
+  const fallback = command.getOptionValue(option.attributeName()) ?? (isLoneNegation || undefined);
   const facts = [
-    `default ${JSON.stringify(command.getOptionValue(option.attributeName())) ?? 'unset'}${conflicts}`,
+    `default ${JSON.stringify(fallback) ?? 'unset'}${conflicts}`,
     ...(value ? parserFacts(option) : []),
     ...(option.short && option.long ? [`also ${option.short}`] : []),
     ...(option.envVar ? [`also $${option.envVar}`] : []),

@@ -18,8 +18,8 @@ import {
   isTemplateSpan,
   isVariableDeclaration,
   type Node,
-} from 'typescript/unstable/ast';
-import { type Checker, SignatureKind, type Type, TypeFlags } from 'typescript/unstable/sync';
+} from 'typescript/ast';
+import { type Checker, SignatureKind, type Type, TypeFlags } from 'typescript/sync';
 import { createReach } from './reach.ts';
 import { descendants, type Sources } from './sources.ts';
 import { TypeLines } from './type-lines.ts';

@@ -1,5 +1,5 @@
 /** What programs import: each entry point's names with their signatures, and the members of all types that those reach. */
-import { type Symbol as Declared, SymbolFlags, type Type } from 'typescript/unstable/sync';
+import { type Symbol as Declared, SymbolFlags, type Type } from 'typescript/sync';
 import type { Sources } from './sources.ts';
 import { TypeLines } from './type-lines.ts';
 

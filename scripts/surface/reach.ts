@@ -1,6 +1,6 @@
 /** The code that a command or a route can run. */
-import { isIdentifier, type Node, type SourceFile, SyntaxKind } from 'typescript/unstable/ast';
-import type { Checker } from 'typescript/unstable/sync';
+import { isIdentifier, type Node, type SourceFile, SyntaxKind } from 'typescript/ast';
+import type { Checker } from 'typescript/sync';
 import { descendants } from './sources.ts';
 
 const functionKinds = [SyntaxKind.FunctionDeclaration, SyntaxKind.ArrowFunction, SyntaxKind.ClassDeclaration];

@@ -5,8 +5,8 @@ import {
   isPropertyAssignment,
   isStringLiteral,
   type ObjectLiteralExpression,
-} from 'typescript/unstable/ast';
-import type { Type } from 'typescript/unstable/sync';
+} from 'typescript/ast';
+import type { Type } from 'typescript/sync';
 import { createReach } from './reach.ts';
 import { descendants, type Sources } from './sources.ts';
 import { TypeLines } from './type-lines.ts';

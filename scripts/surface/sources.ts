@@ -1,8 +1,9 @@
 /** The workspace's source files in TypeScript's type checker. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isTypeAliasDeclaration, type Node, type SourceFile } from 'typescript/unstable/ast';
-import { API, type Checker, type Symbol as Declared, type Type } from 'typescript/unstable/sync';
+import { isTypeAliasDeclaration, type Node, type SourceFile } from 'typescript/ast';
+import { serverFS } from 'typescript/fs';
+import { API, type Checker, type Symbol as Declared, type Type } from 'typescript/sync';
 
 export interface Sources {
   readonly checker: Checker;
@@ -67,11 +68,17 @@ export function openSources(root: string): Sources {
   const api = new API({
     cwd: root,
     fs: {
-      fileExists: (path) => path === configFile || undefined,
-      readFile: (path) => (path === configFile ? config : undefined),
+      fileExists: (path) => path === configFile || serverFS.useOS,
+      readFile: (path) => (path === configFile ? config : serverFS.useOS),
+      directoryExists: serverFS.useOS,
+      getAccessibleEntries: serverFS.useOS,
+      realpath: serverFS.useOS,
+      stat: serverFS.useOS,
+      writeFile: serverFS.error,
+      removeFile: serverFS.error,
     },
   });
-  const project = api.updateSnapshot({ openProjects: [configFile] }).getProject(configFile);
+  const project = api.createSnapshot({ openProjects: [configFile] }).getConfiguredProject(configFile);
   if (!project) throw new Error(`TypeScript did not open the sources in ${root}`);
   const file = (path: string): SourceFile => {
     const found = project.program.getSourceFile(path);
@@ -81,9 +88,9 @@ export function openSources(root: string): Sources {
   const packages = readdirSync(join(root, 'packages'), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map(({ parentPath, name }) => join(parentPath, name));
-  const { checker, rootFiles } = project;
+  const { checker, parsedCommandLine } = project;
   const filesWith = (pattern: RegExp): SourceFile[] =>
-    rootFiles.filter((path) => pattern.test(readFileSync(path, 'utf8'))).map(file);
+    parsedCommandLine.fileNames.filter((path) => pattern.test(readFileSync(path, 'utf8'))).map(file);
   const findInferred = (): ReadonlyMap<Type, Declared> =>
     new Map(
       filesWith(inference)

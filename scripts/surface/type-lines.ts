@@ -3,7 +3,7 @@
  * working only adds lines. What does not changes a line: a function's line has its required parameters, and a type that
  * programs pass in has a line with its required members.
  */
-import { type ParameterDeclaration, type PropertyDeclaration, SyntaxKind } from 'typescript/unstable/ast';
+import { type ParameterDeclaration, type PropertyDeclaration, SyntaxKind } from 'typescript/ast';
 import {
   type Checker,
   type Symbol as Declared,
@@ -15,7 +15,7 @@ import {
   type TupleType,
   type Type,
   TypeFlags,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 import { isOwn, type Sources } from './sources.ts';
 
 interface Place {

@@ -112,8 +112,7 @@ interface Host {
 
 /** What a router's UPnP asks of its translation. */
 type UpnpQuestion =
-  | { readonly ask: 'address' }
-  | { readonly ask: 'open' | 'close'; readonly [argument: string]: unknown };
+  { readonly ask: 'address' } | { readonly ask: 'open' | 'close'; readonly [argument: string]: unknown };
 
 const lineOf = ({ upBitsPerSecond, downBitsPerSecond, delayMs, loss }: Line = {}): object => ({
   upBitsPerSecond: upBitsPerSecond ?? null,

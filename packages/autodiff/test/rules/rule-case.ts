@@ -15,13 +15,7 @@ import { runModel, tensor } from '../run-model.ts';
 
 /** How a float input's values are drawn. */
 export type Range =
-  | 'around-zero'
-  | 'positive'
-  | 'away-from-zero'
-  | 'distinct'
-  | 'inside-unit'
-  | 'above-one'
-  | 'wide';
+  'around-zero' | 'positive' | 'away-from-zero' | 'distinct' | 'inside-unit' | 'above-one' | 'wide';
 
 export type CaseInput =
   /** A float input by which the gradient is checked. */

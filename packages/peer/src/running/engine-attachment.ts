@@ -72,13 +72,7 @@ export interface EngineScope extends SessionInit, SessionSurroundings {
 export type Condition = 'idle' | 'finished' | 'converged' | 'over' | 'measuringFinal' | 'offline';
 
 type LoopHook =
-  | 'onRestored'
-  | 'onStarted'
-  | 'beforeEffect'
-  | 'onHandled'
-  | 'onSettled'
-  | 'onBackoff'
-  | 'onBudgetSpent';
+  'onRestored' | 'onStarted' | 'beforeEffect' | 'onHandled' | 'onSettled' | 'onBackoff' | 'onBudgetSpent';
 
 /** Each hook is called in the order of the features. */
 export interface EngineAttachment extends Pick<Hooks, LoopHook>, Pick<EngineInit, 'onTrouble'> {

@@ -6,8 +6,7 @@ import { sumPartsMax } from '../defaults.ts';
 
 /** As the egress log has it. */
 export type SumBlob =
-  | { readonly kind: 'masked' | 'sum'; readonly name: Cid; readonly size: number }
-  | { readonly kind: 'relay' };
+  { readonly kind: 'masked' | 'sum'; readonly name: Cid; readonly size: number } | { readonly kind: 'relay' };
 
 interface Split {
   readonly cid: Cid;

@@ -4,8 +4,7 @@ import { storedFindings } from './stored-findings.ts';
 
 /** How many secure sums are valid and which are still to come, or what is wrong with them. */
 export type SumsVerdict =
-  | { readonly valid: number; readonly pending: Findings['pending'] }
-  | { readonly fault: string };
+  { readonly valid: number; readonly pending: Findings['pending'] } | { readonly fault: string };
 
 export async function verifySums(directory: string): Promise<SumsVerdict> {
   const store = openStore({ directory, readOnly: true });

@@ -77,8 +77,7 @@ export interface Life {
 
 /** What a driver performs: the replica's effects, and sending to some peers only. */
 export type SimEffect =
-  | Effect
-  | { readonly kind: 'send'; readonly to: readonly PeerId[]; readonly bytes: Uint8Array };
+  Effect | { readonly kind: 'send'; readonly to: readonly PeerId[]; readonly bytes: Uint8Array };
 
 export interface Liar {
   /** What leaves instead of the replica's effects. */

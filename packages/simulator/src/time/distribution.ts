@@ -3,8 +3,7 @@ import type { Random } from '@murmuration/base';
 
 /** Bounds of a uniform draw, or a log-normal one: most near the median, a few far above it. Milliseconds. */
 export type Distribution =
-  | readonly [low: number, high: number]
-  | { readonly medianMs: number; readonly sigma: number };
+  readonly [low: number, high: number] | { readonly medianMs: number; readonly sigma: number };
 
 /** e^x by squaring (1 + x / 1024) ten times: within 1 % for |x| up to 4, which is all that is asked of it. */
 function exponential(x: number): number {
