@@ -17,6 +17,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { sbomOf } from './sbom.ts';
 import { setVersion } from './set-version.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -63,6 +64,10 @@ function buildFiles(source: string, into: string): void {
     `npm run --silent portable -- "${join(into, `murmuration-peer-${version}.tgz`)}"`,
   ])
     execSync(line, { cwd: source, stdio: 'inherit' });
+  writeFileSync(
+    join(into, `murmuration-peer-${version}.cdx.json`),
+    `${JSON.stringify(sbomOf(source), null, 2)}\n`,
+  );
   const hashOf = (name: string): string =>
     createHash('sha256')
       .update(readFileSync(join(into, name)))

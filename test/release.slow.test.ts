@@ -85,18 +85,24 @@ test('release commits and tags the version, and builds a tarball, a wheel and po
     assert.deepEqual(new Set(read(file).match(pattern)), new Set([version]), file);
   assert.match(read('CHANGELOG.md'), /^## 99\.0\.0 \(\d{4}-\d\d-\d\d\)$/m);
 
-  const [tarball, wheel] = [
+  const [sbom, tarball, wheel] = [
+    `murmuration-peer-${version}.cdx.json`,
     `murmuration-peer-${version}.tgz`,
     `murmuration_trainer-${version}-py3-none-any.whl`,
   ];
   const bytesOf = (name: string): Buffer => readFileSync(join(files, name));
-  assert.deepEqual(readdirSync(files).sort(), ['SHA256SUMS', tarball, wheel, ...archives].sort());
+  assert.deepEqual(readdirSync(files).sort(), ['SHA256SUMS', sbom, tarball, wheel, ...archives].sort());
   assert.deepEqual(
     bytesOf('SHA256SUMS').toString().trim().split('\n').sort(),
-    [tarball, wheel, ...archives]
+    [sbom, tarball, wheel, ...archives]
       .map((name) => `${createHash('sha256').update(bytesOf(name)).digest('hex')}  ${name}`)
       .sort(),
   );
+  const listed = new Set(JSON.parse(bytesOf(sbom).toString()).components.map(({ name }) => name));
+  // Bundled, bundled although declared for development, installed, and one system's binary.
+  for (const name of ['libp2p', 'preact', ...nativePackages, '@img/sharp-win32-x64'])
+    assert.ok(listed.has(name), name);
+  for (const name of ['typescript', 'playwright-core']) assert.ok(!listed.has(name), name);
   const main = unzipSync(bytesOf(wheel))['murmuration_trainer/__main__.py'] ?? new Uint8Array();
   assert.equal(strFromU8(main), read('packages/trainer/python/murmuration_trainer/__main__.py'));
 

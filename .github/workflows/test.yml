@@ -42,6 +42,14 @@ jobs:
           init-shell: none
       - run: .ci/run ${{ matrix.suite }}
 
+  # Some bundled packages are declared for development, so the audit omits nothing.
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v4
+      - run: npm audit --package-lock-only --include dev --audit-level moderate
+
   archives:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-24.04
