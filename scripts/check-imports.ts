@@ -15,6 +15,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { workspacesOf } from './workspaces.ts';
 
 interface Rule {
   readonly layer: number;
@@ -67,10 +68,10 @@ const rules: Readonly<Record<string, Rule>> = {
   parts: { layer: 4, doors: [] },
   hub: { layer: 4, doors: ['node:fs', 'node:crypto', 'node:os'] },
   evaluations: { layer: 5, doors: [] },
-  data: { layer: 5, doors: [], isFormer: true },
-  documents: { layer: 5, doors: [], isFormer: true },
-  corpus: { layer: 5, doors: [], isFormer: true },
-  images: { layer: 5, doors: [], isFormer: true },
+  'compat/data': { layer: 5, doors: [], isFormer: true },
+  'compat/documents': { layer: 5, doors: [], isFormer: true },
+  'compat/corpus': { layer: 5, doors: [], isFormer: true },
+  'compat/images': { layer: 5, doors: [], isFormer: true },
   training: {
     layer: 5,
     doors: ['onnxruntime-node', 'node:module', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
@@ -220,7 +221,7 @@ const own = '@murmuration/';
 
 /** Why one package may not import another one of ours. */
 function problemOfLayers(name: string, target: string, isAllowed: (target: Rule) => boolean): string[] {
-  const rule = rules[target];
+  const rule = rules[target] ?? rules[`compat/${target}`];
   if (!rule) return [`${own}${target} is not in the table of layers`];
   if (rule.isFormer)
     return [`${own}${target} is a former entry point; import the package that it re-exports`];
@@ -392,8 +393,8 @@ function checkInnerFiles(sources: readonly Source[]): void {
 }
 
 const house = readManifest('.');
-for (const name of readdirSync(join(root, 'packages'))) {
-  if (name.endsWith('.md')) continue;
+for (const folder of workspacesOf(root)) {
+  const name = folder.slice('packages/'.length);
   const rule = rules[name];
   if (!rule) {
     problems.push(`packages/${name}: not in the table of layers`);

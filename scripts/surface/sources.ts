@@ -1,9 +1,10 @@
 /** The workspace's source files in TypeScript's type checker. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isTypeAliasDeclaration, type Node, type SourceFile } from 'typescript/ast';
 import { serverFS } from 'typescript/fs';
 import { API, type Checker, type Symbol as Declared, type Type } from 'typescript/sync';
+import { workspacesOf } from '../workspaces.ts';
 
 export interface Sources {
   readonly checker: Checker;
@@ -43,7 +44,7 @@ function entryPointsOf(folder: string): (readonly [string, string])[] {
 const inference = /= z\.(infer|input|output)</;
 
 const isOwnPath = (path: string): boolean =>
-  !path.includes('/node_modules/') && /\/packages\/[^/]+\/src\//.test(path);
+  !path.includes('/node_modules/') && /\/packages\/(compat\/)?[^/]+\/src\//.test(path);
 
 export const isOwn = ({ declarations }: Declared): boolean =>
   declarations.some(({ path }) => isOwnPath(path));
@@ -63,7 +64,7 @@ export function openSources(root: string): Sources {
   const config = JSON.stringify({
     extends: './tsconfig.base.json',
     compilerOptions: { composite: false, noEmit: true },
-    include: ['packages/*/src/**/*.ts'],
+    include: ['packages/*/src/**/*.ts', 'packages/compat/*/src/**/*.ts'],
   });
   const api = new API({
     cwd: root,
@@ -85,9 +86,7 @@ export function openSources(root: string): Sources {
     if (!found) throw new Error(`${path} is not among the packages' sources`);
     return found;
   };
-  const packages = readdirSync(join(root, 'packages'), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map(({ parentPath, name }) => join(parentPath, name));
+  const packages = workspacesOf(root).map((folder) => join(root, folder));
   const { checker, parsedCommandLine } = project;
   const filesWith = (pattern: RegExp): SourceFile[] =>
     parsedCommandLine.fileNames.filter((path) => pattern.test(readFileSync(path, 'utf8'))).map(file);

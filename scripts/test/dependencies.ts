@@ -30,8 +30,10 @@ export function createDependencies(
 
   function entryOf(specifier: string): string[] {
     const [, name, subpath] = /^@murmuration\/([^/]+)(.*)/.exec(specifier) ?? [];
-    const manifest = `packages/${name}/package.json`;
-    if (!existsSync(join(root, manifest))) return [];
+    const manifest = ['packages', 'packages/compat']
+      .map((folder) => `${folder}/${name}/package.json`)
+      .find((path) => existsSync(join(root, path)));
+    if (!manifest) return [];
     const entry = JSON.parse(read(manifest)).exports?.[`.${subpath}`]?.['murmuration-source'] ?? '';
     return [manifest, posix.join(manifest, '..', entry)];
   }
