@@ -277,7 +277,10 @@ test('a file whose shape is not understood is left out with the reason', async (
       /"Frage" contains questions/,
     ],
     [{ segments: [{ label: false, text: bad }] }, /labelled "segments"/],
-    [{ frage: ask, gut: good, schlecht: bad }, /^several text fields: schlecht, gut, frage\. Choose one/],
+    [
+      { frage: ask, gut: good, schlecht: bad },
+      /^several text fields: schlecht, gut, frage\. Hint: Choose one/,
+    ],
   ];
   for (const [record, reason] of unknown) {
     const { texts, reasons } = await readRecords(t, [record]);

@@ -137,5 +137,6 @@ test("Discord's data package gives its owner's messages without ids", async (t) 
 });
 
 test('a peer that trained on the titles of an export before an upgrade does not get its conversations', async (t) => {
-  assert.equal(await textOf(t, claude, { keeps: () => true }), claude.name);
+  const { texts } = await readFiles(t, { 'a.json': JSON.stringify([claude]) }, { keeps: () => true });
+  assert.deepEqual(texts, [claude.name]);
 });
