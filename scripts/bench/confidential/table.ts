@@ -41,7 +41,7 @@ export function table({
     row('pooled PEFT', (job, score) => score(job.pooled)),
     ...optional(
       'pooledWithReplay',
-      row('pooled PEFT with replay', (job, score) => score(job.pooledWithReplay)),
+      row('pooled PEFT with KL regularization', (job, score) => score(job.pooledWithReplay)),
     ),
     ...optional(
       'personalPercent',

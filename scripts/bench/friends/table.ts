@@ -16,7 +16,7 @@ export function table({
   const rows = [
     [`together, ${of('rounds', 0, 'rounds')}`, of('known'), of('seconds', 0, 's')],
     ['PEFT, same recipe', of('peftKnown'), of('peftSeconds', 0, 's')],
-    ['plain PEFT, without replay', of('plainPeftKnown'), of('plainPeftSeconds', 0, 's')],
+    ['plain PEFT, without KL regularization', of('plainPeftKnown'), of('plainPeftSeconds', 0, 's')],
   ];
   const over = turns.length > 1 ? `Medians and ranges of ${turns.length} turns` : 'One turn';
   return `${markdown(['Training', `Facts recalled, of ${facts}`, 'Time'], rows)}\n\n${over}. \`ratio\` is **${of('ratio', 2)}**.`;
