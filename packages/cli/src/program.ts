@@ -15,6 +15,15 @@ export function refuseBeginning(program: Command, [typed = '']: readonly string[
   program.error(`error: unknown command '${typed}'\n(Did you mean ${meant}?)`);
 }
 
+/** Commander's `help` reads only the first name of `murmur help data show`. */
+function nestHelp(program: Command, [first, ...others]: readonly string[]): void {
+  const below = (command: Command, name = ''): Command =>
+    command.commands.find((each) => each.name() === name) ?? command;
+  const outer = below(program, first);
+  const inner = others.reduce(below, outer);
+  if (outer !== program && inner !== outer) outer.help = (): never => inner.help();
+}
+
 /** The command line. With `argv`, only the command that it names is loaded, and the others are merely listed. */
 export async function createProgram(argv?: readonly string[]): Promise<Command> {
   const names = Object.values(commandGroups).flatMap(Object.keys);
@@ -36,7 +45,8 @@ export async function createProgram(argv?: readonly string[]): Promise<Command> 
       program.commands.at(-1)?.summary(summary);
     }
   }
-  if (argv?.[0] !== 'help' && argv?.some((word) => word === '--help' || word === '-h')) shortenHelp(program);
+  if (argv?.[0] === 'help') nestHelp(program, argv.slice(1));
+  else if (argv?.some((word) => word === '--help' || word === '-h')) shortenHelp(program);
   if (named) (await import('./typed-paths.ts')).readTypedPaths(program);
   return program.helpCommand('help [command]', 'show the options and examples of a command');
 }

@@ -102,7 +102,7 @@ test('murmur help train has an example of each kind of job, with options that ex
 async function printedBy(...argv: string[]): Promise<string> {
   const typed = await createProgram(argv);
   let text = '';
-  for (const command of [typed, ...typed.commands])
+  for (const command of [typed, ...below(typed)])
     command.configureOutput({ writeOut: (more) => (text += more), getOutHelpWidth: () => columns });
   await assert.rejects(typed.parseAsync(argv, { from: 'user' }), { exitCode: 0 });
   return text;
@@ -123,3 +123,10 @@ for (const words of [[], ['train'], ['join']])
     const command = program.commands.find((each) => each.name() === words[0]) ?? program;
     assert.equal(await printedBy('help', ...words), helpOf(command));
   });
+
+test('murmur help shows each nested command', async () => {
+  const wordsOf = (command: Command): string[] =>
+    command.parent ? [...wordsOf(command.parent), command.name()] : [];
+  for (const command of program.commands.flatMap(below))
+    assert.equal(await printedBy('help', ...wordsOf(command)), helpOf(command));
+});
