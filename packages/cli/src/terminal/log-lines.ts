@@ -34,7 +34,7 @@ export function createLogLines({ output, now, date }: LogLinesInit): LogLines {
     output.write(`${line}\n`);
   };
   const stamped = (level: Level, text: string): string =>
-    `${date().toISOString().slice(0, 19)}Z ${level} ${printable(text)}`;
+    `${date().toISOString().slice(0, 19)}Z ${level} ${printable(level === 'warning' ? text.replace(/^Warning: /, '') : text)}`;
 
   return {
     write(level, text, isKept = level === 'error') {

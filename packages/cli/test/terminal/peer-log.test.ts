@@ -124,3 +124,9 @@ test('createPeerLog writes pending rounds before a line of the command', () => {
     ['info round 1 certified', 'info rounds 2–3 certified', 'info stopped after round 3', '  murmur start'],
   );
 });
+
+test('createPeerLog marks a warning once', () => {
+  const { log, take } = startLog();
+  log.show({ kind: 'samples', count: 9, warnings: ['A class is rare.'] });
+  assert.equal(take().at(-1), '2026-01-01T00:00:00Z warning A class is rare.');
+});
