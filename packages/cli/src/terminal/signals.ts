@@ -31,8 +31,9 @@ export interface SignalWatch {
   dispose(): void;
 }
 
+/** A progress line erases the terminal's last row when it is redrawn, so that row is left empty. */
 const tellError = (line: string): void => {
-  process.stderr.write(`${line}\n`);
+  process.stderr.write(`${line}\n${process.stderr.isTTY ? '\n' : ''}`);
 };
 
 /**

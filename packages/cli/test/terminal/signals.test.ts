@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { Screen } from './screen.ts';
 
 const signalsModule = pathToFileURL(join(import.meta.dirname, '../../src/terminal/signals.ts')).href;
 
@@ -136,4 +137,17 @@ test('stopOnSignals finishes a stop by Ctrl-Break although the terminal closes',
   const { child, ended } = await start(context, stop, prelude);
   child.kill('SIGUSR2');
   assert.equal((await ended).exitCode, 0);
+});
+
+test("stopOnSignals's message outlasts a progress line in a terminal", async (context) => {
+  const prelude = `process.stderr.isTTY = true;
+    process.env = {};
+    const { createTimedLine } = await import(new URL('timed-line.ts', ${JSON.stringify(signalsModule)}));
+    const line = createTimedLine('training');`;
+  const stop = `() => { line.close(); clearInterval(work); watch.dispose(); }`;
+  const { child, ended } = await start(context, stop, prelude);
+  child.kill('SIGINT');
+  const screen = new Screen(80, 24);
+  screen.write((await ended).errors);
+  assert.match(screen.lines.join('\n'), /stopping; press Ctrl-C again/);
 });
