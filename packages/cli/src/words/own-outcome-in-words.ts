@@ -36,6 +36,7 @@ function recitationInWords({
 export function ownOutcomeRows(figures: Figures = {}, isHeldOut = true): [string, string][] {
   const { gain, retained, answers, recitation, bagOfWords: words } = figures;
   const side = isHeldOut ? 'held-out ' : '';
+  const isWorse = gain?.before !== undefined && gain.bitsPerByte > gain.before;
   const texts = {
     gain:
       gain &&
@@ -56,7 +57,8 @@ export function ownOutcomeRows(figures: Figures = {}, isHeldOut = true): [string
   const rows = (['gain', 'retained', 'answers', 'recitation', 'baseline'] as const).flatMap(
     (name): [string, string][] => {
       const round = (name === 'baseline' ? words : figures[name])?.round;
-      return texts[name] ? [[name, `${texts[name]}${round ? ` (round ${round})` : ''}`]] : [];
+      const label = name === 'gain' && isWorse ? 'worse' : name;
+      return texts[name] ? [[label, `${texts[name]}${round ? ` (round ${round})` : ''}`]] : [];
     },
   );
   return [...rows, ...outcomeRows(figures)];

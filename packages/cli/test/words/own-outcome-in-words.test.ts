@@ -13,3 +13,9 @@ test('ownOutcomeRows matches the verb to the count of passages', () => {
     assert.match(ownOutcomeRows({ recitation }).join(), text);
   }
 });
+
+test('ownOutcomeRows does not call a higher loss a gain', () => {
+  const nameFor = (bitsPerByte: number) =>
+    ownOutcomeRows({ gain: { before: 2, bitsPerByte, bytes: 9 } })[0]?.[0];
+  assert.deepEqual([1.9, 2.1].map(nameFor), ['gain', 'worse']);
+});
