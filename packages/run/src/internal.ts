@@ -11,7 +11,12 @@ export const speechOperations = (): Promise<typeof import('./use/speech/speech-m
   import('./use/speech/speech-model.ts');
 export const reviewOperations = (): Promise<typeof import('./review/operations.ts')> =>
   import('./review/operations.ts');
-export { adapterDeltas, adapterOptimizer, adapterOptions } from '@murmuration/recipe/presets';
+export {
+  adapterDeltas,
+  adapterOptimizer,
+  adapterOptions,
+  fewPrivacyUnits,
+} from '@murmuration/recipe/presets';
 export { summedDataOf } from '@murmuration/secure';
 export { checkReceiptFile } from './audit/proof-file.ts';
 export { proveReceipts } from './audit/prove-receipts.ts';

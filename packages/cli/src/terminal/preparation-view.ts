@@ -1,6 +1,7 @@
 /** Shows what the library does before a peer starts: downloads, progress bars and notices, on stderr. */
 import type { PeerEvent } from '@murmuration/peer';
 import type { Progress } from '@murmuration/run';
+import { fewPrivacyUnits } from '@murmuration/run/internal';
 import { printError } from '../print-error.ts';
 import { createDownloadView, type DownloadView } from './download-view.ts';
 import { createProgressBar, type ProgressBar } from './progress-bar.ts';
@@ -57,6 +58,9 @@ export function createPreparationView(stopping: AbortController = new AbortContr
       if (event.kind === 'documents' && event.training) {
         const warnings = event.training.warnings.filter(isNew);
         notices.clear();
+        // It does not describe the files, so another reading adds nothing to it.
+        if (event.training.warnings.includes(fewPrivacyUnits.warning))
+          notices.add(`Warning: ${fewPrivacyUnits.warning}`);
         return { ...event, training: { ...event.training, warnings } };
       }
       if (event.kind !== 'samples') return event;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fewPrivacyUnits } from '@murmuration/run/internal';
 import { createPreparationView } from '../../src/terminal/preparation-view.ts';
 
 test('withoutShown drops a warning that was a notice, until the data are read again', (t) => {
@@ -22,4 +23,13 @@ test('withoutShown does the same for texts', (t) => {
   const event = { kind: 'documents', training: { warnings: ['shown', 'new'] } };
   assert.deepEqual(withoutShown(event).training.warnings, ['new']);
   assert.deepEqual(withoutShown(event), event);
+});
+
+test('withoutShown warns of few privacy units once, however often the data are read', () => {
+  const { withoutShown } = createPreparationView();
+  const event = { kind: 'documents', training: { warnings: [fewPrivacyUnits.warning] } };
+  assert.deepEqual(
+    [1, 2, 3].map(() => withoutShown(event).training.warnings.length),
+    [1, 0, 0],
+  );
 });
