@@ -124,6 +124,9 @@ export async function* recordsOfRows(
   const isKnown = isTranslated || isNamed(header) || fields.some((field) => hasColumns(header, [field]));
   rows.doubtfulHeader = isKnown || isSureHeader(header, beginning.slice(top + 1)) ? [] : header;
   let number = hasNames ? top + 1 : Math.max(top, 0);
+  // Files that were concatenated repeat it.
+  const isHeaderAgain = (row: Row): boolean =>
+    hasNames && !options.isAsReleased && header.every((name, at) => name === row[at]?.trim());
   function* recordsOf(some: readonly Row[]): Generator<FileRecord> {
     for (const row of some) {
       number++;
@@ -133,7 +136,7 @@ export async function* recordsOfRows(
         rows.bad(
           `row ${number} has ${count} cells, not ${columns.count}: quote text that contains the delimiter`,
         );
-      else if (count > 0) {
+      else if (count > 0 && !isHeaderAgain(row)) {
         rows.good();
         // A missing translation leaves its record a translation.
         const missing = isTranslated ? header.slice(count).map(() => '') : [];

@@ -319,3 +319,12 @@ test('parquet finds the column with the text', async (t) => {
   assert.match(await reasonFor(t, 'a.parquet', fileOf([id, url])), /^numbers and short values/);
   assert.match(await reasonFor(t, 'a.parquet', fileOf([id, text]).subarray(0, 500)), /^not readable: /);
 });
+
+test('table skips a repeated header', async (t) => {
+  const files = ['The mill stands by the river.', 'Nobody knows why it is empty.'];
+  const joined = files.map((text, id) => `id,text\n${id},${text}\n`).join('');
+  assert.deepEqual(
+    (await readAs(t, 'a.csv', joined)).texts.map((text) => text.trim()),
+    files,
+  );
+});
