@@ -21,13 +21,15 @@ export class DialNews {
     if (rendezvous) this.#onEvent({ kind: 'rendezvous', nodes: rendezvousHosts(rendezvous) });
   }
 
-  note(report: DialReport): void {
+  /** `isOver`: the run has ended or converged, so its peers are expected to leave. */
+  note(report: DialReport, isOver = false): void {
     const { address } = report;
     // The link's addresses are only shortcuts then.
     if (this.#hasRendezvous && isUnanswered(report)) return;
     const outcome = report.obstacle ?? report.outcome;
     const told = this.#told.get(address) ?? new Set();
     if (told.has(outcome)) return;
+    if (isOver && (isUnanswered(report) || told.has('connected'))) return;
     const failures = [...told, outcome].filter((one) => one !== 'connected');
     this.#told.set(address, new Set(outcome === 'connected' ? [outcome] : failures));
     this.#onEvent({ kind: 'dialled', ...report });

@@ -107,8 +107,14 @@ export class PeerNetwork {
   look({ surroundings, traffic, members, votes }: PeerStatus): void {
     const waits = this.#peer.view() ? members > 1 || !votes : !this.#peer.settings();
     this.#reach.noteReach(surroundings);
-    this.#reach.noteIsolation(surroundings, this.#current?.addresses() ?? [], waits);
+    this.#reach.noteIsolation(surroundings, this.#current?.addresses() ?? [], waits && !this.#isOver);
     this.sent.noteTraffic(traffic);
+  }
+
+  get #isOver(): boolean {
+    const view = this.#peer.session()?.view ?? this.#peer.view();
+    const isOver = this.#peer.attachments().some((each) => each.isOver?.());
+    return isOver || view?.phase === 'ended' || view?.converged === true;
   }
 
   async #open(secret: Uint8Array | undefined): Promise<RunNetwork> {
@@ -151,7 +157,7 @@ export class PeerNetwork {
       admits: (peer) => admission.admits(peer),
       isMember: (peer) => session()?.view.members.includes(peer) ?? false,
       canFollowLedger: () => session()?.canFollowLedger ?? false,
-      onDial: (report) => admission.hears(store.identity.peer) && this.#dials.note(report),
+      onDial: (report) => admission.hears(store.identity.peer) && this.#dials.note(report, this.#isOver),
       onConnect: (peer) => this.#peerChanged(peer, 'connected'),
       onDisconnect: (peer) => this.#peerChanged(peer, 'disconnected'),
       onSend: (message) => {
