@@ -153,10 +153,15 @@ test('a review plays clips, and differential privacy is refused with its reason'
 
   const { peer, link } = await train(job);
   t.after(() => peer.stop());
-  const joining = joinRun(link, { ...peerOptions, directory: 'private', data: ['test'], privacy });
+  await until('the founder trains', () => peer.status().step > 0);
+  const awaited = [];
+  const onEvent = (event) => event.kind === 'waiting' && awaited.push(event.for);
+  const joining = joinRun(link, { ...peerOptions, directory: 'private', data: ['test'], privacy, onEvent });
   await assert.rejects(
     joining.then((joined) => joined.peer.finished),
     /Cannot use speech with --privacy/,
   );
+  assert.deepEqual(awaited, ['run settings'], 'the model is not downloaded');
   await peer.stop();
+  assert.match((await murmur('status')).stdout, /deltas can reveal the training data\n/);
 });

@@ -68,6 +68,14 @@ export {
   type TableReading,
   withColumnsReading,
 } from './table-codes.ts';
-export { fineTunesText, type TaskKind, type TaskTraits, taskKindOf, taskTraitsOf } from './task-kind.ts';
+export {
+  fineTunesText,
+  rulesOutPrivacy,
+  stopsByLoss,
+  type TaskKind,
+  type TaskTraits,
+  taskKindOf,
+  taskTraitsOf,
+} from './task-kind.ts';
 export { undoMax } from './undo-limit.ts';
 export { scalesVersion } from './version.ts';

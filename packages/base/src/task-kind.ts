@@ -106,5 +106,13 @@ export function taskKindOf(data: SampleSettings): TaskKind {
 export const fineTunesText = (run: RunConfig): boolean =>
   run.data.kind === 'text' && ((run.fineTuning ?? run.partOf) !== undefined || hasGivenWeights(run));
 
+/** In fine-tuning, a private peer stops by its plan instead. */
+export const stopsByLoss = (run: RunConfig): boolean =>
+  run.trusted?.earlyStopping === true && !fineTunesText(run) && !run.probe;
+
+/** Whether a run refuses a peer that trains with `--privacy`. */
+export const rulesOutPrivacy = (run: RunConfig): boolean =>
+  stopsByLoss(run) || run.data.kind === 'speech' || Boolean(run.sites && !run.privacy);
+
 /** The traits of a run's task, from its `data`. */
 export const taskTraitsOf = (data: SampleSettings): TaskTraits => taskTraits[taskKindOf(data)];

@@ -31,7 +31,7 @@ import { PolicyWatch, type PolicyWatchInit } from './policy/policy-watch.ts';
 import type { Ports, RunNetwork } from './ports.ts';
 import type { LaterRoundsInit } from './restoring/later-rounds.ts';
 import type { PeerScope, ProcessAttachment } from './running/attachment.ts';
-import { checkEntry, type EntryInit } from './running/check-entry.ts';
+import { checkEntry, checkOptions, type EntryInit } from './running/check-entry.ts';
 import { CurrentRun, type CurrentRunInit } from './running/current-run.ts';
 import { attachFeatures } from './running/features.ts';
 import { isLastRound, linger } from './running/linger.ts';
@@ -298,6 +298,7 @@ export class RunningPeer implements Peer {
         network: this.#network.current as RunNetwork,
         onSettings: (settings) => {
           for (const feature of this.#features) feature.checkRun?.(settings);
+          checkOptions(settings, this.#init);
           // Later a peer that lacks room pauses training, and keeps voting.
           if (!store.hasBlob(settings.model.graph) || !store.lastHeight())
             checkMachineFits(settings, config, store.directory);

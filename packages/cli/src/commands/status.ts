@@ -1,4 +1,5 @@
 import { minute } from '@murmuration/base';
+import { rulesOutPrivacy } from '@murmuration/base/internal';
 import type { MetricsReport } from '@murmuration/peer';
 import {
   checkpointLink,
@@ -10,6 +11,7 @@ import {
   RunError,
   type RunStatus,
   type Stall,
+  settingsOf,
   stallOf,
 } from '@murmuration/run';
 import type { Command } from 'commander';
@@ -128,7 +130,12 @@ const tagInWords = ({ allowsTag }: PeerStatus): string =>
     ? 'allowed: the model learns to write prompts like yours, for generative replay after you leave'
     : 'none: pass --memorize or --no-memorize, without tags.share=0 or MURMUR_GENERATIVE_REPLAY=off, to be replayed after you leave; a tag that was learned earlier stays';
 
-function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): string[][] {
+function workLines(
+  status: PeerStatus,
+  timeMs: number,
+  isRunning: boolean,
+  allowsPrivacy: boolean,
+): string[][] {
   const { step, loss, heldOut, sets = [], tokensPerSecond, unit, time, device, blobs, traffic } = status;
   const speed = isRunning && tokensPerSecond > 0 ? `, ${formatCount(tokensPerSecond)} ${unit}/s` : '';
   const next =
@@ -157,7 +164,7 @@ function workLines(status: PeerStatus, timeMs: number, isRunning: boolean): stri
             'privacy',
             status.secure
               ? 'none: the sums over all sites can reveal records'
-              : 'none: deltas can reveal the training data (see murmur start --privacy)',
+              : `none: deltas can reveal the training data${allowsPrivacy ? ' (see murmur start --privacy)' : ''}`,
           ],
         ]),
     ...(status.memorizing && !status.privacy
@@ -272,7 +279,7 @@ Example:
         );
       else
         for (const [name = '', value = ''] of [
-          ...linesOf(found),
+          ...linesOf(found, !rulesOutPrivacy(await settingsOf(directory))),
           ...stallLines(stall, directory, found.pid !== null),
           ...warningsInWords(warnings, run.unit).map((text) => ['warning', text]),
         ])
@@ -315,20 +322,23 @@ const amendmentLines = (amendments: RunStatus['amendments'] = []): string[][] =>
     ...amendments.slice(-amendmentLinesMax).map((plan) => `round ${plan.round}: ${planInWords(plan)}`),
   ].map((line, index) => [index === 0 ? 'amended' : '', line]);
 
-function linesOf({
-  runId,
-  amendments,
-  peer,
-  pid,
-  closed,
-  excluded,
-  nicknames = {},
-  round,
-  stateRoot,
-  rules,
-  evaluations,
-  status: saved,
-}: RunStatus): string[][] {
+function linesOf(
+  {
+    runId,
+    amendments,
+    peer,
+    pid,
+    closed,
+    excluded,
+    nicknames = {},
+    round,
+    stateRoot,
+    rules,
+    evaluations,
+    status: saved,
+  }: RunStatus,
+  allowsPrivacy: boolean,
+): string[][] {
   const absence =
     saved && (pid !== null || saved.status.trusted?.converged) ? absenceParts(saved.status) : [];
   const rulesText = rules && rulesInWords(rules);
@@ -347,6 +357,6 @@ function linesOf({
     ...(saved ? membershipLines(saved.status, pid !== null) : []),
     ...nicknameLines(nicknames, peer),
     ...(saved && !saved.status.volunteer ? [reachLine(saved.status)] : []),
-    ...(saved ? workLines(saved.status, saved.timeMs, pid !== null) : []),
+    ...(saved ? workLines(saved.status, saved.timeMs, pid !== null, allowsPrivacy) : []),
   ];
 }

@@ -1,5 +1,11 @@
 import type { Cid, RunConfig } from '@murmuration/base';
-import { conflictIn, fineTunesText, isStatisticsOnly, originOf } from '@murmuration/base/internal';
+import {
+  conflictIn,
+  isStatisticsOnly,
+  originOf,
+  rulesOutPrivacy,
+  stopsByLoss,
+} from '@murmuration/base/internal';
 import { isAtLeast } from '@murmuration/privacy';
 import { checkInvitation, type Invitation, parseInvitation } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
@@ -32,10 +38,6 @@ function tellPrivacy(init: EntryInit, onEvent: PeerListener): void {
   if (guarantee) init.promise();
   onEvent({ kind: 'privacy', guarantee, before });
 }
-
-/** In fine-tuning, a private peer stops by its plan instead. */
-const stopsByLoss = (run: RunConfig): boolean =>
-  run.trusted?.earlyStopping === true && !fineTunesText(run) && !run.probe;
 
 /** Throws `PeerError` `bad-settings`. Before the run exists, it checks the peer's own options. */
 export function checkCombination(config: PeerConfig, run?: RunConfig): void {
@@ -85,13 +87,17 @@ function checkOwnInvitation(run: RunConfig, { runId, store }: EntryInit, invitat
     );
 }
 
-/** Throws `PeerError` unless the peer's settings and invitation fit the run. Saves and reports a changed privacy guarantee. */
-export function checkEntry(run: RunConfig, init: EntryInit, onEvent: PeerListener): void {
-  if (stopsByLoss(run) || (run.sites && !run.privacy)) init.onPrivacyRuledOut();
+/** Throws `PeerError` for options that the run rules out. It needs only the settings, so it precedes the model's download. */
+export function checkOptions(run: RunConfig, init: Pick<EntryInit, 'config' | 'onPrivacyRuledOut'>): void {
+  if (rulesOutPrivacy(run)) init.onPrivacyRuledOut();
   checkJobRun(run, init.config);
   checkRunSites(run, init.config);
-  checkRunPlan(run, init.config);
   checkCombination(init.config, run);
+}
+
+/** Throws `PeerError` unless the peer's other settings and its invitation fit the run. Saves and reports a changed privacy guarantee. */
+export function checkEntry(run: RunConfig, init: EntryInit, onEvent: PeerListener): void {
+  checkRunPlan(run, init.config);
   checkPatience(run, init);
   checkAskedPrivacy(run, init.config);
   tellPrivacy(init, onEvent);
