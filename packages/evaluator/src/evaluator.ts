@@ -19,7 +19,7 @@ export interface Evaluation extends Metrics {
   readonly unit: 'tokens' | 'samples';
   /** Of study material: the share of new prompts for which greedy decoding begins with exactly the right answer. */
   readonly recall?: number;
-  /** If asked for: exp(−KL) between the next-token predictions of the base model and this one, on general prompts that are never replayed. */
+  /** If asked for: exp(−KL) between the next-token predictions of the base model and this one, on general prompts that are never trained on. */
   readonly kept?: number;
   /** Feature importance, if requested, for a table with 2 to 500 columns. */
   readonly importance?: Importance;

@@ -119,7 +119,7 @@ export interface RunOptions {
   readonly scores?: RunConfigInput['scores'];
   /** For mutually trusted peers: guests have the same weight as members. */
   readonly trusted?: RunConfigInput['trusted'];
-  /** Of a pretrained language model: replay and study material. */
+  /** Of a pretrained language model: KL regularization and study material. */
   readonly fineTuning?: RunConfigInput['fineTuning'];
   /** Members host pools of volunteers. `{}` takes a round that suits the model, and an anonymous share of 0.2. */
   readonly pools?: Partial<NonNullable<RunConfig['pools']>>;

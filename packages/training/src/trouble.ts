@@ -28,7 +28,7 @@ export type TrainingTrouble =
       readonly reason: string;
       readonly secondsToStart: number;
     }
-  /** The run fine-tunes with replay, but the external `trainer` trains without it. `count` is 1. */
+  /** The run fine-tunes with KL regularization, but the external `trainer` trains without it. `count` is 1. */
   | { readonly kind: 'trainer-lacks-replay'; readonly count: number; readonly trainer: string }
   /** The external `trainer` does not follow these `keys` of the recipe. `count` is 1. */
   | {

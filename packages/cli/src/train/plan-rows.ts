@@ -22,7 +22,7 @@ import { anonymousInWords } from '../words/pool-in-words.ts';
 import { classesInWords, splitInWords } from '../words/samples-in-words.ts';
 import { speechPrivacyParts } from '../words/speech-in-words.ts';
 import type { StatusRow } from '../words/status-rows.ts';
-import { quotingParts, replayParts, studyParts } from '../words/study-in-words.ts';
+import { quotingParts, regularizationParts, studyParts } from '../words/study-in-words.ts';
 import { printable } from '../words/text-width.ts';
 
 type Absent = undefined | false | 0;
@@ -131,8 +131,8 @@ function fineTuningRows(
 ): Rows {
   if (!run.fineTuning)
     return {
-      replay: task === 'fine-tune' && [
-        'off',
+      loss: task === 'fine-tune' && [
+        'no KL regularization',
         'no study material',
         'the model may lose its general abilities',
       ],
@@ -140,7 +140,7 @@ function fineTuningRows(
   return {
     study:
       data && studyParts(study, { isPrivate: isPrivate || Boolean(run.privacy?.asked), obstacle, memorize }),
-    replay: replayParts(Number(recipe?.['replay.weight']?.value ?? run.fineTuning.replay)),
+    loss: regularizationParts(Number(recipe?.['replay.weight']?.value ?? run.fineTuning.replay)),
   };
 }
 

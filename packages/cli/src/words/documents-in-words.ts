@@ -1,7 +1,7 @@
 import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/datasets';
 import type { PeerEvent } from '@murmuration/peer';
 import { counted, formatBytes, formatCount } from './format.ts';
-import { replayParts, studyParts } from './study-in-words.ts';
+import { regularizationParts, studyParts } from './study-in-words.ts';
 import { printable } from './text-width.ts';
 import { unitsInWords } from './units-in-words.ts';
 
@@ -48,7 +48,7 @@ function fineTuningInWords({ fineTuning, training, unitCount }: Report): readonl
     obstacle: training?.studyObstacle,
     isPrivate: unitCount !== undefined,
   });
-  return [`study material: ${study.join('; ')}`, `replay: ${replayParts(fineTuning.replay).join(', ')}`];
+  return [`study material: ${study.join('; ')}`, regularizationParts(fineTuning.replay).join(', ')];
 }
 
 const padding =

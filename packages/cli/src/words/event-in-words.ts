@@ -187,7 +187,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'trainer-stopped':
       return `restarting the trainer from the last state in ${event.secondsToStart} s (this peer keeps voting): ${event.reason}`;
     case 'trainer-lacks-replay':
-      return `the model may forget its general knowledge: the trainer (${event.trainer}) does no replay. Use --trainer torch or --no-trainer. A --model file needs a function logits, and another program the replay of PROTOCOL.md`;
+      return `the model may forget its general knowledge: the trainer (${event.trainer}) has no KL regularization. Use --trainer torch or --no-trainer. A --model file needs a function logits, and another program must implement \`replay\` of PROTOCOL.md`;
     case 'trainer-lacks-recipe':
       return `training departs from the recipe: the trainer (${event.trainer}) does not support ${event.keys.join(', ')}. Use --no-trainer, or see docs/guides/gpus-and-clusters.md`;
     case 'job':

@@ -1,9 +1,9 @@
 import type { TrainingPlan } from '@murmuration/run';
 import { counted } from './format.ts';
 
-export const replayParts = (weight: number): readonly string[] => [
-  `weight ${weight}`,
-  'a KL loss to the base model on general prompts',
+export const regularizationParts = (weight: number): readonly string[] => [
+  `KL regularization of weight ${weight}`,
+  'toward the base model on general prompts',
 ];
 
 /** Shown wherever data become study material. Each part fits one line of the plan. */

@@ -45,7 +45,7 @@ export function audienceOf({
   return closed ? 'closed' : 'strangers';
 }
 
-export const noReplay = 'the run does not fine-tune a language model with replay';
+export const noReplay = 'the run does not fine-tune a language model with KL regularization';
 
 async function reviewStudy(
   config: PeerConfigInput,

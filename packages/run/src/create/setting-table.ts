@@ -523,7 +523,7 @@ const taskSettings = {
     schema: z.number().min(0).max(100).optional(),
     argument: ['<weight>', 0, 100],
     help:
-      "weight of the KL loss that keeps a language model's abilities; lower it for a new voice or language" +
+      "weight of the KL regularization that keeps a language model's abilities; lower it for a new voice or language" +
       ' everywhere; 0 also turns study material off',
   },
 } satisfies Group;
