@@ -86,7 +86,7 @@ const peerConfigSchema = z.strictObject({
   patience: z.int().min(1).nullable().default(null),
   /** The size in bytes above which old blobs are deleted. */
   blobBytesMax: z.int().min(1).default(defaults.blobBytesMax),
-  /** Keeps every received blob regardless of `blobBytesMax`, so that the ledger can be replayed. */
+  /** Keeps every received blob regardless of `blobBytesMax`, so that the run can be recomputed. */
   archive: z.boolean().default(false),
   /** `full` keeps every ledger entry and metric, and any number of blobs. Absent: as the directory has it. */
   retention: z.enum(['full', 'bounded']).optional(),

@@ -60,7 +60,7 @@ export interface Blobs {
   pinBlob(cid: Cid): void;
   unpinBlob(cid: Cid): void;
   /**
-   * Exempts the deltas of a block from pruning until a snapshot of this height or a later one is adopted: θ is replayed
+   * Exempts the deltas of a block from pruning until a snapshot of this height or a later one is adopted: θ is recomputed
    * from them. They do not count towards the limit.
    */
   retainDeltas?(height: number, blobs: readonly Cid[]): void;

@@ -44,7 +44,7 @@ Examples:
 
 A training peer periodically evaluates the shared model on its validation split,
 which takes about 1 % of its time. The parameters of the best round are kept on
-disk, or replayed. The results stay on this machine.`,
+disk, or recomputed. The results stay on this machine.`,
     )
     .action(async ({ store, json }: { readonly store: string; readonly json: boolean }) => {
       const found = await bestRound(store);

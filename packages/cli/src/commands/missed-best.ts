@@ -14,7 +14,7 @@ export function missedBestInWords({ best, available, unit, isPooled }: BestRound
   if (!available || available.round === best.round) return undefined;
   return (
     `--best uses round ${available.round} (${lossInWords(available.loss, unit)}), not round ${best.round} (${lossInWords(best.loss, unit)}), ` +
-    'which was not saved and cannot be replayed. Compare it with the latest round in `murmur best`. A higher --daily-writes saves more rounds.'
+    'which was not saved and cannot be recomputed. Compare it with the latest round in `murmur best`. A higher --daily-writes saves more rounds.'
   );
 }
 

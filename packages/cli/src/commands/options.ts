@@ -461,7 +461,7 @@ export const withAdvancedPeerOptions = (command: Command): Command =>
     )
     .option(
       '--archive',
-      'keep every delta, ledger entry and metric, so that the run can be replayed from the first round',
+      'keep every delta, ledger entry and metric, so that the run can be recomputed from the first round',
     )
     .option('--no-archive', 'prune old deltas (default)')
     .addOption(

@@ -28,7 +28,7 @@ interface VerifyOptions {
 export function addVerify(program: Command): void {
   withJson(withStore(program.command('verify')))
     .description(
-      'Audit a ledger by replaying it from the first block: check signatures and certificates, and ' +
+      'Audit a ledger from the first block: check signatures and certificates, and ' +
         'recompute the parameters. With secure aggregation, also repeat the additions and check each query.',
     )
     .option(

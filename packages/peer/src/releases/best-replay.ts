@@ -48,7 +48,7 @@ export function bestReplay(store: Store, run: RunConfig): Replay | undefined {
     check(reached) {
       if (reached < round)
         throw new PeerError(
-          `Cannot replay the best round, ${round}: a delta of round ${reached + 1} in ${store.directory} is damaged or was just pruned. Try again, or omit --best.`,
+          `Cannot recompute the best round, ${round}: a delta of round ${reached + 1} in ${store.directory} is damaged or was just pruned. Try again, or omit --best.`,
           { code: 'no-best', directory: store.directory },
         );
     },

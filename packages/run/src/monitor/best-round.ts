@@ -14,7 +14,7 @@ export interface BestRound {
   readonly best: MeasuredRound;
   /** Every round that was measured, the oldest first. */
   readonly rounds: readonly MeasuredRound[];
-  /** The round that the option `best` gives: the best one that is saved or can be replayed. */
+  /** The round that the option `best` gives: the best one that is saved or can be recomputed. */
   readonly available?: MeasuredRound | undefined;
   /** The parameters of the best saved round, if the file exists. */
   readonly state: BestState | undefined;

@@ -40,7 +40,7 @@ export interface CommonModel {
   readonly stored: StoredModel;
   readonly tokenizer: Tokenizer;
   /**
-   * The newest certified round whose deltas are on the disk, or the one that it was opened for. A later call replays
+   * The newest certified round whose deltas are on the disk, or the one that it was opened for. A later call applies
    * only the rounds since. `mayLag` has no effect; `modelPart` replaces the choice that it was opened with.
    */
   newest(how?: { readonly mayLag?: boolean } & Pick<StateChoice, 'modelPart'>): CertifiedModel;

@@ -72,7 +72,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'late-guest',
-    about: 'a guest replays the ledger and is admitted',
+    about: 'a guest recomputes the ledger and is admitted',
     scenario: { ...calm, loss: 0.02, rounds: 10, guests: [{ atMs: 1_500 }] },
     seeds: { sample: 10, nightly: 220 },
     exercises: ['sync', 'report admitted'],
