@@ -162,7 +162,7 @@ describe('murmur', () => {
     peer.kill('SIGINT');
     assert.equal((await exit).code, 0);
     const { stdout } = await runMurmur('status', '--store', store);
-    assert.match(stdout, /peer +12D3\S+ \(member\)\n[\s\S]*epoch +0 \(membership\)\nmembers +1\n/);
+    assert.match(stdout, /peer +12D3\S+ \(member\)\n[\s\S]*membership +epoch 0\nmembers +1\n/);
 
     const log = await runMurmur('log', '--store', store, '--json');
     const rounds = log.stdout

@@ -143,7 +143,7 @@ function printRound(round: LogRound, unit: string, words: typeof changesInWords)
   const { height, epoch, view, proposer, stateRoot, contributions, changes, opening, next } = round;
   const { evaluated = [], release } = round;
   console.log(
-    `round ${height}  root ${stateRoot.slice(0, 16)}  epoch ${epoch} view ${view}  proposed by ${shortName(proposer)}${round.rolledBack ? '  (rolled back)' : ''}`,
+    `round ${height}  root ${stateRoot.slice(0, 16)}  membership epoch ${epoch} view ${view}  proposed by ${shortName(proposer)}${round.rolledBack ? '  (rolled back)' : ''}`,
   );
   if (opening) console.log(`    recovered ${openingInWords(opening)}`);
   for (const line of contributions) console.log(contributionInWords(line, unit));

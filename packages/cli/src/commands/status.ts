@@ -68,7 +68,7 @@ function membershipLines(status: PeerStatus, isRunning: boolean): string[][] {
   const own =
     role === 'member' && voters < members ? (votes ? ', including this peer' : ', not this peer') : '';
   return [
-    ['epoch', `${epoch} (membership)`],
+    ['membership', `epoch ${epoch}`],
     ['members', `${members}${connected}${committee}${own}`],
   ];
 }

@@ -237,7 +237,7 @@ function decodeEpochs(answer: Uint8Array): EpochsPage | undefined {
   const { epochs, height } = decodeObject(answer, 'ledger answer');
   if (epochs === undefined) return undefined;
   if (!isCount(height) || !Array.isArray(epochs) || !epochs.every((step) => step instanceof Uint8Array))
-    throw new NetworkError('ledger answer: expected a height and the ends of epochs', {
+    throw new NetworkError('ledger answer: expected a height and the ends of membership epochs', {
       code: 'bad-message',
     });
   return { height, steps: epochs };

@@ -209,7 +209,7 @@ function stepOf(
   const doubt = certificate && checkFinality(certificate, rules, record.block, next, state);
   if (doubt) return faulty(doubt);
   if (record.changes.length > 0 && !certificate)
-    return faulty(`block ${height} ends its epoch without a certificate`, final.block.height + 1);
+    return faulty(`block ${height} ends its membership epoch without a certificate`, final.block.height + 1);
   const forged = forgedAnnouncement(rules, entry);
   const opening = base === parent ? undefined : entry.opening;
   return forged ? faulty(forged) : { record, parent: base, certificate, opening };

@@ -228,7 +228,7 @@ export function buildRecord(
   const elector = electorOf(parent, header.epoch);
   const adopts = elector !== parent;
   if (header.epoch !== elector.next.epoch)
-    return { problem: `block of epoch ${header.epoch}, expected ${parent.state.epoch}` };
+    return { problem: `block of membership epoch ${header.epoch}, expected ${parent.state.epoch}` };
   if (elector.block.epoch === header.epoch && header.view <= elector.block.view)
     return { problem: 'block whose view is not later than that of its parent' };
   if (listBytes.length !== header.listBytes || listCid(listBytes, hash) !== header.list)

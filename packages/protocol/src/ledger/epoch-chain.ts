@@ -38,7 +38,9 @@ export class EpochChain {
   }
 
   pass(step: Uint8Array): void {
-    const next = reading('end of an epoch', 'bad-proof', () => passEpoch(this.#rules, this.#at, step));
+    const next = reading('end of a membership epoch', 'bad-proof', () =>
+      passEpoch(this.#rules, this.#at, step),
+    );
     this.#reach(next.height);
     this.#at = next;
   }
@@ -51,7 +53,7 @@ export class EpochChain {
     const { height, view } = header;
     const { epoch, electorate } = this.#at;
     if (!certificate || header.epoch !== epoch.epoch || height <= this.#at.height)
-      throw bad(`block ${height} is not a certified block of epoch ${epoch.epoch}`);
+      throw bad(`block ${height} is not a certified block of membership epoch ${epoch.epoch}`);
     const problem = checkFinality(certificate, rules, { id, view }, epoch, electorate);
     if (problem) throw bad(`block ${height}: ${problem}`);
     this.#reach(height);

@@ -43,7 +43,7 @@ export function misplacedOpening(
   if (opening.fork !== block.id || opening.height !== block.height)
     return `recovery statement at height ${opening.height}, expected one at ${block.height}`;
   if (opening.epoch !== next.epoch || opening.opened !== next.opened)
-    return 'recovery statement for another epoch';
+    return 'recovery statement for another membership epoch';
   const entitled = (peer: PeerId): boolean =>
     opening.authority === 'founders'
       ? memberOf(state, peer) !== undefined || (mayRegainSeat(run, peer) && !state.convicted.includes(peer))

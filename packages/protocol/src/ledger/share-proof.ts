@@ -215,7 +215,7 @@ function readStep(
   const { run, certificate } = readCertificate(fields.values.certificate);
   const id = cidOfDigest(rules.hash(headerBytes), 'dag-cbor');
   if (!equals(header.run, rules.runDigest) || !equals(run, rules.runDigest)) bad('block of another run');
-  if (header.epoch !== epoch.epoch) bad(`block of epoch ${header.epoch}, expected ${epoch.epoch}`);
+  if (header.epoch !== epoch.epoch) bad(`block of membership epoch ${header.epoch}, expected ${epoch.epoch}`);
   if (header.height <= height) bad(`block of height ${header.height} after that of height ${height}`);
   const problem = checkFinality(certificate, rules, { id, view: header.view }, epoch, electorate);
   if (problem) bad(`block ${header.height}: ${problem}`);
@@ -234,7 +234,7 @@ export function passEpoch(rules: Rules, at: Standing, bytes: Uint8Array): Standi
   const { value: epoch } = readPart(rules, header, fields, 'epoch', ['epoch']);
   const isVoters = Array.isArray(voters) && voters.length > 0 && voters.length <= votersMax;
   if (!isCount(epoch) || !isVoters || voters.some((voter) => !members.some(({ peer }) => peer === voter)))
-    return bad(`block ${header.height}: expected an epoch and its voters among the members`);
+    return bad(`block ${header.height}: expected a membership epoch and its voters among the members`);
   return {
     epoch: { epoch, opened: id },
     block: id,

@@ -152,7 +152,7 @@ export class LedgerProver implements ShareProver {
     const epochs = this.#epochs.length;
     if (bytes > shareProofBytesMax || epochs > proofEpochsMax)
       throw new ProtocolError(
-        `Cannot create a share proof: ${bytes} bytes and ${epochs} membership epochs exceed the limit of ${shareProofBytesMax} bytes or ${proofEpochsMax} epochs. Audit the ledger with \`murmur verify\` instead.`,
+        `Cannot create a share proof: ${bytes} bytes and ${epochs} membership epochs exceed the limit of ${shareProofBytesMax} bytes or ${proofEpochsMax} membership epochs. Audit the ledger with \`murmur verify\` instead.`,
         { code: 'too-long', bytes, epochs },
       );
   }

@@ -145,7 +145,7 @@ export function checkFinality(
   const { choice } = certificate;
   if (choice !== 'finalize') return `certificate to ${choice}, expected one to finalize`;
   if (certificate.block !== block.id) return 'certificate of another block';
-  if (!isSameEpoch(certificate, epoch)) return `certificate of an epoch other than ${epoch.epoch}`;
+  if (!isSameEpoch(certificate, epoch)) return `certificate of a membership epoch other than ${epoch.epoch}`;
   if (certificate.view < block.view) return 'certificate of a view before the block';
   return checkCertificate(certificate, rules, state);
 }

@@ -191,7 +191,7 @@ describe('createAudit', () => {
     const bare = changeEntry(entries[height - 1] as Uint8Array, () => ({ certificate: null }));
     assert.deepEqual(faultOf(withEntry(height, bare)), {
       height,
-      reason: `block ${height} ends its epoch without a certificate`,
+      reason: `block ${height} ends its membership epoch without a certificate`,
     });
   });
 

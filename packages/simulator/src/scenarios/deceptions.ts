@@ -142,7 +142,7 @@ const byOne: readonly Row[] = [
   ],
   [
     'cross-epoch-accusation',
-    'a member accuses others with votes from two epochs',
+    'a member accuses others with votes from two membership epochs',
     { kind: 'accuse', what: 'cross-epoch', perSecond: 10 },
     { rounds: 10, guests: [{ atMs: 800 }, { atMs: 2_500 }] },
     nobody('cross-epoch'),

@@ -221,7 +221,7 @@ export const failures: readonly Plan[] = [
   },
   {
     name: 'backup-across-epochs',
-    about: 'slow members are rolled back by several epochs, undetected',
+    about: 'slow members are rolled back by several membership epochs, undetected',
     scenario: {
       ...calm,
       rounds: 16,

@@ -242,7 +242,7 @@ export const memberships: readonly Plan[] = [
   },
   {
     name: 'committees',
-    about: 'three of nine vote in each epoch; guests come, a member leaves',
+    about: 'three of nine vote in each membership epoch; guests come, a member leaves',
     scenario: {
       ...calm,
       members: 7,
