@@ -29,7 +29,7 @@ export const environmentVariables: string = `## Environment variables
 
 - \`MURMUR_GENERATIVE_REPLAY\`: \`off\` disables this peer's [generative replay](../guides/generative-replay.md), and its tag.
 - \`MURMUR_KEY\`: the API key of \`murmur serve\`, like \`--key\`.
-- \`MURMUR_PRIVACY_LEDGER\`: the directory of the privacy ledger. The default is \`murmuration/privacy\` in
+- \`MURMUR_PRIVACY_LEDGER\`: the directory of the privacy account. The default is \`murmuration/privacy\` in
   \`$XDG_STATE_HOME\` or \`~/.local/state\` (macOS: \`~/Library/Application Support\`; Windows: \`%LOCALAPPDATA%\`).
 - \`MURMUR_RENDEZVOUS\`: \`off\` disables [rendezvous](../guides/networking-nat.md), whatever links and options say. \`HOST:PORT,…\` replaces the public bootstrap nodes.
 - \`HF_TOKEN\` or \`HUGGING_FACE_HUB_TOKEN\`: the Hugging Face access token. The default is the content of the file

@@ -23,7 +23,7 @@ export const linksOf = (folder: string, id: string): JsonLines<Link> =>
   new JsonLines<Link>(join(folder, id, 'links'), {
     isValid: ({ paths, same, other }) => Array.isArray(paths ?? same ?? other),
     remedy:
-      'Delete the line. The next start restores it from the copy in the data directory or the privacy ledger.',
+      'Delete the line. The next start restores it from the copy in the data directory or the privacy account.',
   });
 
 type Copies = Required<Pick<Link, 'paths'>>;

@@ -7,7 +7,7 @@ export type BudgetErrorCode =
   | 'other-unit'
   /** The privacy guarantee cannot be met for this data. */
   | 'bad-settings'
-  /** The privacy ledger cannot be read or written. */
+  /** The privacy account cannot be read or written. */
   | 'disk';
 
 /** The privacy budget cannot be opened or charged. */
@@ -23,7 +23,7 @@ export function diskError(cause: unknown, path: string): BudgetError {
     ? '. Set MURMUR_PRIVACY_LEDGER to a directory that this user can write to.'
     : '';
   return new BudgetError(
-    `Cannot update the privacy ledger in ${path}: ${message}${remedy}`,
+    `Cannot update the privacy account in ${path}: ${message}${remedy}`,
     { code: 'disk', path },
     { cause },
   );

@@ -47,7 +47,7 @@ export class JsonLines<Line> {
       if (line) return [line];
       if (isPartial(text) && texts[index + 1] !== '') return [];
       throw new BudgetError(
-        `${this.#path}:${this.#linesRead + index + 1}: this line of the privacy ledger is damaged. ${this.#format.remedy}`,
+        `${this.#path}:${this.#linesRead + index + 1}: this line of the privacy account is damaged. ${this.#format.remedy}`,
         { code: 'disk', path: this.#path },
       );
     });

@@ -26,7 +26,7 @@ export function readSketch(path: string): Sketch {
   } catch (cause) {
     throwIfHeld(cause, path);
     throw new BudgetError(
-      `${path}: this file of the privacy ledger is damaged. Delete it, then start the peer that uses the data with --privacy or --sites.`,
+      `${path}: this file of the privacy account is damaged. Delete it, then start the peer that uses the data with --privacy or --sites.`,
       { code: 'disk', path },
       { cause },
     );

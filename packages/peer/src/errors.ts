@@ -50,7 +50,7 @@ export class PeerError extends FactError<
   | 'bad-sites'
   /** Secure aggregation: the data have changed, or were summed with other sites. */
   | 'data-summed'
-  /** The spent privacy budget is unknown: the peer was restored, or its privacy ledger is missing. */
+  /** The spent privacy budget is unknown: the peer was restored, or its privacy account is missing. */
   | 'spending-unknown'
   /** The engine would train without the configured differential privacy. */
   | 'privacy-not-kept'

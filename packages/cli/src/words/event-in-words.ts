@@ -274,7 +274,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'privacy':
       return newPromiseInWords(event);
     case 'spending-unknown':
-      return 'THE PRIVACY BUDGET MAY BE SPENT TWICE: this is a backup or copy from murmur 0.5.0, without the privacy ledger of its original. If the original trained after the backup, stop now, and start once with --privacy-spent and the last ε of the original';
+      return 'THE PRIVACY BUDGET MAY BE SPENT TWICE: this is a backup or copy from murmur 0.5.0, without the privacy account of its original. If the original trained after the backup, stop now, and start once with --privacy-spent and the last ε of the original';
     case 'sites':
       return sitesInWords(event);
     case 'summed':

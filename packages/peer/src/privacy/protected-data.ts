@@ -65,7 +65,7 @@ export function checkLedgerIsRemembered(directory: string): void {
   store.close();
   if (privacy && ledger !== privacyLedger())
     throw new PeerError(
-      `A service would use the privacy ledger ${ledger}, not MURMUR_PRIVACY_LEDGER. ` +
+      `A service would use the privacy account ${ledger}, not MURMUR_PRIVACY_LEDGER. ` +
         'Start the peer once with that variable set, so that the path is saved.',
       { code: 'spending-unknown', path: ledger },
     );
@@ -212,7 +212,7 @@ export class ProtectedData {
       if (isMarkedRestored(own)) this.#change({ ledger: undefined });
       else if (!process.env.MURMUR_PRIVACY_LEDGER)
         throw new PeerError(
-          `The privacy ledger of this peer is missing: ${before}. ` +
+          `The privacy account of this peer is missing: ${before}. ` +
             'Mount its disk, or set MURMUR_PRIVACY_LEDGER to another folder.',
           { code: 'spending-unknown', path: before },
         );
@@ -228,7 +228,7 @@ export class ProtectedData {
     } else if (isUnknown)
       throw new PeerError(
         `Cannot determine how much of the privacy budget is spent: ${config.directory} is a restored backup ` +
-          `or a copy, and ${ledger} is not the privacy ledger that the original used. Pass --privacy-spent ` +
+          `or a copy, and ${ledger} is not the privacy account that the original used. Pass --privacy-spent ` +
           'EPSILON once, with the last ε that `murmur status` showed for the original: 0 if it never trained ' +
           `with --privacy, ${guarantee.epsilon} if you do not know.`,
         { code: 'spending-unknown', path: ledger },
