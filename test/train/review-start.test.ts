@@ -100,6 +100,24 @@ test('only text that is not memorized can lack a validation split', async (t) =>
   assert.deepEqual((await review({ link, choice: 'facts' })).warnings, []);
 });
 
+const chat = ['Friend: sails', 'Owner: every morning', 'Friend: harbor', 'Owner: northern']
+  .map((message, at) => `[03.04.26, 18:1${at}:07] ${message}\n`)
+  .join('');
+
+test('the review skips a chat under differential privacy, whether chosen or required', async (t) => {
+  await prepare(t);
+  writeFileSync('_chat.txt', chat);
+  writeFileSync('notes.csv', ['text', ...Array.from({ length: 200 }, (_, at) => `${text} ${at}`)].join('\n'));
+  const data = ['_chat.txt', 'notes.csv'].map((name) => resolve(name));
+  const link = await linkOf(t, { model: 'model', askPrivacy: { asked: { epsilon: 3, delta: 1e-6 } } });
+  assert.ok((await review({ model: 'model', data })).files[0].speaker);
+  for (const form of [{ model: 'model', choice: 'privacy' }, { link }]) {
+    const { files, documents, passages } = await review({ ...form, data });
+    assert.match(files[0].reason, /unsupported with differential privacy/);
+    assert.deepEqual([documents, ...new Set(passages.map(({ path }) => path))], [200, data[1]]);
+  }
+});
+
 const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
 
 test('the review keeps protected files private, and names an unticked file that has moved', async (t) => {

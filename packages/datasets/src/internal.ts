@@ -26,7 +26,7 @@ export { type Clip, findClips, findRecordings, holdsClips } from './speech/find-
 export { noClips, readClips, skippedInWords } from './speech/read-clips.ts';
 export { plainText, splitClips } from './speech/sentences.ts';
 export { spreadOver } from './speech/speech-samples.ts';
-export { readItems } from './study/read-items.ts';
+export { readItems, type StudyFiles } from './study/read-items.ts';
 export { readStudy } from './study/read-study.ts';
 export { isNamedAs } from './tables/column-names.ts';
 export { type ColumnReport, ColumnSummary } from './tables/column-summary.ts';

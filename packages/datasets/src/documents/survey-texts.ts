@@ -49,10 +49,18 @@ export async function surveyFiles(
   return { ...report, read, unchecked: unchecked.map(pathOfFound) };
 }
 
-export async function surveyTexts(paths: readonly string[], settings: DataSettings): Promise<TextSurvey> {
+/** `unit` is that of differential privacy. A file that lacks its field is left for the peer to refuse. */
+export async function surveyTexts(
+  paths: readonly string[],
+  settings: DataSettings,
+  unit?: string,
+): Promise<TextSurvey> {
   const { findings, findingCounts, warnings, unchecked } = await surveyFiles(
     findTexts(paths, settings),
-    dataSettingsOf(settings),
+    {
+      ...dataSettingsOf(settings),
+      units: unit === undefined ? undefined : { field: unit, isOptional: true },
+    },
     surveyedBytesMax,
   );
   return {

@@ -9,7 +9,7 @@ import type { TextPiece, TextTaker } from '../documents/text-taker.ts';
 import { studied } from './defaults.ts';
 import { passagesOf } from './passages.ts';
 
-export interface StudyFiles extends DataSettings, Pick<ReadingOptions, 'keeps'> {
+export interface StudyFiles extends DataSettings, Pick<ReadingOptions, 'keeps' | 'units'> {
   readonly paths: readonly string[];
 }
 
@@ -53,6 +53,7 @@ export async function readStudyTexts(
     ...dataSettingsOf(init),
     bytesMax,
     keeps: init.keeps,
+    units: init.units,
     isStudied: true,
   });
   return { files, unread: report ? [] : filesFrom(path, init) };

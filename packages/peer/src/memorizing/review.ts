@@ -81,7 +81,7 @@ async function reviewStudy(
 export async function reviewData(config: PeerConfigInput, run: ReviewedRun): Promise<DataReview> {
   const review = await reviewStudy(config, run);
   if (config.role === 'observer') return review;
-  const survey = await surveyTexts(config.data ?? [], dataSettingsOf(config));
+  const survey = await surveyTexts(config.data ?? [], dataSettingsOf(config), config.privacy?.unit);
   const ofStudy = config.memorize === false ? [] : (review.warnings ?? []);
   const warnings = [...(survey.warnings ?? []), ...ofStudy];
   return { ...review, ...survey, ...(review.warnings && { warnings }) };

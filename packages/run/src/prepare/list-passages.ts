@@ -1,4 +1,4 @@
-import type { DataSettings } from '@murmuration/base';
+import type { StudyFiles } from '@murmuration/datasets/internal';
 import type { Turn } from '@murmuration/tokenizer';
 
 /** A passage with its titles and, in a FAQ, its question; or a conversation. */
@@ -15,7 +15,7 @@ export interface ListedPassages {
 
 export async function listPassages(
   paths: readonly string[],
-  settings: DataSettings,
+  settings: Omit<StudyFiles, 'paths'>,
 ): Promise<ListedPassages> {
   const { readItems } = await import('@murmuration/datasets/internal');
   const { files, unread } = await readItems({ ...settings, paths });

@@ -1,5 +1,4 @@
 import { basename, isAbsolute } from 'node:path';
-import type { DataSettings } from '@murmuration/base';
 import { adviceIn } from '@murmuration/base/internal';
 import { DocumentsError, type LeftFile, noText } from '@murmuration/datasets';
 import {
@@ -56,7 +55,7 @@ const spread = <Item>(items: readonly Item[], count: number): readonly Item[] =>
         (_, at) => items[Math.floor(((at + 0.5) * items.length) / count)] as Item,
       );
 
-type Settings = DataSettings & { readonly keeps?: (path: string) => boolean };
+type Settings = Parameters<typeof listPassages>[1];
 
 async function passagesOf(
   files: Awaited<ReturnType<typeof surveyFiles>>['read'],

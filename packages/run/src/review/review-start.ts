@@ -2,6 +2,7 @@
 import { isAbsolute, join } from 'node:path';
 import { dataSettingsOf, type RunConfig, roleNeeds, sizesOfRun } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
+import { unitFieldOf } from '@murmuration/datasets';
 import { holdsClips, keptFilesIn } from '@murmuration/datasets/internal';
 import { machineMemory } from '@murmuration/machine';
 import { lastStatus, PeerError } from '@murmuration/peer';
@@ -155,16 +156,19 @@ export async function reviewStart(
   const config = settledConfig(requestOf(form, { directory }));
   const settings = { ...dataSettingsOf(config), keeps: keptFilesIn(join(directory, 'engine', 'texts')) };
   const device = reviewDevice(directory);
-  const read = (isSpeech: boolean): Promise<FilesReview> =>
-    isSpeech
-      ? reviewClips(form.data, settings.field, onRead)
-      : reviewFiles(form.data, settings, onRead, (questions) => onQuestions?.({ ...questions, reading }));
   // Only the run shows whether transcripts are meant as text.
   const seemsSpeech = holdsClips(form.data);
-  const guessed = await read(seemsSpeech);
   const isProtected = (await protectionWarnings({ ...config, privacy: undefined })).length > 0;
   async function reviewWith(required: PeerRequest['privacy']): Promise<StartReview> {
     const privacy = required ?? (form.choice === 'privacy' ? usualGuarantee : undefined);
+    const units = privacy ? unitFieldOf(privacy.unit) : undefined;
+    const read = (isSpeech: boolean): Promise<FilesReview> =>
+      isSpeech
+        ? reviewClips(form.data, settings.field, onRead)
+        : reviewFiles(form.data, { ...settings, units }, onRead, (questions) =>
+            onQuestions?.({ ...questions, reading }),
+          );
+    const guessed = await read(seemsSpeech);
     const notices = [problem, notice].filter((text) => text !== undefined);
     const request: PeerRequest = {
       ...requestOf(form, { directory, privacy }),

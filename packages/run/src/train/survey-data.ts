@@ -14,7 +14,11 @@ export async function withFindings(plan: TrainingPlan, request: PeerRequest): Pr
   const [saved, { config }] = [savedIn(request.directory), await settledInitOf(request)];
   const settings = { ...saved, ...config, ...settledPatterns(config, saved) };
   if (settings.role === 'observer') return plan;
-  const { warnings = [], ...found } = await surveyTexts(settings.data ?? [], dataSettingsOf(settings));
+  const { warnings = [], ...found } = await surveyTexts(
+    settings.data ?? [],
+    dataSettingsOf(settings),
+    settings.privacy?.unit,
+  );
   for (const warning of warnings) notify(request, `Warning: ${warning}`);
   return { ...plan, ...found };
 }
