@@ -76,8 +76,19 @@ test('the review turns a spreadsheet, a chat, a mailbox and a ZIP into the right
     await page.getByText('skipped until you name its languages').waitFor();
     await owner.checkScreen();
     await page.getByLabel('source: I see the').fill('English');
-    await page.getByLabel('target:').fill('Kichwa');
+    await page.getByLabel('target:').fill('Kichaw');
     await button('Use these columns').click();
+    await owner.reviewed();
+    await page.getByLabel('target:').fill('Kichw');
+    await button('Discard changes').click();
+    await owner.reviewed();
+    assert.equal(await page.getByLabel('target:').inputValue(), 'Kichaw');
+    await page.getByLabel('target:').fill('Kichwa');
+    await page.getByText('use or discard your changes').waitFor();
+    await button('Start training').click({ force: true });
+    await owner.checkScreen();
+    await button('Use these columns').click();
+    await page.locator('blockquote', { hasText: 'Kichwa' }).first().waitFor();
     await owner.reviewed();
     assert.match(await page.locator('blockquote').first().textContent(), /(English|Kichwa).*→/s);
 

@@ -19,14 +19,28 @@ function kindOf({ field, promptField, languages }: Reading, { columns, question 
   return question ? 'pair' : 'detected';
 }
 
+/** What a table's form shows. */
+interface Draft {
+  readonly kind: Kind;
+  readonly prompt: string;
+  readonly answer: string;
+  readonly field: string;
+  readonly typed: ReadonlyMap<string, string>;
+}
+
+/** The edits that are not applied yet, by the paths of their tables. */
+export type Drafts = Readonly<Record<string, Draft | undefined>>;
+
 interface TableProps {
   readonly table: AskedTable;
   readonly name: string;
   readonly reading: Reading;
+  readonly draft: Draft | undefined;
+  onDraft(draft: Draft | undefined): void;
   onAnswer(change: Reading): void;
 }
 
-function Columns({ table, name, reading, onAnswer }: TableProps): preact.JSX.Element {
+function Columns({ table, name, reading, draft, onDraft, onAnswer }: TableProps): preact.JSX.Element {
   const { questions: texts } = useSession().texts;
   const { columns, question } = table;
   const names = columns.map((column) => column.name);
@@ -34,11 +48,15 @@ function Columns({ table, name, reading, onAnswer }: TableProps): preact.JSX.Ele
   const known = (wanted: string | null | undefined): string | undefined =>
     names.find((each) => each === wanted);
   const [isOpen] = useState(Boolean(question));
-  const [kind, choose] = useState(() => kindOf(reading, table));
-  const [prompt, namePrompt] = useState(known(reading.promptField) ?? first);
-  const [answer, nameAnswer] = useState(known(reading.answerField) ?? second);
-  const [field, nameField] = useState(known(reading.field) ?? first);
-  const [typed, type] = useState(new Map(Object.entries(reading.languages ?? {})));
+  const shown = draft ?? {
+    kind: kindOf(reading, table),
+    prompt: known(reading.promptField) ?? first,
+    answer: known(reading.answerField) ?? second,
+    field: known(reading.field) ?? first,
+    typed: new Map(Object.entries(reading.languages ?? {})),
+  };
+  const { kind, prompt, answer, field, typed } = shown;
+  const revise = (part: Partial<Draft>): void => onDraft({ ...shown, ...part });
   const languages = names
     .map((each) => [each, typed.get(each)?.trim() ?? ''])
     .filter(([, language]) => language);
@@ -48,6 +66,11 @@ function Columns({ table, name, reading, onAnswer }: TableProps): preact.JSX.Ele
     pair: answer !== '' && prompt !== answer && { promptField: prompt, answerField: answer },
     text: { field },
   }[kind];
+  function apply(): void {
+    if (!change) return;
+    onAnswer({ ...noColumns, ...change });
+    onDraft(undefined);
+  }
   const options = columns.map(({ name, example }) => [name, `${name}: ${example}`] as const);
   return (
     <details open={isOpen}>
@@ -55,12 +78,12 @@ function Columns({ table, name, reading, onAnswer }: TableProps): preact.JSX.Ele
         <Path path={name} />
       </summary>
       {question && <p class="finding notice">{texts.asks[question]}</p>}
-      <form onSubmit={submitting(() => change && onAnswer({ ...noColumns, ...change }))}>
+      <form onSubmit={submitting(apply)}>
         <Select
           label={texts.kind}
           value={kind}
           options={kinds.map((each) => [each, texts.kinds[each]])}
-          onChange={(chosen) => choose(chosen as Kind)}
+          onChange={(chosen) => revise({ kind: chosen as Kind })}
         />
         {kind === 'languages' && <p class="quiet">{texts.languagesHow}</p>}
         {kind === 'languages' &&
@@ -70,24 +93,52 @@ function Columns({ table, name, reading, onAnswer }: TableProps): preact.JSX.Ele
               label={label}
               value={typed.get(column)}
               maxLength={64}
-              onInput={(language) => type(new Map(typed).set(column, language))}
+              onInput={(language) => revise({ typed: new Map(typed).set(column, language) })}
             />
           ))}
         {kind === 'pair' && (
-          <Select label={texts.prompt} value={prompt} options={options} onChange={namePrompt} />
+          <Select
+            label={texts.prompt}
+            value={prompt}
+            options={options}
+            onChange={(prompt) => revise({ prompt })}
+          />
         )}
         {kind === 'pair' && (
-          <Select label={texts.answer} value={answer} options={options} onChange={nameAnswer} />
+          <Select
+            label={texts.answer}
+            value={answer}
+            options={options}
+            onChange={(answer) => revise({ answer })}
+          />
         )}
         {kind === 'text' && (
-          <Select label={texts.text} value={field} options={options} onChange={nameField} />
+          <Select
+            label={texts.text}
+            value={field}
+            options={options}
+            onChange={(field) => revise({ field })}
+          />
         )}
-        <button type="submit" disabled={!change}>
-          {texts.apply}
-        </button>
+        <div class="row">
+          <button type="submit" disabled={!change}>
+            {texts.apply}
+          </button>
+          {draft && (
+            <button type="button" onClick={() => onDraft(undefined)}>
+              {texts.discard}
+            </button>
+          )}
+        </div>
       </form>
     </details>
   );
+}
+
+interface QuestionsProps extends Pick<StepProps, 'form' | 'edit'> {
+  readonly questions: ReviewQuestions;
+  readonly drafts: Drafts;
+  onDrafts(drafts: Drafts): void;
 }
 
 /** A choice that applies to none of the files stays visible, so that it can be removed. */
@@ -95,7 +146,9 @@ export function Questions({
   questions: { tables, speakers, isSpeakerUnsure, hasMail, reading: reviewed },
   form,
   edit,
-}: Pick<StepProps, 'form' | 'edit'> & { readonly questions: ReviewQuestions }): preact.JSX.Element | null {
+  drafts,
+  onDrafts,
+}: QuestionsProps): preact.JSX.Element | null {
   const { questions: texts } = useSession().texts;
   const reading = { ...reviewed, ...form.reading };
   const onAnswer = (change: Reading): void => edit({ reading: { ...form.reading, ...change } });
@@ -143,6 +196,8 @@ export function Questions({
           table={table}
           name={shortened(table.path, form.data)}
           reading={reading}
+          draft={drafts[table.path]}
+          onDraft={(draft) => onDrafts({ ...drafts, [table.path]: draft })}
           onAnswer={onAnswer}
         />
       ))}

@@ -1,11 +1,12 @@
 import type { StartReview } from '@murmuration/run/internal';
+import { useState } from 'preact/hooks';
 import { ActionError } from '../connection.ts';
 import { Facts } from '../facts.tsx';
 import { Terms } from '../views/terms.tsx';
-import { ActivityBar, Choice, English, ProblemNote, ScreenTitle } from './controls.tsx';
-import { Questions } from './questions.tsx';
+import { ActivityBar, Choice, English, Path, ProblemNote, ScreenTitle } from './controls.tsx';
+import { type Drafts, Questions } from './questions.tsx';
 import { Clips, SpeechTerms } from './reviewed-clips.tsx';
-import { FileList, Findings, Passages } from './reviewed-files.tsx';
+import { FileList, Findings, Passages, shortened } from './reviewed-files.tsx';
 import { request, useSession, useWork } from './session.ts';
 import { DhtChoice, type StepProps } from './step.tsx';
 import { useReview } from './use-review.ts';
@@ -96,13 +97,17 @@ export function Review(props: StepProps): preact.JSX.Element {
   const { form, edit, go, end } = props;
   const { review, questions, id, activity, error } = useReview(form);
   const starting = useWork();
+  const [drafts, onDrafts] = useState<Drafts>({});
+  const unapplied = questions?.tables.find(({ path }) => drafts[path]);
   const start = async (): Promise<unknown> =>
-    id && end((await request(accessKey, 'confirm', { review: id })).run);
+    id && !unapplied && end((await request(accessKey, 'confirm', { review: id })).run);
   // Files that are skipped until the owner answers are no fault.
   const lacksText = error instanceof ActionError && error.code === 'text';
   const waitsForAnswer = lacksText && questions?.tables.some(({ question }) => question);
   const problem = waitsForAnswer ? undefined : (error ?? starting.error);
-  const asks = questions && !review?.isSpeech && <Questions {...props} questions={questions} />;
+  const asks = questions && !review?.isSpeech && (
+    <Questions {...props} questions={questions} drafts={drafts} onDrafts={onDrafts} />
+  );
   return (
     <>
       <ScreenTitle>
@@ -171,6 +176,11 @@ export function Review(props: StepProps): preact.JSX.Element {
       )}
       <div class="row steps">
         <ProblemNote problem={problem} />
+        {unapplied && (
+          <p class="finding notice" role="status">
+            {texts.questions.unapplied} <Path path={shortened(unapplied.path, form.data)} />
+          </p>
+        )}
         {activity && <ActivityBar {...activity} />}
         <button type="button" onClick={() => void end(form.run)}>
           {words.texts.do.cancel}
@@ -186,7 +196,7 @@ export function Review(props: StepProps): preact.JSX.Element {
         <button
           type="button"
           class="primary"
-          aria-disabled={!id || starting.isBusy}
+          aria-disabled={!id || Boolean(unapplied) || starting.isBusy}
           onClick={() => starting.perform(start)}
         >
           {texts.review.start}

@@ -133,6 +133,8 @@ export const ar: HomeTexts = {
     answer: 'الإجابة',
     text: 'النص',
     apply: 'استخدم هذه الأعمدة',
+    discard: 'تجاهل التغييرات',
+    unapplied: 'قبل البدء، استخدم تغييراتك على أعمدة هذا الجدول أو تجاهلها:',
   },
   reasons: {
     hidden: 'مخفي أو مؤقت',

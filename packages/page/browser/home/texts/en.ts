@@ -139,6 +139,8 @@ export const en = {
     answer: 'Answer',
     text: 'Text',
     apply: 'Use these columns',
+    discard: 'Discard changes',
+    unapplied: 'Before you start, use or discard your changes to the columns of:',
   },
   reasons: {
     hidden: 'hidden or temporary',

@@ -142,6 +142,8 @@ export const fr: HomeTexts = {
     answer: 'Réponse',
     text: 'Texte',
     apply: 'Utiliser ces colonnes',
+    discard: 'Abandonner les modifications',
+    unapplied: 'Avant de démarrer, utilisez ou abandonnez vos modifications des colonnes de :',
   },
   reasons: {
     hidden: 'caché ou temporaire',
