@@ -10,10 +10,11 @@ const pageSize = 100;
 
 const reasons: readonly (readonly [RegExp, keyof HomeTexts['reasons']])[] = [
   [/^(hidden|backup|system file|editor lock)/, 'hidden'],
-  [/^(ignored|excluded)/, 'ignored'],
+  [/^ignored as account data/, 'account'],
+  [/^(ignored(?! as a trash)|excluded)/, 'ignored'],
   [/^same (file|text) as/, 'copy'],
   [
-    /credentials|private|environment file|trashed|^(deleted mail|spam|draft|memory note|mail index|unpublished)/,
+    /credentials|private|environment file|trash(ed| folder)|^(deleted mail|spam|draft|memory note|mail index|unpublished)/,
     'private',
   ],
   [/^(not prose|empty|binary|an image)|(no|without|not) text$/, 'noText'],

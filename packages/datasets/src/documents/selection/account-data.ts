@@ -1,4 +1,4 @@
-/** What the export of an account contains beside its owner's writing: profiles, indexes and logs of activity. */
+/** What the export of an account contains beside its owner's writing: profiles, projects, indexes and logs of activity. */
 import { basename, dirname, join } from 'node:path';
 import { isPresent } from '../source/zip-folder.ts';
 
@@ -6,7 +6,7 @@ import { isPresent } from '../source/zip-folder.ts';
 const kinds: readonly (readonly [name: RegExp, beside: readonly string[]])[] = [
   // ChatGPT and Claude.
   [
-    /^((users?|user_settings|message_feedback|model_comparisons|shared_conversations|export_manifest)\.json|chat\.html)$/,
+    /^((users?|projects|user_settings|message_feedback|model_comparisons|shared_conversations|export_manifest)\.json|chat\.html)$/,
     ['conversations.json', 'conversations-000.json'],
   ],
   // Discord.
@@ -27,6 +27,8 @@ export function accountDataReason(path: string): string | undefined {
   const isAccountData =
     (inTakeout.test(path) && !written.test(name)) ||
     /\.zip[\\/]([^\\/]+[\\/])?(user\.json|messages[\\/]index\.json)$/i.test(path) ||
+    (/[\\/]projects[\\/][\da-f-]{36}\.json$/.test(path) &&
+      isPresent(join(path, '../../conversations.json'))) ||
     kinds.some(
       ([pattern, beside]) =>
         pattern.test(name) && beside.some((each) => isPresent(join(dirname(path), each))),

@@ -140,3 +140,11 @@ test('a peer that trained on the titles of an export before an upgrade does not 
   const { texts } = await readFiles(t, { 'a.json': JSON.stringify([claude]) }, { keeps: () => true });
   assert.deepEqual(texts, [claude.name]);
 });
+
+test("Claude's projects are account data, and other projects are not", async (t) => {
+  const project = JSON.stringify([{ name: 'Divorce', description: 'Letters to my lawyer about the house' }]);
+  const projects = { 'projects.json': project, [`projects/${crypto.randomUUID()}.json`]: project };
+  const { texts, reasons } = await readFiles(t, { ...projects, 'conversations.json': '[{"text":"Hello."}]' });
+  assert.deepEqual([texts, reasons], [['Hello.'], Array(2).fill('ignored as account data')]);
+  assert.match((await readFiles(t, projects)).texts.join(), /my lawyer/);
+});

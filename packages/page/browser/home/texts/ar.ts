@@ -139,6 +139,7 @@ export const ar: HomeTexts = {
   reasons: {
     hidden: 'مخفي أو مؤقت',
     ignored: 'تشمله قاعدة استبعاد',
+    account: 'بيانات الحساب في ملف تصدير',
     copy: 'نسخة من ملف آخر',
     private: 'خاص، أو لا يحوي إلا أسرارًا',
     noText: 'لا نص صالح فيه',

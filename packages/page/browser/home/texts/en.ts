@@ -145,6 +145,7 @@ export const en = {
   reasons: {
     hidden: 'hidden or temporary',
     ignored: 'matches an exclusion rule',
+    account: 'account data of an export',
     copy: 'a copy of another file',
     private: 'private, or only secrets',
     noText: 'no usable text',

@@ -148,6 +148,7 @@ export const fr: HomeTexts = {
   reasons: {
     hidden: 'caché ou temporaire',
     ignored: 'visé par une règle d’exclusion',
+    account: 'données de compte d’un export',
     copy: 'copie d’un autre fichier',
     private: 'privé, ou uniquement des secrets',
     noText: 'aucun texte utilisable',
