@@ -5,7 +5,7 @@
 import { sampledRecords } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import type { SourceFile } from '../source/source-file.ts';
-import { examplesOf } from '../translations/examples.ts';
+import { examplesOf, withoutPlaceholders } from '../translations/examples.ts';
 import { type AlignedFile, type Format, keepsReading } from './format.ts';
 import { TextBatch } from './texts.ts';
 import { askLanguages } from './translated-records.ts';
@@ -58,7 +58,7 @@ export const alignedLines: Format = {
       if (number <= sampledRecords)
         sample.push(Object.fromEntries(files.map(({ suffix }, at) => [suffix, sentences[at]?.text ?? ''])));
       if (!isKnown || !sentences[own]?.text) continue;
-      const examples = examplesOf(sentences.filter(({ text }) => text)).filter(
+      const examples = examplesOf(withoutPlaceholders(sentences)).filter(
         ({ from }) => from === sentences[own],
       );
       rows.good();

@@ -6,7 +6,7 @@ import { conversationIn } from '../conversations/conversation.ts';
 import { type Fields, isFields, unquoted } from '../conversations/fields.ts';
 import { isMarkedBad } from '../conversations/marks.ts';
 import type { Dropped } from '../conversations/turns.ts';
-import { type Example, examplesOf } from '../translations/examples.ts';
+import { type Example, examplesOf, withoutPlaceholders } from '../translations/examples.ts';
 import {
   type LanguageColumns,
   languageColumnsOf,
@@ -76,9 +76,6 @@ function columnsOf(records: readonly Fields[], options: FormatOptions): Language
     : undefined;
 }
 
-/** In this letter case only: `na` and `nan` are words. */
-const untranslated = /^(#?N\/A|NULL|NaN|\\N|[\s?–—-]*)$/;
-
 function translate(cells: Fields, columns: LanguageColumns, findsMore: boolean): Translation | Dropped {
   const rest: Record<string, unknown> = {};
   const sentences = Object.entries(cells).flatMap(([name, cell]) => {
@@ -86,10 +83,10 @@ function translate(cells: Fields, columns: LanguageColumns, findsMore: boolean):
     const language = columns.get(name) ?? (found?.isSure ? found.name : undefined);
     if (language === undefined) rest[name] = cell;
     const text = typeof cell === 'string' || typeof cell === 'number' ? String(cell).trim() : '';
-    return language && !untranslated.test(text) ? { language, text } : [];
+    return language ? { language, text } : [];
   });
   if (isMarkedBad(rest, true)) return { dropped: 'bad' };
-  const examples = examplesOf(sentences);
+  const examples = examplesOf(withoutPlaceholders(sentences));
   const noted = Object.entries(rest).filter(([, cell]) => !isTatoebaLicence(cell));
   return examples.length > 0 ? { examples, rest: Object.fromEntries(noted) } : { dropped: 'incomplete' };
 }

@@ -15,6 +15,22 @@ export interface Example extends Conversation {
   readonly to: Sentence;
 }
 
+/** In this letter case only: `na` and `nan` are words. */
+const missing = /^(N\/A|NULL|NaN|\\N|[\s?–—-]*)$/;
+/** Of Excel, Google Sheets and LibreOffice, in any language; or the formula itself. */
+const formulaError =
+  /^(#[¡¿]?[\p{Lu}\d/_.]+[!?]|#(N\/[ADB]|NV|N\.D\.|Н\/Д|GETTING_DATA)|#{3,}|Err:\d{3}|=[A-Z.]+\(.*\))$/su;
+/** `GOOGLETRANSLATE` shows it until it has an answer. */
+const loading =
+  /^(Loading|Wird geladen|Chargement( en cours)?|Cargando|Carregando|Caricamento|Загрузка) ?(\.{3}|…)$/;
+
+/** Without placeholders. In the texts of a program, "Loading..." is a sentence: then all end alike. */
+export function withoutPlaceholders(sentences: readonly Sentence[]): readonly Sentence[] {
+  const filled = sentences.filter(({ text }) => !missing.test(text) && !formulaError.test(text));
+  const isWaiting = filled.some(({ text }) => !/(\.{3}|…)$/.test(text));
+  return isWaiting ? filled.filter(({ text }) => !loading.test(text)) : filled;
+}
+
 const compare = (one: string, other: string): number => Number(one > other) - Number(one < other);
 
 /**

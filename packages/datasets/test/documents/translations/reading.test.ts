@@ -221,3 +221,16 @@ test('a workbook gives the visible cells of each sheet, and no list of passwords
   );
   assert.match((await readFiles(t, { 'a.xlsx': logins })).reasons.join(), /^list of credentials/);
 });
+
+test('the errors of a spreadsheet are no translations', async (t) => {
+  const errors =
+    '#VALUE! #N/A #ERROR! #NAME? #DIV/0! #NV #¡VALOR! Err:502 Loading... =GOOGLETRANSLATE(A2)'.split(' ');
+  const real = [...pairs, ['Loading...', 'Wird geladen...'], ['#LOVE', '#LIEBE']] as const;
+  const all = [...real, ...errors.map((error) => ['It is late.', error] as const)];
+  const rows = [['English', 'German'], ...all];
+  for (const files of [{ 'a.csv': csvOf(rows) }, { 'a.xlsx': workbookOf(sheetOf(rows)) }, alignedOf(all)]) {
+    const read = await readFiles(t, files);
+    assert.deepEqual(sorted(read), bothWays(real).sort());
+    assert.match(String(read.reasons[0]), /without a translation: 10 of 19/);
+  }
+});
