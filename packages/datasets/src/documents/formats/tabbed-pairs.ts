@@ -1,4 +1,5 @@
 /** Sentence pairs without a header, separated by tabs. Tatoeba quotes nothing, so a quotation mark is a part of the text. */
+import { DomUtils, parseDocument } from 'htmlparser2';
 import { headerRowMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
@@ -19,13 +20,34 @@ function cellsOf(line: string): readonly string[] {
   );
 }
 
+const ankiHeader = /^#(separator|html|tags|columns|deck|notetype|\w+ column):/;
+
+/** Anki's export begins with its settings. Its cells may be empty, or have HTML and sounds. */
+function splitterOf({ beginning }: TextContent): typeof cellsOf {
+  if (!ankiHeader.test(beginning)) return cellsOf;
+  const plain = /^#html:true/m.test(beginning)
+    ? (cell: string) => DomUtils.textContent(parseDocument(cell.replace(/<(br|div)\b/g, ' $&')))
+    : String;
+  return (line) =>
+    ankiHeader.test(line)
+      ? []
+      : line.split('\t').map((cell) =>
+          plain(
+            cellsOf(cell)
+              .join()
+              .replace(/\[sound:[^\]]*\]/g, ''),
+          ),
+        );
+}
+
 const placesOf = (cells: readonly string[]): readonly string[] => cells.map((_, at) => `column ${at + 1}`);
 
-const firstRows = ({ beginning }: TextContent): readonly (readonly string[])[] =>
-  beginning
+const firstRows = (text: TextContent): readonly (readonly string[])[] =>
+  text.beginning
     .split('\n', headerRowMax)
     .filter((line) => line.trim())
-    .map(cellsOf);
+    .map(splitterOf(text))
+    .filter(({ length }) => length > 0);
 
 /** A title may stand above Tatoeba's rows. */
 const usualRow = (rows: readonly (readonly string[])[]): readonly string[] =>
@@ -33,14 +55,15 @@ const usualRow = (rows: readonly (readonly string[])[]): readonly string[] =>
 
 async function* recordsIn(text: TextContent, { rows }: FormatOptions): AsyncGenerator<Iterable<FileRecord>> {
   const names = placesOf(usualRow(firstRows(text)));
+  const split = splitterOf(text);
   let number = 0;
   function* recordsOf(lines: readonly string[]): Generator<FileRecord> {
     for (const line of lines) {
       number++;
-      const cells = cellsOf(line);
+      const cells = split(line);
       if (cells.length > names.length)
         rows.bad(`line ${number} has ${cells.length} cells, not ${names.length}`);
-      else if (line.trim()) {
+      else if (line.trim() && cells.length > 0) {
         rows.good();
         yield Object.fromEntries(names.map((name, at) => [name, cells[at] ?? '']));
       }

@@ -36,17 +36,23 @@ export function alignmentsOf(
   paths: readonly string[],
   languages: TextSettings['languages'],
 ): ReadonlyMap<string, Alignment> {
-  const files = paths.flatMap((path) => {
-    const [, stem = '', suffix = ''] =
-      /^(.+)\.([\w-]+)$/.exec(basename(path).replace(/\.(gz|zst)$/i, '')) ?? [];
-    return stem && !aboutData.test(stem) ? { path, stem: join(dirname(path), stem), suffix } : [];
-  });
+  const filesLike = (pattern: RegExp, mustBeNamed: boolean) =>
+    paths.flatMap((path) => {
+      const [, stem = '', suffix] = pattern.exec(basename(path).replace(/\.(gz|zst)$/i, '')) ?? [];
+      const group = `${mustBeNamed} ${join(dirname(path), stem)}`;
+      return suffix && !aboutData.test(stem) ? { path, group, suffix, mustBeNamed } : [];
+    });
+  // `letter.en.txt` and `english.txt` may be translated freely.
+  const files = [
+    ...filesLike(/^(.+)\.([\w-]+)$/, false),
+    ...(languages ? filesLike(/^(?:(.+)\.)?([\w-]+)\.txt$/i, true) : []),
+  ];
   const alignments = new Map<string, Alignment>();
-  for (const alike of Map.groupBy(files, ({ stem }) => stem).values()) {
+  for (const alike of Map.groupBy(files, ({ group }) => group).values()) {
     if (alike.length < 2) continue;
     const suffixes = alike.map(({ suffix }) => suffix);
     const named = namedColumns(suffixes, languages);
-    const columns = named ?? columnsOf(suffixes);
+    const columns = named ?? columnsOf(alike[0]?.mustBeNamed ? [] : suffixes);
     if (columns.size < 2) continue;
     const members = alike.filter(({ suffix }) => columns.has(suffix));
     const paths = new Map(members.map(({ suffix, path }) => [suffix, path]));

@@ -234,3 +234,21 @@ test('the errors of a spreadsheet are no translations', async (t) => {
     assert.match(String(read.reasons[0]), /without a translation: 10 of 19/);
   }
 });
+
+test("`languages` reads Anki's notes and aligned .txt files, which are otherwise plain text", async (t) => {
+  const some = pairsOf(4);
+  const notes = some.map(([en, de], at) => `<b>${en}</b>&nbsp;\t${de}[sound:a.mp3]\t${at ? 'verbs' : ''}\n`);
+  const [english = '', german = ''] = Object.values(alignedOf(some));
+  for (const [files, languages] of [
+    [{ 'a.txt': `#separator:tab\n#html:true\n#tags column:3\n${notes.join('')}` }, { 1: 'en', 2: 'de' }],
+    [alignedOf(some, 'en.txt', 'de.txt'), { en: 'en', de: 'de' }],
+    [
+      { 'english.txt': english, 'german.txt': german },
+      { english: 'en', german: 'de' },
+    ],
+  ] as const) {
+    const read = await readFiles(t, files, { languages });
+    assert.deepEqual([sorted(read), read.reasons], [bothWays(some).sort(), []]);
+    assert.deepEqual(Object.keys((await readFiles(t, files)).report.formats), ['text']);
+  }
+});
