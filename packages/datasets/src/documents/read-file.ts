@@ -135,7 +135,7 @@ async function takeTexts(
     throw new Withheld('only credentials, hidden or discarded text', options.findings);
   if (bytes === 0) throw new LeftOut('contains no text');
   const skipped = options.rows.end();
-  const { dropped, unread, keptField, isKept, languages } = options.rows;
+  const { dropped, unread, keptField, isKept, languages, fitsLanguages } = options.rows;
   const { listed, counts, warnings } = options.findings;
   return {
     ...mark,
@@ -143,6 +143,7 @@ async function takeTexts(
     bytes,
     ...(speakers && { speakers }),
     ...(languages.size > 0 && { translated: [...languages] }),
+    ...(fitsLanguages && { fitsLanguages }),
     ...(skipped && { skipped }),
     ...(dropped.length > 0 && { dropped }),
     ...(unread.size > 0 && { unread: [...unread] }),

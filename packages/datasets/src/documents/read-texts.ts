@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { textSettingsOf } from '@murmuration/base';
-import { problemOfFields } from '@murmuration/base/internal';
+import { problemOfFields, withHint } from '@murmuration/base/internal';
 import { Ambiguous, DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
 import { MissingSpeaker } from './chats/speakers.ts';
 import { columnExamples } from './column-examples.ts';
@@ -77,6 +77,7 @@ async function recallOrRead(
 /** Reads file after file, and knows what texts there were. */
 class Reading {
   readonly report: ReportWriter;
+  fitsLanguages = false;
   readonly #found: FoundTexts;
   readonly #taker: TextTaker;
   readonly #options: ReadingOptions;
@@ -113,12 +114,14 @@ class Reading {
         this.#taker,
         this.#options,
       );
+      this.fitsLanguages ||= read.fitsLanguages === true;
       this.#keep(read, name, await this.#repairOf(name, rows));
     } catch (error) {
       const { signal } = this.#options;
       if (error instanceof TakerFailed && !signal?.aborted) throw error.cause;
       if (error instanceof WithoutUnit)
         throw new DocumentsError(`Cannot use ${name}: ${error.message}`, { code: 'no-unit', path: name });
+      this.fitsLanguages ||= rows.fitsLanguages;
       this.#taker.drop();
       signal?.throwIfAborted();
       this.report.leave(name, reasonOf(error), await this.#repairOf(name, rows, error));
@@ -170,10 +173,18 @@ export async function readTexts(
   return await readFound(findTexts(paths, options), taker, options);
 }
 
+const idleLanguages = (languages: object): string =>
+  withHint(
+    `the named languages apply to no file: none is read by the columns ${Object.keys(languages).join(', ')}`,
+    "Give --languages a table's headers, numbers for a table without any, or the suffixes of aligned files. --no-field removes a saved choice.",
+  );
+
+/** `isWhole`: whether these are all files of the data. */
 export async function readFound(
   found: FoundTexts,
   taker: TextTaker,
   options: ReadingOptions,
+  isWhole = true,
 ): Promise<DocumentsReport> {
   const reading = new Reading(found, taker, options);
   for (const path of found.files) {
@@ -182,5 +193,7 @@ export async function readFound(
   }
   const { written } = reading.report;
   const warnings = [...found.warnings, ...(written.warnings ?? [])];
+  if (options.languages && isWhole && !options.isEvaluationSet && !reading.fitsLanguages)
+    warnings.push(idleLanguages(options.languages));
   return { ...written, ...(warnings.length > 0 && { warnings }) };
 }

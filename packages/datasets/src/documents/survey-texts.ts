@@ -45,7 +45,12 @@ export async function surveyFiles(
     },
     drop() {},
   };
-  const report = await readFound({ ...found, files, bytes }, taker, { ...options, isSurveyed: true });
+  const report = await readFound(
+    { ...found, files, bytes },
+    taker,
+    { ...options, isSurveyed: true },
+    unchecked.length === 0,
+  );
   return { ...report, read, unchecked: unchecked.map(pathOfFound) };
 }
 

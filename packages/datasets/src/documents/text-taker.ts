@@ -93,6 +93,8 @@ export interface ReadFile extends FileMark {
   readonly speakers?: ChatSpeakers;
   /** The languages of translations, as their instructions name them. */
   readonly translated?: readonly string[];
+  /** It has the columns of the setting `languages`. */
+  readonly fitsLanguages?: true;
   /** Only from `surveyFiles`: the text columns of a table. */
   readonly columns?: readonly ColumnExample[];
   /** Its first credentials, hidden texts and personal data. */

@@ -40,7 +40,8 @@ export const alignedLines: Format = {
   matches: (_, options) =>
     options.aligned !== undefined && (options.aligned.isNamed || !keepsReading(options, 'translations')),
   async *read(file, { aligned, rows }) {
-    const { files = [] } = aligned ?? {};
+    const { files = [], isNamed = false } = aligned ?? {};
+    rows.fitsLanguages = isNamed;
     await expectEqualLines(files);
     const isKnown = files.every(({ language }) => language);
     const readers = files.map(({ source }) => linesOf(source));

@@ -30,6 +30,7 @@ export class RowCheck {
   readonly unread: Set<string> = new Set();
   keptField: string | undefined;
   isKept = false;
+  fitsLanguages = false;
   readonly languages: Set<string> = new Set();
   /** The first records, with all text columns. */
   sample: readonly Fields[] | undefined;

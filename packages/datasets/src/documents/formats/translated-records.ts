@@ -62,6 +62,7 @@ function isConversation(record: Fields): boolean {
 function columnsOf(records: readonly Fields[], options: FormatOptions): LanguageColumns | undefined {
   const names = [...new Set(records.flatMap(Object.keys))];
   const named = namedColumns(names, options.languages);
+  options.rows.fitsLanguages ||= named !== undefined;
   if (named) return named;
   if (!mayHaveTranslations(names) && !names.includes('column 1')) return undefined;
   const others = names.filter((name) => name !== options.units?.field);

@@ -252,3 +252,17 @@ test("`languages` reads Anki's notes and aligned .txt files, which are otherwise
     assert.deepEqual(Object.keys((await readFiles(t, files)).report.formats), ['text']);
   }
 });
+
+test('`languages` that fit no file draw a warning', async (t) => {
+  const files = { 'a.csv': csvOf([['source', 'target'], ...pairs]), ...alignedOf(pairs) };
+  const warningsOf = async (one: string, other: string) =>
+    (await readFiles(t, files, { languages: { [one]: 'en', [other]: 'de' } })).report.warnings;
+  assert.deepEqual(
+    [await warningsOf('source', 'target'), await warningsOf('en', 'de')],
+    [undefined, undefined],
+  );
+  assert.match(
+    String(await warningsOf('source', 'taget')),
+    /^the named languages apply to no file.* source, taget\. Hint:/,
+  );
+});
