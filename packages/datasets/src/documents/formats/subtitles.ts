@@ -1,4 +1,4 @@
-/** SRT and WebVTT: their cues, and as text data what is spoken in them. */
+/** SRT, WebVTT and SubStation Alpha: their cues, and as text data what is spoken in them. */
 import { DomUtils, parseDocument } from 'htmlparser2';
 import { markupBytesMax, spokenParagraph } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
@@ -28,6 +28,22 @@ export const cuesOfSubtitles = (text: string): readonly Cue[] =>
     end: secondsOf(end),
     text: DomUtils.textContent(parseDocument(lines.replace(/\{\\[^{}]*\}|<\d[^<>]*>/g, ''))),
   }));
+
+const subStation = /^\s*\[Script Info\]/i;
+
+/** The text is the tenth field. Events are in any order, and `\p1` makes a drawing of one. */
+const cuesOfSubStation = (text: string): readonly Cue[] =>
+  Array.from(
+    text.matchAll(/^Dialogue:[^,\n]*,([\d:.]+),([\d:.]+),(?:[^,\n]*,){6}(?!.*\\p[1-9])(.*)/gm),
+    ([, start = '', end = '', lines = '']) => ({
+      start: secondsOf(start),
+      end: secondsOf(end),
+      text: lines
+        .replace(/\{[^{}]*\}/g, '')
+        .replaceAll('\\N', '\n')
+        .replace(/\\[nh]/g, ' '),
+    }),
+  ).sort((one, other) => one.start - other.start);
 
 /** Without `[Music]`, `(laughs)` on a line of its own, and the marks of songs and of a new speaker. */
 const spokenLines = ({ text }: Cue): readonly string[] =>
@@ -70,11 +86,13 @@ export const subtitles: Format = {
   matches: ({ text, extension }, options) =>
     text !== undefined &&
     !options.isAsReleased &&
-    (beginning.test(text.beginning) || (/^\.(srt|vtt)$/.test(extension) && text.beginning.includes('-->'))) &&
+    (beginning.test(text.beginning) ||
+      subStation.test(text.beginning) ||
+      (/^\.(srt|vtt)$/.test(extension) && text.beginning.includes('-->'))) &&
     !keepsReading(options, 'subtitles'),
   async *read({ text }, options) {
     const written = (await text?.whole(markupBytesMax))?.toString() ?? '';
-    const blocks = blocksOf(cuesOfSubtitles(written));
+    const blocks = blocksOf((subStation.test(written) ? cuesOfSubStation : cuesOfSubtitles)(written));
     if (blocks.length === 0) throw new LeftOut('subtitles without spoken text');
     yield wholeText(blocks, options, () => written);
   },

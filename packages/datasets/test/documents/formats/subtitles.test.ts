@@ -39,3 +39,16 @@ test('subtitles give each line of rolling captions once', async (t) => {
   const { texts } = await readAs(t, 'a.vtt', `WEBVTT\nKind: captions\n\nNOTE not spoken\n\n${body}`);
   assert.deepEqual(texts, ['the mill stood empty stood empty\n']);
 });
+
+test('subtitles give the dialogue of SubStation Alpha in the order of time', async (t) => {
+  const events = [
+    ['Dialogue', 5, 'Why,\\hGrandma?'],
+    ['Dialogue', 1, '{\\i1}The old mill{\\i0}\\Nstood empty.{check this}'],
+    ['Comment', 2, 'Not shown.'],
+    ['Dialogue', 3, '{\\p1}m 0 0 l 100 0'],
+  ].map(([kind, at, text]) => `${kind}: 0,0:00:0${at}.00,0:00:0${at}.50,Default,,0,0,0,,${text}\r\n`);
+  assert.deepEqual(await readAs(t, 'a.ass', `\ufeff[Script Info]\r\n\r\n[Events]\r\n${events.join('')}`), {
+    format: 'subtitles',
+    texts: ['The old mill stood empty.\n\nWhy, Grandma?\n'],
+  });
+});
