@@ -33,7 +33,7 @@ import { requiredFieldOf } from './reading.ts';
 import { nameLike, RecordOwners } from './record-owners.ts';
 import { nothingLeftInWords, type RowCheck } from './row-check.ts';
 import { TextBatch, type Texts } from './texts.ts';
-import { type Translator, translatorOf } from './translated-records.ts';
+import { languagesFlag, type Translator, translatorOf } from './translated-records.ts';
 import { classFieldsIn, unreadFieldsIn, words } from './unread-fields.ts';
 
 export type FileRecord = Readonly<Record<string, unknown>>;
@@ -111,7 +111,10 @@ function nestedTextFieldOf(records: readonly FileRecord[]): string | undefined {
 }
 
 /** Why a table or a list is left out. */
-export const withoutText: string = `numbers and short values: name the text field "text", "content" or "messages". Or pass ${pairRemedy}`;
+export const withoutText: string = withHint(
+  'numbers and short values: name the text field "text", "content" or "messages"',
+  `Or pass ${pairRemedy}, or \`--languages\` for translations`,
+);
 
 /** What a field says, also one within others: `data.text`. */
 export function valueIn(record: FileRecord, field: string): unknown {
@@ -235,6 +238,9 @@ function chooseText(
     rows.keptField = found && rows.shown(found);
     return text;
   }
+  const inOrder = new Map(
+    names.filter((name) => fields.includes(name)).map((name) => [rows.shown(name), undefined]),
+  );
   if (fields.length > 1)
     throw new Ambiguous(
       'columns',
@@ -243,7 +249,7 @@ function chooseText(
           .map((name) => rows.shown(name))
           .join(', ')
           .slice(0, shownNamesMax)}`,
-        `Choose one with \`--field\`, or a pair with ${pairRemedy}`,
+        `Choose one with \`--field\`, or a pair with ${pairRemedy}. For translations, pass ${languagesFlag(inOrder)}`,
       ),
     );
   if (lacksAnswers)

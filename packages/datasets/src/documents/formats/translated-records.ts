@@ -6,7 +6,7 @@ import { conversationIn } from '../conversations/conversation.ts';
 import { type Fields, isFields, unquoted } from '../conversations/fields.ts';
 import { isMarkedBad } from '../conversations/marks.ts';
 import type { Dropped } from '../conversations/turns.ts';
-import { type Example, examplesOf, withoutPlaceholders } from '../translations/examples.ts';
+import { type Example, examplesOf, type Sentence, withoutPlaceholders } from '../translations/examples.ts';
 import {
   type LanguageColumns,
   languageColumnsOf,
@@ -35,18 +35,24 @@ function cellsOf(record: Fields): Fields {
   return { ...others, ...Object.fromEntries(cells) };
 }
 
+/** With the languages that are known. */
+export function languagesFlag(columns: LanguageColumns): string {
+  const keyOf = (name: string): string => name.replace(/^column (?=\d)|^translation\./, '');
+  const flag = [...columns].map(([name, language = 'NAME']) => `${keyOf(name)}=${language}`).join();
+  const shown = flag.slice(0, shownNamesMax);
+  return `\`--languages ${/\s/.test(shown) ? JSON.stringify(shown) : shown}\``;
+}
+
 /** `alternative` ends the sentence that names the flag. */
 export function askLanguages(columns: LanguageColumns, alternative = ''): Ambiguous {
-  const keyOf = (name: string): string => name.replace(/^column (?=\d)|^translation\./, '');
-  const all = [...columns];
-  const unknown = all.flatMap(([name, language]) => (language ? [] : JSON.stringify(name))).join(', ');
-  const flag = all.map(([name, language = 'NAME']) => `${keyOf(name)}=${language}`).join();
-  const shown = flag.slice(0, shownNamesMax);
+  const unknown = [...columns]
+    .flatMap(([name, language]) => (language ? [] : JSON.stringify(name)))
+    .join(', ');
   return new Ambiguous(
     'languages',
     withHint(
       `may be translations, but no language is known for: ${unknown.slice(0, shownNamesMax)}`,
-      `Name the languages with \`--languages ${/\s/.test(shown) ? JSON.stringify(shown) : shown}\`${alternative}`,
+      `Name the languages with ${languagesFlag(columns)}${alternative}`,
     ),
   );
 }
@@ -77,6 +83,22 @@ function columnsOf(records: readonly Fields[], options: FormatOptions): Language
     : undefined;
 }
 
+/** Google Translate saves each phrase in its own direction, behind the names of its two languages. */
+function withSavedDirection(columns: LanguageColumns, cells: Fields): LanguageColumns {
+  if (columns.size > 2 || !columns.has('column 3') || !columns.has('column 4')) return columns;
+  const [from, to] = [1, 2].map((at) => languageOf(String(cells[`column ${at}`])));
+  return from?.isSure && to?.isSure
+    ? new Map([
+        ['column 3', from.name],
+        ['column 4', to.name],
+      ])
+    : columns;
+}
+
+/** Of a header that was taken for a record. */
+const isLabel = ({ language, text }: Sentence): boolean =>
+  text === language || text.startsWith(`${language} (`);
+
 function translate(cells: Fields, columns: LanguageColumns, findsMore: boolean): Translation | Dropped {
   const rest: Record<string, unknown> = {};
   const sentences = Object.entries(cells).flatMap(([name, cell]) => {
@@ -87,7 +109,7 @@ function translate(cells: Fields, columns: LanguageColumns, findsMore: boolean):
     return language ? { language, text } : [];
   });
   if (isMarkedBad(rest, true)) return { dropped: 'bad' };
-  const examples = examplesOf(withoutPlaceholders(sentences));
+  const examples = sentences.every(isLabel) ? [] : examplesOf(withoutPlaceholders(sentences));
   const noted = Object.entries(rest).filter(([, cell]) => !isTatoebaLicence(cell));
   return examples.length > 0 ? { examples, rest: Object.fromEntries(noted) } : { dropped: 'incomplete' };
 }
@@ -108,5 +130,5 @@ export function translatorOf(
   }
   // Later records may have further languages.
   const findsMore = !namedColumns([...columns.keys()], options.languages);
-  return (record) => translate(cellsOf(record), columns, findsMore);
+  return (record) => translate(cellsOf(record), withSavedDirection(columns, record), findsMore);
 }

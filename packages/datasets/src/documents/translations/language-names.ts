@@ -97,6 +97,29 @@ function languageOfName(label: string): Language | undefined {
   return name === undefined ? undefined : { name, isSure: true };
 }
 
+const scripts: Readonly<Record<string, string>> = {
+  simplified: 'Hans',
+  traditional: 'Hant',
+  latin: 'Latn',
+  cyrillic: 'Cyrl',
+};
+
+/** `English (US)`, `German (Germany)`, `Chinese (Simplified)`, `French (fr-CA)`. */
+function languageOfVariant(label: string): Language | undefined {
+  const [, name, within = ''] = /^([^()]+)\(([^()]+)\)$/.exec(label) ?? [];
+  const language = name && languageOfName(name);
+  if (!language) return undefined;
+  const [codes, variant] = [longer(letters), folded(within)];
+  const code = codes.find((each) => inEnglish(each) === language.name) ?? 'en';
+  const regions = ['en', code].map((locale) => new Intl.DisplayNames(locale, { type: 'region' }));
+  const region = codes.find((each) =>
+    regions.some((names) => folded(names.of(each.toUpperCase()) ?? '') === variant),
+  );
+  const tag = variant.split(' ')[0] === code ? within : `${code}-${region ?? scripts[variant] ?? within}`;
+  const found = languageOfCode(tag);
+  return found && { ...found, isSure: true };
+}
+
 const aroundLanguage = /^(text|sentence|translation|source|target)[ _.-]|[ _-](text|sentence|translation)$/gi;
 const known = new Map<string, Language | undefined>();
 
@@ -104,7 +127,7 @@ const known = new Map<string, Language | undefined>();
 export function languageOf(column: string): Language | undefined {
   if (known.has(column)) return known.get(column);
   const label = column.trim().replace(aroundLanguage, '');
-  const found = languageOfCode(label) ?? languageOfName(label);
+  const found = languageOfCode(label) ?? languageOfName(label) ?? languageOfVariant(label);
   const language = found && column.startsWith('translation.') ? { ...found, isSure: true } : found;
   if (known.size < knownNamesMax) known.set(column, language);
   return language;

@@ -266,3 +266,43 @@ test('`languages` that fit no file draw a warning', async (t) => {
     /^the named languages apply to no file.* source, taget\. Hint:/,
   );
 });
+
+test('a header may name the variant of a language, and never becomes a pair', async (t) => {
+  const names = [
+    'English (UK)',
+    'Português (Brasil)',
+    'Chinese (Traditional)',
+    'French (fr-CA)',
+    'English (notes)',
+  ];
+  assert.deepEqual(
+    names.map((name) => languageOf(name)?.name),
+    ['British English', 'Brazilian Portuguese', 'Traditional Chinese', 'Canadian French', undefined],
+  );
+  const numbered = { languages: { 1: 'en', 2: 'de' } };
+  for (const [header, options] of [
+    [['English (US)', 'German (Germany)'], {}],
+    [['English (US)', 'German (Germany)'], numbered],
+    [['English (original)', 'German (formal)'], numbered],
+  ] as const)
+    assert.deepEqual(sorted(await readFiles(t, { 'a.csv': csvOf([header, ...pairs]) }, options)), expected);
+});
+
+test("the hint for a table without a header names `languages`, and Google's phrases keep their direction", async (t) => {
+  const some = pairsOf(6).map(([en, de]) => [`${en} Bring the old map.`, `${de} Bring die Karte.`] as const);
+  const saved = some.map(([en, de], at) =>
+    at % 2 ? ['German', 'English', de, en] : ['English', 'German', en, de],
+  );
+  for (const [rows, one, other] of [
+    [some, 1, 2],
+    [saved, 3, 4],
+  ] as const) {
+    const files = { 'a.csv': csvOf(rows) };
+    assert.match(
+      (await readFiles(t, files)).reasons.join(),
+      new RegExp(`Hint: .*--languages ${one}=NAME,${other}=NAME`),
+    );
+    const read = await readFiles(t, files, { languages: { [one]: 'en', [other]: 'de' } });
+    assert.deepEqual(sorted(read), bothWays(some).sort());
+  }
+});
