@@ -1,12 +1,12 @@
 /** The text columns of a table, for an owner who chooses among them. */
-import { exampleCharacters, offeredColumnsMax } from '../defaults.ts';
+import { cellRepeatsMax, exampleCharacters, offeredColumnsMax } from '../defaults.ts';
 import { type FileRecord, flattened } from './formats/records.ts';
 import { isPasswordColumn } from './secrets/listed.ts';
 import { isCredentialList } from './secrets/private-files.ts';
 import { loadScan } from './secrets/scanner.ts';
 import type { ColumnExample } from './text-taker.ts';
 
-/** An example is the first cell without credentials and personal data, or else empty. `file` is the file's name. */
+/** Categories come last. An example is the first cell without credentials and personal data, or else empty. `file` is the file's name. */
 export async function columnExamples(
   sample: readonly FileRecord[],
   file: string,
@@ -17,7 +17,10 @@ export async function columnExamples(
     .flatMap((record) => Object.entries(flattened(record)))
     .flatMap(([name, text]) => (typeof text === 'string' && /\p{L}/u.test(text) ? { name, text } : []));
   if (isCredentialList(file, () => cells.map(({ text }) => text).join('\n'))) return [];
+  const repeats = (column: typeof cells): number =>
+    Number(cellRepeatsMax.unnamed * new Set(column.map(({ text }) => text)).size <= column.length);
   return [...Map.groupBy(cells, ({ name }) => name)]
+    .sort(([, one], [, other]) => repeats(one) - repeats(other))
     .filter(([name]) => !isPasswordColumn(name))
     .slice(0, offeredColumnsMax)
     .filter(([name]) => isHarmless(name))

@@ -51,3 +51,13 @@ test('surveyFiles asks for the languages of translations, and names those that i
   const [read] = (await survey(t, 'a.csv', `en,de\n${early},${late}\n`)).read;
   assert.deepEqual(read?.languages, ['English', 'German']);
 });
+
+test('surveyFiles offers constant columns last', async (t) => {
+  const [asked] = (
+    await survey(t, 'a.csv', `English,German,${early},${late}\nEnglish,German,${late},${early}\n`)
+  ).left;
+  assert.deepEqual(
+    asked?.columns?.map(({ name }) => name.at(-1)),
+    ['3', '4', '1', '2'],
+  );
+});
