@@ -118,6 +118,29 @@ test('the review skips a chat under differential privacy, whether chosen or requ
   }
 });
 
+test('the review quotes the table whose columns were chosen, and names the files that lack them', async (t) => {
+  await prepare(t);
+  const files = {
+    'a.csv': 'Front,Back\nKestrel sails,every morning\n',
+    'b.jsonl': JSON.stringify({
+      prompt: 'Kestrel',
+      completion: text,
+      note: 'from the northern harbor every summer',
+    }),
+    ...Object.fromEntries([...'cdefgh'].map((name) => [`${name}.txt`, `${text} ${name}`])),
+  };
+  for (const [name, content] of Object.entries(files)) writeFileSync(name, content);
+  const data = Object.keys(files).map((name) => resolve(name));
+  const { warnings } = await review({ model: 'model', data });
+  assert.equal(warnings.filter((warning) => warning.includes('"note"')).length, 1);
+  const reading = { promptField: 'Front', answerField: 'Back' };
+  const onQuestions = t.mock.fn();
+  const form = { model: 'model', data, reading, exclude: [], choice: 'style' } as const;
+  const { passages } = await reviewStart(form, 'new', { onRead() {}, onQuestions });
+  assert.deepEqual(passages[0], { path: data[0], text: 'Kestrel sails → every morning' });
+  assert.deepEqual(onQuestions.mock.calls[0].arguments[0].misfits, { count: 1, paths: [data[1]] });
+});
+
 const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
 
 test('the review keeps protected files private, and names an unticked file that has moved', async (t) => {

@@ -143,13 +143,16 @@ interface QuestionsProps extends Pick<StepProps, 'form' | 'edit'> {
 
 /** A choice that applies to none of the files stays visible, so that it can be removed. */
 export function Questions({
-  questions: { tables, speakers, isSpeakerUnsure, hasMail, reading: reviewed },
+  questions: { tables, misfits, speakers, isSpeakerUnsure, hasMail, reading: reviewed },
   form,
   edit,
   drafts,
   onDrafts,
 }: QuestionsProps): preact.JSX.Element | null {
-  const { questions: texts } = useSession().texts;
+  const {
+    texts: { questions: texts },
+    words: { say, number },
+  } = useSession();
   const reading = { ...reviewed, ...form.reading };
   const onAnswer = (change: Reading): void => edit({ reading: { ...form.reading, ...change } });
   const own = reading.speaker?.split('\n') ?? [];
@@ -190,6 +193,18 @@ export function Questions({
         </Choice>
       )}
       {tables.length > 0 && <p class="quiet">{texts.tables}</p>}
+      {misfits.count > 0 && (
+        <div class="finding bad" role="status">
+          {say(texts.misfits, { count: number(misfits.count) })}
+          <ul>
+            {misfits.paths.map((path) => (
+              <li key={path}>
+                <Path path={shortened(path, form.data)} />
+              </li>
+            ))}
+          </ul>
+        </div>
+      )}
       {tables.map((table) => (
         <Columns
           key={table.path}

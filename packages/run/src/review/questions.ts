@@ -15,6 +15,8 @@ export interface AskedTable {
 export interface Questions {
   /** Those with a question first. */
   readonly tables: readonly AskedTable[];
+  /** The files that are skipped because they lack the chosen columns. */
+  readonly misfits: { readonly count: number; readonly paths: readonly string[] };
   /** Of all chats, those who are in most of them first. */
   readonly speakers: readonly string[];
   /** Whether some chat teaches whoever wrote most, or lacks the chosen speaker. */
@@ -39,7 +41,9 @@ export function questionsOf({ read, left }: Survey, hasUncheckedMail: boolean): 
   const byChats = [...Map.groupBy(names, (name) => name)].sort(
     ([, one], [, other]) => other.length - one.length,
   );
+  const misfits = left.filter(({ reason }) => reason.startsWith('no field "')).map(({ path }) => path);
   return {
+    misfits: { count: misfits.length, paths: misfits.slice(0, askedTablesMax) },
     tables: [...alike.values()].slice(0, askedTablesMax).flatMap((same) => same.slice(0, 1)),
     speakers: byChats.slice(0, askedSpeakersMax).map(([name]) => name),
     isSpeakerUnsure:

@@ -57,10 +57,24 @@ const spread = <Item>(items: readonly Item[], count: number): readonly Item[] =>
 
 type Settings = Parameters<typeof listPassages>[1];
 
-async function passagesOf(
-  files: Awaited<ReturnType<typeof surveyFiles>>['read'],
-  settings: Settings,
-): Promise<readonly Passage[]> {
+type Read = Awaited<ReturnType<typeof surveyFiles>>['read'];
+
+/** Some of the files that each answer applies to, and then some of the others. */
+function sampledFiles(files: Read, { field, answerField, speaker, sentMail }: Settings): Read {
+  const {
+    table = [],
+    chat = [],
+    mail = [],
+    other = [],
+  } = Object.groupBy(files, (file) => {
+    if (file.speakers) return speaker ? 'chat' : 'other';
+    if (file.fitsLanguages || (file.columns && (field ?? answerField))) return 'table';
+    return sentMail && file.format === 'mail' ? 'mail' : 'other';
+  });
+  return [table, chat, mail, other].flatMap((some) => spread(some, sampled.passages));
+}
+
+async function passagesOf(files: Read, settings: Settings): Promise<readonly Passage[]> {
   const chosen: Passage[] = [];
   for (const { path, beginning, alignedWith = [{ path }] } of files) {
     const { passages } = await listPassages(
@@ -144,9 +158,9 @@ export async function reviewFiles(
       (path) => isAbsolute(path) && !files.has(path) && !isPresent(path) && !hasFollowed(path),
     ),
     passages: await passagesOf(
-      spread(
+      sampledFiles(
         read.filter(({ path }) => isPresent(path)),
-        sampled.passages,
+        settings,
       ),
       settings,
     ),

@@ -68,7 +68,7 @@ export interface StartReview extends FilesReview, RunReview {
 }
 
 /** `moved` reports the unticked paths that match no file. */
-const isOfIdlePath = (warning: string): boolean => /^(Warning: )?the pattern ([a-z]:)?[\\/]/i.test(warning);
+const isOfIdlePath = (warning: string): boolean => /^the pattern ([a-z]:)?[\\/]/i.test(warning);
 
 const notText = (): Error =>
   badOption(
@@ -177,6 +177,9 @@ export async function reviewStart(
     };
     const run = await reviewRun(form, request, guessed.textBytes);
     const files = run.isSpeech === seemsSpeech ? guessed : await read(run.isSpeech);
+    const warnings = [...(files.warnings ?? []), ...(run.warnings ?? []), ...notices].map((text) =>
+      text.replace(/^Warning: /, ''),
+    );
     return {
       ...files,
       ...run,
@@ -187,9 +190,7 @@ export async function reviewStart(
       machineBytes: machineMemory().bytes,
       device: await device,
       obstacle: request.memorize ? run.obstacle : undefined,
-      warnings: [...new Set([...(files.warnings ?? []), ...(run.warnings ?? []), ...notices])].filter(
-        (text) => !isOfIdlePath(text),
-      ),
+      warnings: [...new Set(warnings)].filter((text) => !isOfIdlePath(text)),
     };
   }
   return reviewWith(config.privacy ?? (isProtected ? usualGuarantee : undefined)).catch((error: unknown) => {

@@ -139,6 +139,8 @@ export const en = {
     answer: 'Answer',
     text: 'Text',
     apply: 'Use these columns',
+    misfits:
+      'Files that lack the chosen columns are not trained on ({count}). “Detect automatically” undoes the choice.',
     discard: 'Discard changes',
     unapplied: 'Before you start, use or discard your changes to the columns of:',
   },

@@ -142,6 +142,8 @@ export const fr: HomeTexts = {
     answer: 'Réponse',
     text: 'Texte',
     apply: 'Utiliser ces colonnes',
+    misfits:
+      'Les fichiers sans les colonnes choisies ne servent pas à l’entraînement ({count}). La détection automatique annule ce choix.',
     discard: 'Abandonner les modifications',
     unapplied: 'Avant de démarrer, utilisez ou abandonnez vos modifications des colonnes de :',
   },
