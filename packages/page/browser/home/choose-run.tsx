@@ -54,13 +54,16 @@ export function CreateCard({ onForm }: FormOpener): preact.JSX.Element {
           <fieldset>
             <legend>{create.model}</legend>
             {models.map(
-              ({ name, path, source = '', downloadBytes, memoryBytes, isMultilingual, isSpeech }, at) => (
+              (
+                { name, path, source = 'Hugging Face', downloadBytes, memoryBytes, isMultilingual, isSpeech },
+                at,
+              ) => (
                 <Choice
                   key={path ?? name}
                   group="model"
                   isOn={at === chosen}
                   onChange={() => choose(at)}
-                  detail={say(path ? create.onDisk : create.needs, {
+                  detail={say(downloadBytes === 0 ? create.onDisk : create.needs, {
                     source,
                     languages: isSpeech
                       ? create.speech

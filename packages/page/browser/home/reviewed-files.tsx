@@ -40,7 +40,9 @@ function FileNote({ file }: { readonly file: ReviewedFile }): preact.JSX.Element
       {isSkipped(file) ? <span class="badge">{texts.review.skipped}</span> : size}{' '}
       {speaker && `· ${words.say(texts.review.speaker, { name: speaker })} `}
       {reason && !isSkipped(file) && <span class="badge">{texts.review.partly}</span>}{' '}
-      {known ? texts.reasons[known] : reason && <English text={reason} />}
+      {known
+        ? texts.reasons[known]
+        : reason && <English text={isSkipped(file) ? reason : reason.replace(/^only its /, '')} />}
     </>
   );
 }

@@ -17,5 +17,5 @@ export function unsentKindOf(letter: Buffer, path: string, isMailbox: boolean): 
 /** For a file of which nothing is left. */
 export const noSentMail = (kinds: readonly string[]): LeftOut =>
   new LeftOut(
-    `only ${kinds.join(', and ')}${kinds.includes(unknown) ? ': put your own into a folder named Sent' : ''}`,
+    `contains only ${kinds.join(', and ')}${kinds.includes(unknown) ? ': put your own into a folder named Sent' : ''}`,
   );

@@ -50,7 +50,7 @@ test('sentMail goes by the mailbox of Thunderbird, Apple Mail, Maildir and singl
       const { texts, reasons, report } = await readFiles(t, files, { sentMail });
       assert.deepEqual(
         [texts, reasons, Object.keys(report.formats)],
-        [['Mine.\n'], ['only received mail'], ['mail']],
+        [['Mine.\n'], ['contains only received mail'], ['mail']],
         Object.keys(files).join(),
       );
     }
@@ -68,7 +68,10 @@ test('sentMail leaves out mail of an unknown sender, whatever would read it, and
   for (const options of [{}, { include: ['*'] }, { units: {} }]) {
     const { texts, reasons } = await readFiles(t, files, { sentMail, ...options });
     assert.deepEqual(texts, ['A note.\n', 'Mine.\n']);
-    assert.match(reasons[0] ?? '', /^only mail of which no label .*: put your own into a folder named Sent$/);
+    assert.match(
+      reasons[0] ?? '',
+      /^contains only mail of which no label .*: put your own into a folder named Sent$/,
+    );
   }
 });
 

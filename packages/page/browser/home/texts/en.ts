@@ -108,7 +108,7 @@ export const en = {
     start: 'Start training',
     speaker: 'teaches the replies of {name}',
     open: 'Read the files in this ZIP',
-    partly: 'Partly skipped',
+    partly: 'Left out of this file:',
     moved:
       'Files that you had unticked were moved or deleted ({count}). If they are in this list, untick them again. For example:',
   },

@@ -110,7 +110,7 @@ export const fr: HomeTexts = {
     start: 'Démarrer l’entraînement',
     speaker: 'enseigne les réponses de {name}',
     open: 'Lire les fichiers de ce ZIP',
-    partly: 'En partie ignoré',
+    partly: 'Écarté de ce fichier :',
     moved:
       'Des fichiers décochés ont été déplacés ou supprimés ({count}). S’ils figurent ici, décochez-les de nouveau. Par exemple :',
   },
