@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { noteProtected } from '@murmuration/budget';
-import { train } from '@murmuration/run';
+import { planTraining, train } from '@murmuration/run';
 import { privacyLedger } from '../../packages/peer/src/privacy/ledger-folder.ts';
 import {
   offeredModels,
@@ -142,6 +142,19 @@ test('the review quotes the table whose columns were chosen, and names the files
 });
 
 const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
+
+test('a private dry run counts the units that its peer reads', async (t) => {
+  await prepare(t);
+  writeFileSync('_chat.txt', chat);
+  writeFileSync('pairs.csv', 'en,de\nKestrel sails,every morning\nnorthern harbor,every summer\n');
+  const { data } = await planTraining({
+    directory: 'new',
+    model: 'model',
+    data: ['_chat.txt', 'pairs.csv'],
+    privacy,
+  });
+  assert.partialDeepStrictEqual(data, { conversations: 4, units: 2 });
+});
 
 test('the review keeps protected files private, and names an unticked file that has moved', async (t) => {
   await prepare(t);

@@ -118,6 +118,7 @@ const dataRows = ({ data, leftOut, patients, classWeights }: TrainingPlan): Rows
       ? [`${formatBytes(data.bytes)} of text`]
       : [
           data.conversations && counted(data.conversations, 'conversation'),
+          data.units && counted(data.units, 'privacy unit'),
           `${formatCount(data.tokens)} tokens`,
         ]),
   'left out': leftOut?.map(({ name, reason }) => `${name || 'unnamed'} (${reason})`),

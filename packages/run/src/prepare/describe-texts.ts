@@ -228,7 +228,12 @@ export async function describeTexts(given: TextsOptions): Promise<DescribedTexts
     return {
       ...report,
       ...checked,
-      ...(options.passages && (await listPassages(options.paths, dataSettingsOf(options)))),
+      ...(options.passages &&
+        (await listPassages(options.paths, {
+          ...dataSettingsOf(options),
+          keeps: reader.keeps,
+          units: reader.unit === undefined ? undefined : { field: reader.unit, isOptional: true },
+        }))),
       ...(memorize !== undefined && { memorize }),
       warnings: [...new Set([...(found.lapses ?? []), ...checked.warnings, ...(report.warnings ?? [])])],
     };

@@ -43,6 +43,11 @@ export interface TextMeasure {
   readonly warnings?: readonly string[];
 }
 
+interface UnitMeasure extends TextMeasure {
+  /** Privacy units; absent where only a sample was read, or no record has the unit's field. */
+  readonly units?: number;
+}
+
 const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
 
 /** Samples the texts; returns the share of the files that was read. */
@@ -50,21 +55,32 @@ async function sampleInto(
   sampleOf: (piece: TextPiece) => SampledTexts,
   samples: readonly SampledTexts[],
   { paths, ...options }: MeasureTextsOptions,
-): Promise<Pick<TextMeasure, 'warnings'> & { readonly share: number }> {
-  const { noText, readTexts } = await import('@murmuration/datasets');
+  unit: string | undefined,
+): Promise<Pick<UnitMeasure, 'warnings' | 'units'> & { readonly share: number }> {
+  const { noText, readTexts, UnitCounter, unitFieldOf } = await import('@murmuration/datasets');
   const enough = new AbortController();
   let share = 1;
+  const counter = unit === undefined ? undefined : new UnitCounter(unit);
   const taker: TextTaker = {
     recall: () => undefined,
-    take: (piece) => sampleOf(piece).take(piece),
-    keep: (file) => sum(samples.map((sample) => sample.keep(file))),
+    take(piece) {
+      counter?.take(piece);
+      return sampleOf(piece).take(piece);
+    },
+    keep(file) {
+      counter?.keep();
+      return sum(samples.map((sample) => sample.keep(file)));
+    },
     drop() {
+      counter?.drop();
       if (!enough.signal.aborted) for (const sample of samples) sample.drop();
     },
   };
   try {
     const report = await readTexts(paths, taker, {
       ...dataSettingsOf(options),
+      // A file that lacks the field is left for the peer to refuse.
+      units: unit === undefined ? undefined : { field: unit, isOptional: true },
       signal: enough.signal,
       onProgress({ doneBytes, totalBytes }) {
         if (enough.signal.aborted || doneBytes < readBytesMax || doneBytes >= totalBytes) return;
@@ -74,7 +90,13 @@ async function sampleInto(
       },
     });
     if (report.documents === 0 && !enough.signal.aborted) throw noText(paths, report.left);
-    if (report.warnings) return { share, warnings: report.warnings };
+    const count = counter?.count;
+    const isCounted = unit && count && (count.isByField || unitFieldOf(unit).isOptional);
+    return {
+      share,
+      ...(report.warnings && { warnings: report.warnings }),
+      ...(isCounted && { units: count.units }),
+    };
   } catch (error) {
     if (!enough.signal.aborted) throw error;
   }
@@ -86,16 +108,25 @@ async function sampleInto(
  * `DocumentsError` for a path that is missing or has no text.
  */
 export async function measureTexts(options: MeasureTextsOptions): Promise<TextMeasure> {
+  return await measureByUnit(options, undefined);
+}
+
+/** The same as a peer reads them whose differential privacy has that unit. */
+export async function measureByUnit(
+  options: MeasureTextsOptions,
+  unit: string | undefined,
+): Promise<UnitMeasure> {
   const { encodeConversation, unlearned } = await import('@murmuration/datasets');
   const given = options.tokenizer;
   const source = typeof given === 'object' ? undefined : await sourceAt(given);
   const tried = options.thinking === undefined ? withThinking(source, true) : undefined;
   let tokenizer = typeof given === 'object' ? given : tokenizerOf(tried ?? source, options.thinking);
   const [chats, plain] = [new SampledTexts(sampledBytesMax), new SampledTexts(sampledBytesMax)];
-  const { share, warnings } = await sampleInto(
+  const { share, ...found } = await sampleInto(
     ({ turns }) => (turns && tokenizer.arrange ? chats : plain),
     [chats, plain],
     options,
+    unit,
   );
 
   const encode = ({ turns = [] }: TextPiece): ReturnType<typeof encodeConversation> =>
@@ -120,6 +151,6 @@ export async function measureTexts(options: MeasureTextsOptions): Promise<TextMe
     textTokens: Math.round((sampledTokens * plain.bytes) / Math.max(1, sampledBytes) / share),
     isExact: share === 1 && [chats, plain].every(({ count, pieces }) => count === pieces.length),
     ...(thinking !== undefined && { thinking }),
-    ...(warnings && { warnings }),
+    ...found,
   };
 }

@@ -35,12 +35,12 @@ import { readTokenizer } from '@murmuration/training';
 import { nameFlag } from '../../create/choose-model.ts';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { roleIn } from '../../create/machine-check.ts';
-import { isPrivateRun, whyPrivate } from '../../create/private-data.ts';
+import { isPrivateRun, privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { type TaskSettings, withDefaults } from '../../create/settings.ts';
 import { badOption } from '../../errors.ts';
-import { measureTexts } from '../../prepare/measure-texts.ts';
+import { measureByUnit } from '../../prepare/measure-texts.ts';
 import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
 import { type ModelSize, type Plan, planRun } from './fine-tuning-plan.ts';
 import { paceOf, rulesOf } from './generalizing.ts';
@@ -80,9 +80,12 @@ export async function fineTuningRecipe(
     !followsData && typeof tokenizer === 'string' && withThinking(readTokenizer(tokenizer), false);
   const mode = request.thinking ?? (isOff ? 'off' : undefined);
   const fixed = mode && mode === 'on';
+  const unit = request.role === 'observer' ? undefined : privacyUnitOf(request);
   const data =
     paths &&
-    (await measureTexts({ ...dataSettingsOf(request), paths, tokenizer, thinking: fixed }).catch(nameFlag));
+    (await measureByUnit({ ...dataSettingsOf(request), paths, tokenizer, thinking: fixed }, unit).catch(
+      nameFlag,
+    ));
   for (const warning of data?.warnings ?? []) notify(request, `Warning: ${warning}`);
   const thinks = fixed ?? data?.thinking;
   const thinking = thinks !== undefined && ({ thinking: thinks ? 'on' : 'off' } as const);
@@ -155,7 +158,12 @@ export async function fineTuningRecipe(
       request,
       "Note: without --data, the settings suit long plain text. For documents or conversations, add --data with a public example of one peer's size; an observer does not train on it.",
     );
-  if (privateAdapters && data && data.textTokens === 0 && data.conversations < fewPrivacyUnits.below)
+  if (
+    privateAdapters &&
+    data &&
+    data.textTokens === 0 &&
+    (data.units ?? data.conversations) < fewPrivacyUnits.below
+  )
     notify(request, `Warning: ${fewPrivacyUnits.warning}`);
   const { train, frozenBits, steps } = plan.settings;
   // The layers below the first adapter are cached.
@@ -190,7 +198,11 @@ export async function fineTuningRecipe(
       ...(obstacle && { studyObstacle: obstacle }),
       ...(frozenBits && { frozenBits }),
       ...(data && {
-        data: { conversations: data.conversations, tokens: data.conversationTokens + data.textTokens },
+        data: {
+          conversations: data.conversations,
+          tokens: data.conversationTokens + data.textTokens,
+          ...(data.units && { units: data.units }),
+        },
       }),
       estimate: {
         seconds:

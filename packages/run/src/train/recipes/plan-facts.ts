@@ -15,8 +15,10 @@ export interface PlanFacts {
   /** Present if the frozen weights have fewer bits than usual, to fit in memory. */
   readonly frozenBits?: FrozenBits;
   readonly thinking?: 'on' | 'off';
-  /** The amount of this peer's text. */
-  readonly data?: { readonly conversations: number; readonly tokens: number } | { readonly bytes: number };
+  /** The amount of this peer's text. `units` are those of differential privacy. */
+  readonly data?:
+    | { readonly conversations: number; readonly tokens: number; readonly units?: number }
+    | { readonly bytes: number };
   /** Present if this peer's data become study material: sentences of documents, and conversations. */
   readonly study?: { readonly passages: number; readonly conversations: number };
   /** Of fine-tuning: the choice in the request, or the answer of `onReview`. */
