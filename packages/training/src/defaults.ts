@@ -45,9 +45,12 @@ export const rateRise: number = 2 ** (1 / 100);
  * Rows of the square matrices that a device is tried with: many where its speed decides, few where it only must start,
  * and more to tell two GPUs apart. Then their products per run, and runs after the first.
  */
-export const trialSizes = { speed: 512, start: 64, adapter: 1_024 } as const;
+export const trialSizes = { speed: 512, start: 64, adapter: 1_024, slow: 128 } as const;
 export const trialProducts = 8;
 export const trialRuns = 3;
+
+/** A device that needs this long for a run at the size `slow` gets no larger one. SwiftShader takes 30 s of CPU time at `speed`. */
+export const slowRunMs = 50;
 
 /** DirectML's adapters that are tried: a laptop has two, and virtual displays add some. */
 export const adaptersMax = 4;

@@ -148,11 +148,11 @@ function machineInWords(
     {
       name: 'device',
       verdict: device.verdict,
-      text: device.name === undefined ? device.reason : `${device.name}: ${device.reason}`,
+      text: device.name === undefined ? device.reason : `${device.name}: ${unrepeated(device)}`,
       details: device.measured
         ? [
             ...device.measured,
-            'To report on this GPU, paste these lines into a bug report. They contain no name, address or data of yours.',
+            'To report on this machine, paste these lines into a bug report. They contain no name, address or data of yours.',
           ]
         : [],
     },
@@ -176,6 +176,12 @@ function machineInWords(
       details: [],
     },
   ];
+}
+
+/** Without the errors that the lines below it have. */
+function unrepeated({ reason, measured = [] }: MachineDiagnosis['device']): string {
+  const others = measured.reduce((text, line) => text.replace(line, ''), reason);
+  return others.split('; ').filter(Boolean).join('; ') || 'no GPU backend starts, see below';
 }
 
 function pytorchInWords(pytorch: NonNullable<MachineDiagnosis['pytorch']>): string {

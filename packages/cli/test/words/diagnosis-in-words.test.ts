@@ -87,3 +87,12 @@ test('diagnosisInWords says what PyTorch sees, and what to do where it lacks', (
   assert.match(wordsOf({ verdict: 'bad', kind: 'missing', what: 'python3' }), /python3 not found/);
   assert.match(wordsOf({ verdict: 'good', kind: 'failed', reason: 'no libcudart' }), /no libcudart$/);
 });
+
+test("diagnosisInWords prints a backend's error once", () => {
+  const [cuda, webgpu] = ['cuda failed to start: no library; get it', 'webgpu is slow'];
+  const textOf = (reason: string): string =>
+    finding('device', { machine: { ...machine, device: { ...machine.device, reason, measured: [cuda] } } })
+      .text;
+  assert.equal(textOf(`${cuda}; ${webgpu}`), `cpu: ${webgpu}`);
+  assert.equal(textOf(cuda), 'cpu: no GPU backend starts, see below');
+});

@@ -76,7 +76,7 @@ async function lookAtDevice(folder: Folder | undefined): Promise<MachineDiagnosi
     const wish = (folder && savedConfig(folder.store).device) ?? 'auto';
     const { measured, ...found } = await measureDevices(wish);
     const { name, reason } = inUse ?? found;
-    return { verdict: 'good', name, reason, ...(measured.length > 0 && { measured }) };
+    return { verdict: 'good', name, reason, measured };
   } catch (error) {
     if (!(error instanceof EngineError)) throw error;
     return { verdict: 'bad', reason: error.message };

@@ -15,7 +15,7 @@ import {
   type TrialResult,
 } from '../runtime/devices.ts';
 import { runtime } from '../runtime/load-runtime.ts';
-import { type DeviceFacts, factsHere, resolveDevice, startFailure } from './resolve-device.ts';
+import { type DeviceFacts, factsHere, resolveDevice, speedInWords, startFailure } from './resolve-device.ts';
 import { findCards, runTrial } from './trial-process.ts';
 
 interface ReportTrials {
@@ -60,7 +60,7 @@ async function backendInWords(
   if (result.kind === 'failed') return [startFailure(name, result.reason, result.reason)];
   const { gflops, speed, adapter } = result;
   return [
-    `${name}: ${gflops?.toFixed(1)} GFLOPS in float32, ${speed.toFixed(2)} times the speed of the CPU` +
+    `${name}: ${gflops?.toFixed(1)} GFLOPS in float32, ${speedInWords(speed)} times the speed of the CPU` +
       (adapter === undefined ? '' : `, on adapter ${adapter}`),
     ...stepInWords(name, await trials.step({ name, ...(adapter !== undefined && { adapter }) })),
   ];
@@ -71,21 +71,20 @@ const withoutHome = (line: string): string => (homedir().length > 1 ? line.repla
 
 /**
  * `resolveDevice`, and the lines: the machine, versions, and each backend's results or its error, verbatim if its cause is
- * unknown. There are none without a GPU.
+ * unknown.
  */
 export async function measureDevices(
   wish: DeviceWish,
   given?: DeviceFacts,
   trials: ReportTrials = trialsHere,
 ): Promise<DeviceChoice & { readonly measured: readonly string[] }> {
-  const facts = given ?? (await factsHere());
+  const facts = given ?? (await factsHere(wish));
   const results = new Map<AcceleratorName, TrialResult>();
   for (const name of acceleratorNames)
     if (facts.backends.includes(name) && facts.hasGraphics)
       results.set(name, await facts.attempt(name, trialSizes.speed));
   const known: DeviceFacts = { ...facts, attempt: async (name) => results.get(name) as TrialResult };
   const choice = await resolveDevice(wish, wish === 'auto' ? known : facts);
-  if (results.size === 0) return { ...choice, measured: [] };
   const { platform, arch, versions } = process;
   const lines = [
     `murmur ${thisRelease.version}, onnxruntime ${runtime().env.versions.common}, Node ${versions.node}`,

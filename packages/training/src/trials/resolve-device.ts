@@ -9,7 +9,7 @@ import { deviceSpeedMin, trialSizes } from '../defaults.ts';
 import { plainCause } from '../runtime/device-error.ts';
 import type { AcceleratorName, DeviceChoice, DeviceWish, TrialResult } from '../runtime/devices.ts';
 import { loadRuntime } from '../runtime/load-runtime.ts';
-import { hasGraphics, runTrial } from './trial-process.ts';
+import { hasGraphics, mayHaveNvidia, runTrial } from './trial-process.ts';
 
 /** What a choice depends on. */
 export interface DeviceFacts {
@@ -21,9 +21,12 @@ export interface DeviceFacts {
   attempt(device: AcceleratorName, size: number): Promise<TrialResult>;
 }
 
-/** The facts of this machine. */
-export const factsHere = async (): Promise<DeviceFacts> => ({
-  backends: (await loadRuntime()).listSupportedBackends().map(({ name }) => name),
+/** The facts of this machine. Without an NVIDIA card, CUDA counts only if it is asked for. */
+export const factsHere = async (wish: DeviceWish): Promise<DeviceFacts> => ({
+  backends: (await loadRuntime())
+    .listSupportedBackends()
+    .map(({ name }) => name)
+    .filter((name) => name !== 'cuda' || wish === 'cuda' || mayHaveNvidia()),
   hasGraphics: hasGraphics(),
   attempt: (device, size) => runTrial<TrialResult>({ kind: 'products', device, size }),
 });
@@ -39,6 +42,8 @@ export function startFailure(device: AcceleratorName, reason: string, unknown?: 
     );
   return `${device} failed to start: ${plainCause(reason, unknown)}`;
 }
+
+export const speedInWords = (speed: number): string => (speed < 0.01 ? 'less than 0.01' : speed.toFixed(2));
 
 /** There is always one. */
 type Ranking = readonly [DeviceChoice, ...DeviceChoice[]];
@@ -56,7 +61,7 @@ async function fasterThanCpu(facts: DeviceFacts): Promise<Ranking> {
     }
     const { speed, adapter } = result;
     const isFaster = speed >= deviceSpeedMin;
-    const reason = `${name} multiplies matrices at ${speed.toFixed(isFaster ? 1 : 2)} times the speed of the CPU`;
+    const reason = `${name} multiplies matrices at ${isFaster ? speed.toFixed(1) : speedInWords(speed)} times the speed of the CPU`;
     if (isFaster)
       passed.push({ wish: 'auto', name, reason, speed, ...(adapter !== undefined && { adapter }) });
     else refused.push(reason);
@@ -69,7 +74,7 @@ async function fasterThanCpu(facts: DeviceFacts): Promise<Ranking> {
 
 /** All devices that suit a wish, the fastest at multiplying matrices first; else the CPU. Throws only `no-runtime`. */
 export async function rankDevices(wish: DeviceWish, given?: DeviceFacts): Promise<Ranking> {
-  const facts = given ?? (await factsHere());
+  const facts = given ?? (await factsHere(wish));
   if (wish === 'cpu') return [{ wish, name: 'cpu', reason: 'as requested' }];
   if (wish === 'auto') return fasterThanCpu(facts);
   if (!facts.backends.includes(wish)) {

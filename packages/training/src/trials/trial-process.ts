@@ -2,6 +2,7 @@
 import { fork } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { second } from '@murmuration/base';
 import { type GraphicsCard, startWatchdog } from '@murmuration/machine/internal';
 import { cardsTimeoutMs, trialTimeoutMs } from '../defaults.ts';
 import { childSettings } from '../runtime/child-options.ts';
@@ -24,6 +25,10 @@ const graphicsPaths = ['/dev/dri', '/dev/nvidia0', '/dev/dxg'];
 export const hasGraphics = (): boolean =>
   process.platform !== 'linux' || [...graphicsPaths, process.env.VK_DRIVER_FILES ?? ''].some(existsSync);
 
+/** Only Linux shows it without a driver. */
+export const mayHaveNvidia = (): boolean =>
+  process.platform !== 'linux' || ['/dev/nvidiactl', '/dev/dxg'].some(existsSync);
+
 /** Never rejects. */
 export function runTrial<Result>(
   order: TrialOrder,
@@ -41,7 +46,10 @@ export function runTrial<Result>(
     const kill = (): void => void child.kill('SIGKILL');
     const timer = startWatchdog(timeoutMs, () => {
       kill();
-      resolve({ kind: 'failed', reason: 'the device test timed out' });
+      resolve({
+        kind: 'failed',
+        reason: `the device test timed out after ${Math.round(timeoutMs / second)} s: close busy programs, or update the GPU driver`,
+      });
     });
     process.once('exit', kill);
     child.once('message', (result) => resolve(result as Result));

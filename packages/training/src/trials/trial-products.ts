@@ -6,7 +6,7 @@
 import { availableParallelism } from 'node:os';
 import { createGraphBuilder, type Model, writeModel } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
-import { adaptersMax, trialProducts, trialRuns, trialSizes } from '../defaults.ts';
+import { adaptersMax, slowRunMs, trialProducts, trialRuns, trialSizes } from '../defaults.ts';
 import type { AcceleratorName, TrialResult } from '../runtime/devices.ts';
 import { createTensor, runtime } from '../runtime/load-runtime.ts';
 import { providerOf } from '../runtime/providers.ts';
@@ -60,8 +60,11 @@ async function fastestAdapter(): Promise<number> {
   return timesMs.indexOf(Math.min(...timesMs));
 }
 
-export async function tryProducts(device: AcceleratorName, size: number): Promise<TrialResult> {
+export async function tryProducts(device: AcceleratorName, sizeMax: number): Promise<TrialResult> {
   const adapter = device === 'dml' ? await fastestAdapter() : undefined;
+  const isSlow =
+    sizeMax > trialSizes.slow && (await measure(device, trialSizes.slow, adapter))[1] > slowRunMs;
+  const size = isSlow ? trialSizes.slow : sizeMax;
   const [mean, deviceMs] = await measure(device, size, adapter);
   const [expected, cpuMs] = await measure('cpu', size);
   if (!(Math.abs(mean - expected) <= 1e-2 * Math.abs(expected)))

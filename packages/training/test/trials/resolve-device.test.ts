@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { test } from 'node:test';
 import type { TrialResult } from '../../src/runtime/devices.ts';
 import { measureDevices } from '../../src/trials/measure-devices.ts';
-import { type DeviceFacts, rankDevices, resolveDevice } from '../../src/trials/resolve-device.ts';
+import { type DeviceFacts, factsHere, rankDevices, resolveDevice } from '../../src/trials/resolve-device.ts';
+import { runTrial } from '../../src/trials/trial-process.ts';
 
 /** A machine whose devices do as the table says; what it lacks is not offered. */
 function machine(
@@ -161,4 +163,22 @@ test('resolveDevice words a C++ exception plainly, and measureDevices keeps an u
   }))
     assert.equal((await resolveDevice('auto', exception(code))).reason, `dml failed to start: ${cause}`);
   assert.match((await measureDevices('auto', exception('80004005'))).measured.join(), /80004005/);
+});
+
+test('measureDevices lists the versions without a GPU', async () => {
+  const { measured } = await measureDevices('auto', machine({ webgpu: ran(2) }, false));
+  assert.match(measured.join('\n'), /^murmur .*, onnxruntime .*\ncpu: /);
+});
+
+test('factsHere offers CUDA without an NVIDIA card only on request', {
+  skip:
+    `${process.platform} ${process.arch}` !== 'linux x64' || ['/dev/nvidiactl', '/dev/dxg'].some(existsSync),
+}, async () => {
+  const [auto, cuda] = [await factsHere('auto'), await factsHere('cuda')];
+  assert.deepEqual([auto.backends.includes('cuda'), cuda.backends.includes('cuda')], [false, true]);
+});
+
+test('runTrial names its time limit and a remedy', async () => {
+  const result = await runTrial({ kind: 'products', device: 'webgpu', size: 64 }, 1);
+  assert.match(JSON.stringify(result), /timed out after 0 s: close busy programs/);
 });
