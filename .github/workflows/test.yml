@@ -31,7 +31,10 @@ jobs:
       # Tests wait for orphaned processes to vanish, and trainers exchange parameters in /dev/shm.
       options: --privileged --init --shm-size 4g
     steps:
+      # A slow test builds an earlier release.
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 nftables python3-pip python3-venv systemd
       - run: git config --global --add safe.directory "$PWD"
       # The slow tests install llama.cpp, Ollama, TensorBoard and qemu from conda-forge.
