@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { transformSync } from 'esbuild';
 import { processorName } from '../processor.ts';
 import { versionPlaces } from '../set-version.ts';
 import { checkoutFiles } from '../test/test-files.ts';
@@ -10,7 +11,7 @@ import { checkoutFiles } from '../test/test-files.ts';
 export const checkout: string = fileURLToPath(new URL('../..', import.meta.url));
 
 const product =
-  /^packages\/[^/]+\/(src\/|bin\/|browser\/|python\/(?!tests\/)|package\.json)|^package-lock\.json|^scripts\/bundle-code\.ts/;
+  /^packages\/[^/]+\/(src\/|bin\/|python\/(?!tests\/)|package\.json)|^package-lock\.json|^scripts\/bundle-code\.ts/;
 /** These store or present figures, and compute none. */
 const bookkeeping =
   /README\.md$|^scripts\/(test\/|bench\/((source|record)\.ts|[^/]+\/(table\.ts|results\.\w+|unfinished\.json))$)/;
@@ -36,13 +37,18 @@ export function sourceFiles(
   return [...known].filter((file) => reached.has(file) || product.test(file));
 }
 
-/** A hash of the source files without the version number, so that a release does not outdate its own results. */
+/** Without comments, types and layout. */
+const compiled = (text: string): string =>
+  transformSync(text, { loader: 'ts', minifyWhitespace: true, legalComments: 'none' }).code;
+
+/** A hash of what the source files compute. It omits the version number, so that a release does not outdate its own results. */
 export function sourceOf(name: string, root: string = checkout): string {
   const read = (file: string): string => {
-    const text = readFileSync(join(root, file), 'latin1');
+    const text = readFileSync(join(root, file), file.endsWith('.ts') ? 'utf8' : 'latin1');
     return versionPlaces[file] ? text.replaceAll(versionPlaces[file], '') : text;
   };
-  return digestOf(sourceFiles(name, checkoutFiles(root), read).map((file) => [file, read(file)]));
+  const files = sourceFiles(name, checkoutFiles(root), read);
+  return digestOf(files.map((file) => [file, file.endsWith('.ts') ? compiled(read(file)) : read(file)]));
 }
 
 /** The folder in `keep` for what this source, Node and processor compute from `inputs`. */

@@ -42,11 +42,15 @@ test('sourceOf changes with the product and what the benchmark uses, and with no
   const { root, write } = repository(t);
   const code = [product, 'packages/a/python/a.py', `${folder}/pages.json`, 'scripts/bench/b/rival.py'];
   const own = ['README.md', 'table.ts', 'results.json', 'results.svg'].map((file) => `${folder}/${file}`);
-  for (const file of [...code, ...own, 'docs/a.md', 'scripts/bench/b/index.ts', 'package-lock.json']) {
+  const others = ['docs/a.md', 'packages/page/browser/a.ts', 'scripts/bench/b/index.ts', 'package-lock.json'];
+  for (const file of [...code, ...own, ...others]) {
     const before = sourceOf('a', root);
-    write(file, lockOf('2.0.0'));
+    write(file, file.endsWith('.ts') ? 'export const a = 2;' : lockOf('2.0.0'));
     assert.equal(sourceOf('a', root) !== before, code.includes(file), file);
   }
+  const before = sourceOf('a', root);
+  write(product, '/** A comment, a type and another layout. */\nexport const a: number =\n  2;');
+  assert.equal(sourceOf('a', root), before);
 });
 
 test('startRecording refuses figures that are not those of a commit', (t) => {
