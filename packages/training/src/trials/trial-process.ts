@@ -25,9 +25,11 @@ const graphicsPaths = ['/dev/dri', '/dev/nvidia0', '/dev/dxg'];
 export const hasGraphics = (): boolean =>
   process.platform !== 'linux' || [...graphicsPaths, process.env.VK_DRIVER_FILES ?? ''].some(existsSync);
 
-/** Only Linux shows it without a driver. */
+/** Only Linux shows it without loading CUDA. The device files may appear only at the first use. */
 export const mayHaveNvidia = (): boolean =>
-  process.platform !== 'linux' || ['/dev/nvidiactl', '/dev/dxg'].some(existsSync);
+  process.platform !== 'linux' ||
+  Boolean(process.env.CUDA_VISIBLE_DEVICES) ||
+  ['/dev/nvidiactl', '/proc/driver/nvidia', '/dev/dxg'].some(existsSync);
 
 /** Never rejects. */
 export function runTrial<Result>(

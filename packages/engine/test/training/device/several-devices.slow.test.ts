@@ -34,7 +34,7 @@ test('Engine with auto takes the backend with the fastest step, and the next one
   const path = join(directory, 'driver.mjs');
   writeFileSync(path, driver);
   process.execArgv.push(`--import=${pathToFileURL(path)}`);
-  process.env.VK_DRIVER_FILES = path;
+  Object.assign(process.env, { VK_DRIVER_FILES: path, CUDA_VISIBLE_DEVICES: '0' });
   const { setting, ...files } = prepare({ trains: { kind: 'lora', rank: 2 } }, temporaryFolder(t));
   const init = {
     ...setting,
@@ -59,5 +59,8 @@ test('Engine with auto takes the backend with the fastest step, and the next one
     code: 'engine-died',
     message: 'webgpu is not used: the GPU is out of memory',
   });
-  assert.equal((await (await start('cuda')).train({ steps: 4, round: 0 })).step, 5);
+  const second = await start('cuda');
+  assert.equal((await second.train({ steps: 4, round: 0 })).step, 5);
+  // Its checkpoint would otherwise race with the removal of the folder.
+  await second.close();
 });
