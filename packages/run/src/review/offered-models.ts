@@ -45,8 +45,8 @@ const models = [
 
 /** Memory is the peak of a peer with its engine: measured for whisper-tiny, and estimated for whisper-base. */
 const speechModels = [
-  { name: 'openai/whisper-tiny', downloadBytes: 0.16e9, memoryBytes: 1.5e9 },
-  { name: 'openai/whisper-base', downloadBytes: 0.3e9, memoryBytes: 2.2e9 },
+  { name: 'openai/whisper-tiny', downloadBytes: 0.16e9, memoryBytes: 1.7e9 },
+  { name: 'openai/whisper-base', downloadBytes: 0.3e9, memoryBytes: 2.4e9 },
 ].map((model) => ({ ...model, isMultilingual: true, isSpeech: true }));
 
 export interface OfferedModel {
