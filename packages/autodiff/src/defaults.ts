@@ -162,7 +162,7 @@ export const cachedParts: { readonly countMax: number; readonly bytesMin: number
 export const madeShareMax: number = 1 / 200;
 
 /** On a GPU, a weight up to this size as float32 is made whole. WebGPU holds up to eight parts until it runs its queue. */
-export const devicePartBytesMin: number = 4 * 1024 * KiB;
+export const devicePartBytesMin: number = 2 * 1024 * KiB;
 
 /**
  * Channels that one Hadamard rotation mixes before integer products; a power of two. SmolLM2's gradient differs from that

@@ -5,10 +5,12 @@ import type { DeviceName } from './devices.ts';
 /**
  * Channels stay where they are: moving them to the end breaks graphs with Resize in this version of onnxruntime. Its
  * default power preference is `high-performance`, the discrete card; the binding for Node refuses that option.
+ * Its default cache of buffers adds a tenth to the peak of a LoRA step.
  */
 export const webgpuProvider: InferenceSession.WebGpuExecutionProviderOption = {
   name: 'webgpu',
   preferredLayout: 'NCHW',
+  storageBufferCacheMode: 'lazyRelease',
 };
 
 /**
