@@ -5,6 +5,7 @@ import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import { cjkPdfOf } from '../../packages/datasets/test/documents/formats/pdf-files.ts';
 import { jsonLinesOf, mill, zipOf } from '../../packages/datasets/test/documents/setting.ts';
+import { sheetOf, workbookOf } from '../../packages/datasets/test/documents/translations/samples.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
@@ -37,6 +38,12 @@ trailer <</Root 1 0 R>>
 /** The speaker to learn from is Ben. Plain text comes in a legacy encoding, and with each compression. */
 export const documents: Files = {
   'latin.txt': Buffer.from(mill.french, 'latin1'),
+  'a.srt': `1\n00:00:01,000 --> 00:00:04,000\n${textOf('subtitles')}\n`,
+  'a.xlsx': workbookOf(sheetOf([['text'], [textOf('Excel')]])),
+  'a.tmx': `<tmx version="1.4"><body><tu><tuv xml:lang="en"><seg>The mill is old.</seg></tuv><tuv xml:lang="de"><seg>Die Mühle ist alt.</seg></tuv></tu></body></tmx>`,
+  'deu.txt': 'The wheel turns.\tDas Rad dreht sich.\tCC-BY 2.0 (France) Attribution: tatoeba.org #1\n',
+  'corpus.en': 'The river is cold.\n',
+  'corpus.de': 'Der Fluss ist kalt.\n',
   'packed.txt.gz': gzipSync(textOf('gzip')),
   'packed.txt.zst': zstdCompressSync(textOf('zstd')),
   'a.docx': zipOf({

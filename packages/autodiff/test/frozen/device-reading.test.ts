@@ -7,8 +7,8 @@ import { type DevicePiece, readOnDevice } from '../../src/frozen/device-reading.
 import { storedWidths } from '../../src/frozen/frozen-weights.ts';
 import { readWeights, storeWeights } from '../../src/frozen/store-weights.ts';
 
-/** It has more than 4 MiB as float32, so a product reads it in two parts. */
-const [rows, width] = [8_193, 128];
+/** It has more than 2 MiB as float32, so a product reads it in two parts. */
+const [rows, width] = [4_097, 128];
 const random = createRandom('table');
 const values = Float32Array.from({ length: rows * width }, () => random.unit() - 0.4);
 
