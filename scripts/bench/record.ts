@@ -120,11 +120,11 @@ export function startRecording(
     without(selectors, words).map((word) => (existsSync(word) ? contentOf(word) : word)),
   );
   const at = (file: string): string => join(root, 'scripts/bench', name, file);
-  const [finished, unfinished] = ['results.json', 'unfinished.json']
+  const earlier = ['results.json', 'unfinished.json']
     .map((file) => readResults(at(file)))
-    .map((earlier) => (earlier?.source === source && earlier.inputs === inputs ? earlier : undefined));
+    .map((results) => (results?.inputs === inputs ? results : undefined));
+  const [finished, unfinished] = earlier.map((results) => (results?.source === source ? results : undefined));
   const sides = { ...finished?.sides, ...unfinished?.sides };
-  const last = readResults(at('results.json'));
   const processors = new Set<string>();
 
   function save(file: string, figures?: object): void {
@@ -151,8 +151,8 @@ export function startRecording(
       return sides[key].value as Value;
     },
     carriedOver<Value>(key: string): Value | undefined {
-      if (last?.inputs === inputs && last.sides[key])
-        sides[key] ??= { commit: last.commit, ...last.sides[key] };
+      const last = earlier.findLast((results) => results?.sides[key]);
+      if (last?.sides[key]) sides[key] ??= { commit: last.commit, ...last.sides[key] };
       if (sides[key]) processors.add(sides[key].processor);
       return sides[key]?.value as Value | undefined;
     },

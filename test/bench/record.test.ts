@@ -121,6 +121,23 @@ test('a side that is left out is carried over with its commit, until it is measu
   assert.doesNotMatch((await generatedIn(dirname(page)))[page], /Carried over/);
 });
 
+test('a fix between two sides does not discard the first', async (t) => {
+  const { root, git, write, commit } = repository(t);
+  const old = startRecording('a', [], root);
+  await old.once('first', async () => 1);
+  old.finish({});
+  write(product, 'faster');
+  commit();
+  const measuredAt = git('rev-parse', 'HEAD');
+  await startRecording('a', [], root).once('first', async () => 2);
+  write(product, 'reworded');
+  commit();
+  const resumed = startRecording('a', ['--skip', 'first'], root);
+  assert.equal(resumed.carriedOver('first'), 2);
+  resumed.finish({});
+  assert.equal(readResults(join(root, folder, 'results.json'))?.sides.first?.commit, measuredAt);
+});
+
 test('generatedIn replaces the marked part of a page, once there is a result', async (t) => {
   const { root, git, write } = repository(t);
   const around = (text: string): string => `a\n<!-- results -->\n\n${text}\n\n<!-- end of results -->\nb`;
