@@ -39,7 +39,7 @@ export function findNear(folder: string, name: string): string | undefined {
   return undefined;
 }
 
-const classesOf = (rows: readonly Row[]): string[] => [...new Set(rows.map(([, label]) => label))];
+export const classesOf = (rows: readonly Row[]): string[] => [...new Set(rows.map(([, label]) => label))];
 
 function split(rows: readonly Row[]): ReturnType<Definition['draw']> {
   const drawn = shuffled([...new Map(rows)], 'rows');

@@ -12,6 +12,8 @@ import type { Job, Row } from './jobs.ts';
 
 export interface Outcome {
   readonly accuracy: number;
+  /** On the test rows of one site's classes. The rival has none. */
+  readonly ownAccuracy?: number;
   readonly brier: number | null;
   readonly logLoss: number;
   /** Processor time. */
@@ -25,6 +27,7 @@ interface Setting {
   readonly murmur: string;
   readonly directory: string;
   readonly epsilon: number | undefined;
+  readonly ownClasses: readonly string[];
 }
 
 const pollMs = 500;
@@ -66,7 +69,7 @@ async function convergence(
 export async function runPeers(
   job: Job,
   sites: readonly (readonly Row[])[],
-  { murmur, directory, epsilon }: Setting,
+  { murmur, directory, epsilon, ownClasses }: Setting,
 ): Promise<Outcome> {
   const files = sites.map((rows, at) => writeData(job, rows, join(directory, `data-${at}`)));
   const peers = sites.map((_, at) => {
@@ -113,7 +116,11 @@ export async function runPeers(
     throw new Error(
       `murmur eval scored ${scores?.measured ?? 0} of ${job.test.length} test rows in ${test}.`,
     );
-  const { accuracy, brier = null } = scores.classification;
+  const { accuracy, brier = null, classes, recall, support } = scores.classification;
+  const sumOverOwn = (countOf: (at: number) => number): number =>
+    classes.reduce((sum, name, at) => sum + (ownClasses.includes(name) ? countOf(at) : 0), 0);
+  const rowsOf = (at: number): number => support[at] ?? 0;
+  const ownAccuracy = sumOverOwn((at) => (recall[at] ?? 0) * rowsOf(at)) / sumOverOwn(rowsOf);
   const rounds = eventsIn(founder.output, 'converged').at(-1)?.round ?? 0;
-  return { accuracy, brier, logLoss: scores.loss, minutes, rounds, isTuned: probe.isTuned };
+  return { accuracy, ownAccuracy, brier, logLoss: scores.loss, minutes, rounds, isTuned: probe.isTuned };
 }

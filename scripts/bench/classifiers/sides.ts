@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { removeTree, writeWholeFile } from '@murmuration/files';
 import { downloadModel } from '@murmuration/hub';
 import { startStopwatch } from '../throughput/processor-time.ts';
-import { deal, type Job, shareOf } from './jobs.ts';
+import { classesOf, deal, type Job, type Row, shareOf } from './jobs.ts';
 import { type Outcome, runPeers } from './peers.ts';
 
 interface Side {
@@ -53,13 +53,17 @@ function runRivals(job: Job, python: string): Outcome {
   return { ...JSON.parse(output), minutes: stopwatch().processorSeconds / 60 };
 }
 
+const largestOf = (job: Job, sites: readonly Row[][]): Row[] =>
+  sites.toSorted((a, b) => shareOf(job, b) - shareOf(job, a))[0] ?? [];
+
 async function measure(job: Job, side: Side, directory: string, programs: Programs): Promise<Outcome> {
   const use = job.kind === 'images' ? { isImageModel: true } : { isEncoder: true };
   const model = existsSync(job.model) ? job.model : await downloadModel({ repository: job.model }, use);
   if (!side.sites) return runRivals({ ...job, model }, programs.python());
   const all = deal(job, side.sites, side.areAlike);
-  const sites = side.isAlone ? all.toSorted((a, b) => shareOf(job, b) - shareOf(job, a)).slice(0, 1) : all;
-  return runPeers(job, sites, { murmur: programs.murmur(), directory, epsilon: side.epsilon });
+  const ownClasses = classesOf(largestOf(job, deal(job, 3)));
+  const setting = { murmur: programs.murmur(), directory, epsilon: side.epsilon, ownClasses };
+  return runPeers(job, side.isAlone ? [largestOf(job, all)] : all, setting);
 }
 
 const fileIn = (directory: string): string => join(directory, 'result.json');

@@ -7,14 +7,24 @@ const percent = (value: Figure): string => fixed(times(value, 100), 1, '%');
 
 export const table = (report: Report): string =>
   markdown(
-    ['Job', 'Side', 'Accuracy', 'Brier score', 'Log loss', 'Fine-tuning kept', 'Processor minutes'],
+    [
+      'Job',
+      'Side',
+      'Accuracy',
+      'On own classes',
+      'Brier score',
+      'Log loss',
+      'Fine-tuning kept',
+      'Processor minutes',
+    ],
     Object.entries(report).flatMap(([job, { sides }]) =>
       Object.entries(sides)
         .flatMap(([side, outcome]) => (outcome ? [{ side, ...outcome }] : []))
-        .map(({ side, accuracy, brier, logLoss, isTuned, minutes }, at) => [
+        .map(({ side, accuracy, ownAccuracy, brier, logLoss, isTuned, minutes }, at) => [
           at === 0 ? `\`${job}\`` : '',
           `\`${side}\``,
           percent(accuracy),
+          percent(ownAccuracy),
           fixed(brier, 3),
           fixed(logLoss, 2),
           isTuned === undefined ? undefined : isTuned ? 'yes' : 'no',
