@@ -174,7 +174,7 @@ function trainingRows({ run, data, estimate }: TrainingPlan): Rows {
     start: trusted?.minPeers && [`once ${counted(trusted.minPeers, 'peer')} with data joined`],
     average: weights === 'samples' && [
       'weighted by sample count',
-      run.sites ? 'only the total is shared' : 'peers share theirs, rounded to two digits',
+      run.sites ? 'only the total is shared' : 'each peer discloses its count, rounded to two digits',
     ],
     public: pools && ['anyone with the link can volunteer', anonymousInWords(pools)],
     peers: trusted && [

@@ -33,7 +33,7 @@ function noTrainerLines(stall: NoTrainer, command: (...words: string[]) => strin
   const causes = {
     observer: 'no round can be certified: this peer is the only member, and it is an observer',
     resting: 'no round can be certified: training is paused on this peer, and no other member trains',
-    'no-deltas': `no member has sent a delta${sinceInWords(sinceMs)}: the members are slow, observers, paused or out of privacy budget`,
+    'no-deltas': `no member has sent a delta${sinceInWords(sinceMs)}: the members are slow, observers, paused, out of privacy budget, or waiting for an attached job`,
   };
   const invitations = invite.map((peer) =>
     own === 'guest' ? `  murmur invite ${peer}` : command('invite', peer),

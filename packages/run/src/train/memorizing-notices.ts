@@ -6,7 +6,7 @@ import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 
 export function idleMemorize(replays: boolean, obstacle: string): string {
-  const problem = `Warning: memorizing makes no study material: ${replays ? obstacle : noReplay}. It still tags text for generative replay, so that others can draw it from the model.`;
+  const problem = `Warning: memorizing makes no study material: ${replays ? obstacle : noReplay}. In a run with generative replay it still tags text, so that others can draw it from the model.`;
   return replays
     ? problem
     : withHint(problem, 'Study material needs a pretrained model, without --replay 0.');
