@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { evaluate, join, planTraining, predict, train } from '@murmuration/run';
+import { whoMustBeOnline } from '../../packages/cli/src/words/absence-in-words.ts';
 import { seed } from '../seed.ts';
 import { slowTest } from '../thorough.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
@@ -58,6 +59,14 @@ test('a plan warns of skipped rows', async (t) => {
     onProgress: ({ message }) => notices.push(message),
   });
   assert.match(notices.join(), /Skipped 3 of 60 rows.*"died" is missing/);
+});
+
+test('the sites of a table are not told that they can take turns', async (t) => {
+  enterFolder(t);
+  const data = writeTable('site.csv', 'age,died', 60, (draw, row) => [draw(), row % 2]);
+  const { run } = await planTraining({ ...peerOptions, data, label: 'died' });
+  assert.ok(run.trusted);
+  assert.match(whoMustBeOnline(run), /Rounds need a quorum of its members online\.$/);
 });
 
 slowTest('a skewed cost is fitted, and never negative', async (t) => {

@@ -1,5 +1,6 @@
 /** Peers that are online at different times: who must be online, and whom a run waits for. */
 import type { RunConfig } from '@murmuration/base';
+import { taskTraitsOf } from '@murmuration/base/internal';
 import type { PeerStatus } from '@murmuration/peer';
 import { shortName, withNickname } from './peer-names.ts';
 import { printable } from './text-width.ts';
@@ -33,16 +34,13 @@ export function absenceParts(status: PeerStatus): readonly string[] {
   ];
 }
 
-export function whoMustBeOnline({
-  trusted,
-  sites,
-  probe,
-}: Pick<RunConfig, 'trusted' | 'sites' | 'probe'>): string {
+export function whoMustBeOnline({ trusted, sites, probe, data }: RunConfig): string {
   if (sites) return 'All sites must be online at the same time.';
   const joining = 'To join, a peer of the run must be online.';
   if (probe)
     return `${joining} Each site sends its class sums once, and may then stop. Fine-tuning without differential privacy needs all sites online.`;
-  if (!trusted) return `${joining} Rounds need a quorum of its members online.`;
+  if (!trusted || !taskTraitsOf(data).trainsAlone)
+    return `${joining} Rounds need a quorum of its members online.`;
   return (
     `${joining} Afterwards you can train at different times, and must be online together for about two minutes ` +
     `now and then to exchange your work.${trusted.alwaysOn ? ' A peer with --always-on removes that need.' : ''}`

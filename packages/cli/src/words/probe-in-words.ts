@@ -18,7 +18,7 @@ function stageInWords({ stage, isTuned, isPrivate }: Probe): string {
       ? 'fine-tuning validated better, and is kept'
       : 'fine-tuning validated no better, and is discarded';
   if (isPrivate) return 'a site has differential privacy, so the encoder stays frozen';
-  return `fine-tuning ${isTuned ? 'resumes' : 'begins'} when all of them are online`;
+  return `fine-tuning ${isTuned ? 'resumes' : 'begins'} when all sites are online, unless one has differential privacy`;
 }
 
 export const probeParts = (probe: Probe): readonly string[] =>

@@ -24,7 +24,7 @@ export function Invite({ heard, words, connection }: ViewProps): preact.JSX.Elem
       </p>
     );
   const { link, reach, baseModel } = answer;
-  const { status } = heard.picture;
+  const { status, run } = heard.picture;
   const copy = (): void => void navigator.clipboard.writeText(link).then(() => note(true));
   return (
     <>
@@ -32,7 +32,7 @@ export function Invite({ heard, words, connection }: ViewProps): preact.JSX.Elem
       <Terms
         words={words}
         baseModel={baseModel}
-        online={status?.secure ? 'sites' : status?.trusted ? 'turns' : 'quorum'}
+        online={status?.secure ? 'sites' : status?.trusted && run.unit === 'tokens' ? 'turns' : 'quorum'}
         offersAlwaysOn={status?.trusted?.alwaysOn}
         hasEnded={status?.phase === 'ended'}
       />
