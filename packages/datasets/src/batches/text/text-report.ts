@@ -29,8 +29,8 @@ export function misfitsOf({ count, skipped, truncated }: ConversationFit, contex
 
 export const noValidation =
   'No validation split: the data set is too small, consists of near-duplicates, or its validation ' +
-  'conversations do not fit the context. Training continues without a validation loss. ' +
-  'To get one, add different texts or conversations.';
+  'conversations do not fit the context. Training continues without a validation loss, ' +
+  'unless --memorize turns the text into study material. To get one, add different texts or conversations.';
 
 const noLossMask = withHint(
   'Conversations are trained on as plain text, prompts included: the loss of this model has no ignore index.',
