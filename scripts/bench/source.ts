@@ -14,7 +14,7 @@ const product =
   /^packages\/[^/]+\/(src\/|bin\/|python\/(?!tests\/)|package\.json)|^package-lock\.json|^scripts\/bundle-code\.ts/;
 /** These store or present figures, and compute none. */
 const bookkeeping =
-  /README\.md$|^scripts\/(test\/|bench\/((source|record)\.ts|[^/]+\/(table\.ts|results\.\w+|unfinished\.json))$)/;
+  /README\.md$|^scripts\/(test\/|bench\/((source|record)\.ts|[^/]+\/(table\.ts|results\.\w+|unfinished\.json|curves\/.*))$)/;
 
 export const digestOf = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);

@@ -41,7 +41,9 @@ function repository(t: TestContext) {
 test('sourceOf changes with the product and what the benchmark uses, and with nothing else', (t) => {
   const { root, write } = repository(t);
   const code = [product, 'packages/a/python/a.py', `${folder}/pages.json`, 'scripts/bench/b/rival.py'];
-  const own = ['README.md', 'table.ts', 'results.json', 'results.svg'].map((file) => `${folder}/${file}`);
+  const own = ['README.md', 'table.ts', 'results.json', 'results.svg', 'curves/a.svg'].map(
+    (file) => `${folder}/${file}`,
+  );
   const others = ['docs/a.md', 'packages/page/browser/a.ts', 'scripts/bench/b/index.ts', 'package-lock.json'];
   for (const file of [...code, ...own, ...others]) {
     const before = sourceOf('a', root);
