@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { join, peerOf, train, trainAlone, watchRun } from '@murmuration/run';
+import { seed } from '../seed.ts';
 import { slowTest } from '../thorough.ts';
 import {
   assertClose,
@@ -115,7 +116,8 @@ slowTest(
   scenario(async () => {
     await writeTexts();
     for (const file of ['other.jsonl', 'test.jsonl']) writeChats(file, 'swan crane robin');
-    const first = await train({ ...own, ...chats, evaluate: ['test.jsonl'], minPeers: 2, rounds: 12 });
+    // In the first dozen rounds, both models learn only what the answers have in common.
+    const first = await train({ ...own, ...chats, evaluate: ['test.jsonl'], minPeers: 2, rounds: 24, seed });
     const second = await join(first.link, {
       ...own,
       directory: 'other',
