@@ -69,6 +69,7 @@ const textsOf = (lengths: readonly number[]): string[] =>
   lengths.map((length, index) => `<${index}>`.repeat(length));
 
 test('a window holds text of one unit, each token with the next one as its target, and filler behind the last', async (t) => {
+  let [all, heldOut] = [0, 0];
   await fc.assert(
     fc.asyncProperty(
       fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 60, maxLength: 90 }),
@@ -80,7 +81,10 @@ test('a window holds text of one unit, each token with the next one as its targe
           writeFileSync(join(folder, `${index}.txt`), text);
         });
         const units = (await readUnits(t, [folder])).units();
-        assert.ok(units.count > texts.length / 2 && units.count < texts.length, `${units.count}`);
+        // Each unit is held out by a draw of its own, so once in 600 cases none of 61 is.
+        assert.ok(units.count > texts.length / 2 && units.count <= texts.length, `${units.count}`);
+        all += texts.length;
+        heldOut += texts.length - units.count;
         const seen = new Set<string>();
         for (let unit = 0; unit < units.count; unit++) {
           const { text, tokens, targets } = await sampleOf(units, unit, draws(`${seed}${unit}`));
@@ -102,6 +106,7 @@ test('a window holds text of one unit, each token with the next one as its targe
     ),
     { numRuns: runsOf(50) },
   );
+  assert.ok(heldOut > 0.03 * all && heldOut < 0.2 * all, `${heldOut} of ${all}`);
 });
 
 test('one unit more or less leaves the marks, the split and the samples of all others as they are', async (t) => {
