@@ -192,7 +192,11 @@ for (const [task, kind] of sampleOf(Object.entries(kinds), 4)) {
     for (const name in ofText)
       assert.equal(warned.notices.join().includes(`--${name.replace('Mail', '-mail')}`), name in ignored);
     const silent: string[] = [];
-    for (const group of together) {
+    for (const { ...group } of together) {
+      if (task === 'speech' && group.askPrivacy) {
+        await assert.rejects(planOf({ ...job, ...group }), /Cannot use speech with --ask-privacy/);
+        delete group.askPrivacy;
+      }
       const { run } = await planOf({ ...job, ...group });
       silent.push(
         ...Object.keys(group).filter((name) =>

@@ -1,6 +1,6 @@
 /** From class weights by name to a weighted loss, for every kind of classifier. */
 import { classIndexer, classNamesOf, namesInWords, samplesSchema } from '@murmuration/base';
-import { isMultiLabel, taskTraitsOf } from '@murmuration/base/internal';
+import { isMultiLabel } from '@murmuration/base/internal';
 import type { RunModel } from '@murmuration/peer';
 import { badOption, type RunError } from '../errors.ts';
 import type { NamedWeights } from './settings.ts';
@@ -11,10 +11,11 @@ export const weightsRefusal = (problem: string): RunError =>
 /** The names of a classifier's classes, or their indices if the run has none. Throws `RunError` for other models. */
 export async function weightedClassesOf({ graph, data }: RunModel): Promise<readonly string[]> {
   const { classesOf } = await import('@murmuration/autodiff');
-  const samples = samplesSchema.parse(data);
-  if (isMultiLabel(samples)) throw weightsRefusal('the run predicts several labels. Remove the option.');
-  const count = taskTraitsOf(samples).generates ? undefined : classesOf(graph)?.count;
-  if (count === undefined)
+  const samples = data.kind === 'table' || data.kind === 'arrays' ? samplesSchema.parse(data) : undefined;
+  if (samples && isMultiLabel(samples))
+    throw weightsRefusal('the run predicts several labels. Remove the option.');
+  const count = samples && classesOf(graph)?.count;
+  if (!samples || count === undefined)
     throw weightsRefusal(
       'the run does not train a classifier with --loss cross-entropy on a table, images or arrays. Remove the option.',
     );

@@ -15,7 +15,7 @@ export const ignoredSettings: Readonly<Record<TaskName, readonly (keyof Request)
   survival: ofModelFiles,
   encoder: [...ofGraphs, 'thinking', 'tokenizer', ...ofChats],
   'image-encoder': [...ofGraphs, 'tokenizer', ...ofChats, 'field', 'schema'],
-  speech: [...ofGraphs, 'tokenizer', 'context', ...ofChats, 'label', 'classes', 'schema'],
+  speech: [...ofGraphs, 'tokenizer', ...ofChats, 'label', 'classes', 'schema'],
   table: ofModelFiles,
   onnx: ['schema'],
   'fine-tune': ['mode'],
