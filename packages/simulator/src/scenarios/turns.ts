@@ -30,7 +30,7 @@ const stallMsMax = 7_500;
 export const turns: readonly Plan[] = [
   {
     name: 'turns',
-    about: 'three friends take turns with a short overlap, and each certifies rounds alone',
+    about: 'three friends take turns with a short overlap; each certifies rounds alone',
     scenario: {
       ...takingTurns(6_000, 20_000),
       rounds: 90,
@@ -70,7 +70,7 @@ export const turns: readonly Plan[] = [
   ),
   {
     name: 'amend-without-seat',
-    about: 'a founder that has handed its vote over amends the run, and hands it over again',
+    about: 'a founder without the vote amends the run, and hands the vote over again',
     scenario: {
       ...takingTurns(0),
       rounds: 40,
