@@ -37,6 +37,7 @@ describe('murmur backup and restore', () => {
     const restored = await runMurmur('restore', place('file'), '--store', place('new'));
     assert.equal(restored.code, 0, restored.stderr);
     assert.match(restored.stdout, /This data directory is a copy.*\n- Stop the original first/);
+    assert.match(restored.stdout, /If the original chose --privacy after the backup/);
     assert.match(restored.stdout, /Start it while other peers of the run are connected/);
     const copy = startMurmur(['start', '--store', place('new'), ...loopback]);
     const end = exitOf(copy);

@@ -25,7 +25,8 @@ export function restoredInWords(directory: string, facts: Restored): string {
 This data directory is a copy of the peer. Never run one key in two places:
 - Stop the original first if it is still running, and never run it alongside this copy.
 - The backup may lack recent votes, so this peer votes with a new key once the other peers have received it.
-- If the original trained with --privacy, pass that option again. On another machine, add --privacy-spent EPSILON once.
+- If the original ${kind === 'key' ? 'trained with --privacy' : 'chose --privacy after the backup'}, pass that option again.
+- With differential privacy on another machine, add --privacy-spent EPSILON once.
 - ${facts.memorize === false ? '--no-memorize still applies.' : 'If the original chose --no-memorize after the backup, pass that option again.'}
 - ${facts.exclude ? `Still excluded: ${printable(facts.exclude.join(', '))}. ` : ''}${facts.columns?.sentMail ? '--sent-mail still applies. ' : ''}Repeat any --exclude, --field, --speaker, --languages, --sent-mail or --set that was added after the backup.
 ${isOnlyMember ? onlyMemberNote : '- Work that the original did after the backup stays in the run if other peers have it.'}
