@@ -225,6 +225,7 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     await page.getByRole('button', { name: 'Invite peers' }).click();
     assert.match((await page.locator('.link').textContent()) ?? '', /^murmur1/);
     await page.locator('img.code').waitFor();
+    await page.getByText('Rounds need a quorum of its members online.').waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('button', { name: 'Pause training' }).press('Enter');
     await page.getByRole('button', { name: 'Resume training' }).waitFor();

@@ -9,6 +9,7 @@ import { createSpeechEndpoint } from '@murmuration/endpoint/internal';
 import { evaluate, join as joinRun, planTraining, predict, saveModel, train } from '@murmuration/run';
 import { reviewOperations, speechOperations } from '@murmuration/run/internal';
 import OpenAI from 'openai';
+import { attendanceOf } from '../../packages/cli/src/words/absence-in-words.ts';
 import { errorRates } from '../../packages/run/src/use/eval/error-rates.ts';
 import { bounded } from '../bounded.ts';
 import { writeFiles } from '../image-files.ts';
@@ -143,6 +144,7 @@ test('a review plays clips, and differential privacy is refused with its reason'
   await prepare(t);
   const privacy = { epsilon: 8, delta: 1e-6, unit: 'row' };
   await assert.rejects(planTraining({ ...job, privacy }), /Cannot use speech with --privacy: clips share/);
+  assert.equal(attendanceOf((await planTraining(job)).run), 'turns');
   const review = await (await reviewOperations()).reviewStart(
     { model: 'model', data: [join(process.cwd(), 'train')], exclude: [], choice: 'style' },
     directory,

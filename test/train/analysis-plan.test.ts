@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { parseRunConfig, runIdOf } from '@murmuration/base';
 import { join, peerOf, planTraining, readSent, train } from '@murmuration/run';
+import { endedWarning } from '../../packages/cli/src/words/absence-in-words.ts';
 import { checkRunIn } from '../../packages/peer/src/policy/check-policy.ts';
 import { checkRunPlan } from '../../packages/peer/src/sums/plan-approval.ts';
 import { siteWarnings } from '../../packages/peer/src/sums/site-warnings.ts';
@@ -68,6 +69,13 @@ test("a plan gets the schema's spelling, however its file is saved", async (t) =
       ],
     });
   }
+});
+
+test('a finished study suggests `extend` only if it trains a model', async (t) => {
+  const { hub } = prepare(t);
+  assert.doesNotMatch(endedWarning((await planTraining(hub)).run), /extend/);
+  writeFileSync('plan.toml', 'training = true');
+  assert.match(endedWarning((await planTraining(hub)).run), /murmur extend/);
 });
 
 test('train refuses a bad plan before it creates anything', async (t) => {

@@ -13,5 +13,6 @@ export async function invitationNotes(directory: string): Promise<readonly strin
 /** On standard error. A script gets only the warning. */
 export async function printInvitationNotes(directory: string): Promise<void> {
   if (process.stderr.isTTY) for (const line of await invitationNotes(directory)) printError(line);
-  if ((await statusOf(directory)).status?.status.phase === 'ended') printError(endedWarning);
+  if ((await statusOf(directory)).status?.status.phase === 'ended')
+    printError(endedWarning(await settingsOf(directory)));
 }

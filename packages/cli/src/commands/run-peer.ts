@@ -193,7 +193,8 @@ async function tellLink(
 ): Promise<void> {
   const opened = nextEvent(peer, ({ kind }) => kind === 'opened' || kind === 'keeping');
   if (!isNew) await opened;
-  const { partOf, founders } = await settingsOf(store);
+  const run = await settingsOf(store);
+  const { partOf, founders } = run;
   const isPart = partOf !== undefined;
   // Its keeper starts later, and has the addresses for the model's link.
   if (isPart) await opened;
@@ -222,5 +223,5 @@ async function tellLink(
   const hint = reachInWords(link);
   if (hint) view?.tell(hint);
   for (const line of notes) view?.tell(line);
-  if (peer.status().phase === 'ended') view?.tell(endedWarning);
+  if (peer.status().phase === 'ended') view?.tell(endedWarning(run));
 }

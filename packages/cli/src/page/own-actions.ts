@@ -10,6 +10,7 @@ import {
   sumSent,
 } from '@murmuration/run';
 import { baseModelIn } from '@murmuration/run/internal';
+import { attendanceOf } from '../words/absence-in-words.ts';
 import { rulesInWords } from '../words/policy-in-words.ts';
 import { createComparison } from './comparison.ts';
 import { openExports } from './exports.ts';
@@ -30,7 +31,13 @@ export async function openOwnActions(
     does: {
       invite: async () => {
         const link = await currentLink(store);
-        return { link: formatRunWord(link), reach: link.reach, baseModel: await baseModelIn(store) };
+        return {
+          link: formatRunWord(link),
+          reach: link.reach,
+          baseModel: await baseModelIn(store),
+          // A peer that is still joining has a link, but no settings yet.
+          online: await settingsOf(store).then(attendanceOf, () => 'quorum'),
+        };
       },
       limits: (asked) => limitsOf(store, limitsAsked(asked)),
       pause: () => limitsOf(store, {}, true),

@@ -80,7 +80,7 @@ export function printJoinPlan(plan: JoinPlan): void {
   else if (review.study) say('Without either flag, a new peer in a terminal asks, and any other memorizes.');
   printSurvey({ warnings: warnings.filter((warning) => !review.warnings?.includes(warning)) });
   for (const line of invitationLines(run, baseModel)) say(line);
-  if (hasEnded) say(`Warning: ${endedWarning}`);
+  if (hasEnded) say(`Warning: ${endedWarning(run)}`);
   if (run.data.kind !== 'text') say('Your data were not checked: a dry run reads only text.');
   say(
     'These are the settings of the link. If the run has been amended since, ask for a new link to review it.',

@@ -1,6 +1,6 @@
 /** Peers that are online at different times: who must be online, and whom a run waits for. */
 import type { RunConfig } from '@murmuration/base';
-import { taskTraitsOf } from '@murmuration/base/internal';
+import { isStatisticsOnly, taskTraitsOf } from '@murmuration/base/internal';
 import type { PeerStatus } from '@murmuration/peer';
 import { shortName, withNickname } from './peer-names.ts';
 import { printable } from './text-width.ts';
@@ -34,21 +34,30 @@ export function absenceParts(status: PeerStatus): readonly string[] {
   ];
 }
 
-export function whoMustBeOnline({ trusted, sites, probe, data }: RunConfig): string {
-  if (sites) return 'All sites must be online at the same time.';
+/** Whether a run's peers can take turns, or need a quorum or all sites online. */
+export function attendanceOf({ trusted, sites, data }: RunConfig): 'turns' | 'quorum' | 'sites' {
+  if (sites) return 'sites';
+  return trusted && taskTraitsOf(data).trainsAlone ? 'turns' : 'quorum';
+}
+
+export function whoMustBeOnline(run: RunConfig): string {
+  const { trusted, probe } = run;
+  const attendance = attendanceOf(run);
+  if (attendance === 'sites') return 'All sites must be online at the same time.';
   const joining = 'To join, a peer of the run must be online.';
   if (probe)
     return `${joining} Each site sends its class sums once, and may then stop. Fine-tuning without differential privacy needs all sites online.`;
-  if (!trusted || !taskTraitsOf(data).trainsAlone)
-    return `${joining} Rounds need a quorum of its members online.`;
+  if (attendance === 'quorum') return `${joining} Rounds need a quorum of its members online.`;
   return (
     `${joining} Afterwards you can train at different times, and must be online together for about two minutes ` +
-    `now and then to exchange your work.${trusted.alwaysOn ? ' A peer with --always-on removes that need.' : ''}`
+    `now and then to exchange your work.${trusted?.alwaysOn ? ' A peer with --always-on removes that need.' : ''}`
   );
 }
 
-export const endedWarning =
-  'This run has ended. Whoever joins gets the model, but trains nothing unless the founders run `murmur extend`.';
+export const endedWarning = (run: RunConfig): string =>
+  isStatisticsOnly(run)
+    ? 'This study is complete. For another analysis, create a new run.'
+    : 'This run has ended. Whoever joins gets the model, but trains nothing unless the founders run `murmur extend`.';
 
 /** What to pass on with a link. */
 export const invitationLines = (run: RunConfig, baseModel: string | undefined): readonly string[] => [

@@ -2,12 +2,13 @@ import { useEffect, useState } from 'preact/hooks';
 import { asWord, Command, CommandHint, Said } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
 import { QrCode } from './qr-code.tsx';
-import { Terms } from './terms.tsx';
+import { type Attendance, Terms } from './terms.tsx';
 
 interface Invitation {
   readonly link: string;
   readonly reach: string;
   readonly baseModel?: string;
+  readonly online: Attendance;
 }
 
 /** The run's link as text and as a QR code. */
@@ -23,8 +24,8 @@ export function Invite({ heard, words, connection }: ViewProps): preact.JSX.Elem
         <Said text={say(texts.do.failed, { message: answer.message })} />
       </p>
     );
-  const { link, reach, baseModel } = answer;
-  const { status, run } = heard.picture;
+  const { link, reach, baseModel, online } = answer;
+  const { status } = heard.picture;
   const copy = (): void => void navigator.clipboard.writeText(link).then(() => note(true));
   return (
     <>
@@ -32,7 +33,7 @@ export function Invite({ heard, words, connection }: ViewProps): preact.JSX.Elem
       <Terms
         words={words}
         baseModel={baseModel}
-        online={status?.secure ? 'sites' : status?.trusted && run.unit === 'tokens' ? 'turns' : 'quorum'}
+        online={online}
         offersAlwaysOn={status?.trusted?.alwaysOn}
         hasEnded={status?.phase === 'ended'}
       />

@@ -1,9 +1,11 @@
 import type { Words } from '../words.ts';
 
+export type Attendance = 'turns' | 'quorum' | 'sites';
+
 interface TermsProps {
   readonly words: Words;
   readonly baseModel: string | undefined;
-  readonly online: 'turns' | 'quorum' | 'sites';
+  readonly online: Attendance;
   readonly offersAlwaysOn: boolean | undefined;
   readonly hasEnded?: boolean;
 }
