@@ -10,6 +10,7 @@ import { evaluate, join as joinRun, planTraining, predict, saveModel, train } fr
 import { reviewOperations, speechOperations } from '@murmuration/run/internal';
 import OpenAI from 'openai';
 import { attendanceOf } from '../../packages/cli/src/words/absence-in-words.ts';
+import { earlyStoppingOf } from '../../packages/peer/src/session/early-stopping.ts';
 import { errorRates } from '../../packages/run/src/use/eval/error-rates.ts';
 import { bounded } from '../bounded.ts';
 import { writeFiles } from '../image-files.ts';
@@ -47,6 +48,21 @@ test('error rates count combining marks, and neither case nor punctuation', () =
     { cer: 0.1, wer: 0.25 },
   );
   assert.deepEqual(errorRates([['a', 'b b b']]), { cer: 1, wer: 1 });
+});
+
+test('early stopping waits for the learning rate of a speech run to decay, unless the clips are few', async (t) => {
+  await prepare(t);
+  const { run } = await planTraining(job);
+  const store = { getSetting: () => undefined, putSetting: () => undefined };
+  const lastRoundWithRisingLoss = (count) => {
+    const stopping = earlyStoppingOf({ run, config: job }, { samples: { count } }, store);
+    let round = 0;
+    do stopping.noteLoss(1 + ++round / 100);
+    while (stopping.announce({ steps: run.round.steps, loss: 1 }, true, round));
+    return round;
+  };
+  assert.equal(lastRoundWithRisingLoss(160), run.inner.schedule.floorRound);
+  assert.equal(lastRoundWithRisingLoss(24), 11);
 });
 
 test('a speech model learns, and is evaluated, applied, served and exported', bounded, async (t) => {

@@ -172,6 +172,8 @@ export const validationBytesMax: number = 4 * KiB;
 export const validationBatches = 8;
 /** The data have nothing left to teach once their training loss is this share of the first validation loss. */
 export const fittedShare = 0.02;
+/** A speech run waits for its learning rate to decay for at most so many epochs: with few clips it would overfit meanwhile. */
+export const speechWaitEpochs = 5;
 /** The common model is measured on held-out data and on evaluation sets for at most this share of the time. */
 export const heldOutTimeShare = 0.01;
 /** At first, when most is learned and somebody watches, for this share until it has taken so long in all. */

@@ -18,6 +18,7 @@ import {
   offline,
   quizzesPerPatience,
   recentLossesMax,
+  speechWaitEpochs,
   validationBatches,
   validationStepsMin,
   validationsPerEpoch,
@@ -261,6 +262,16 @@ export class EarlyStopping {
   }
 }
 
+/** Whisper's validation loss can rise for several epochs while the learning rate is high, and falls once that has decayed. */
+function roundsMinOf(
+  { inner: { schedule }, data, round }: RunConfig,
+  epochSteps: number,
+): number | undefined {
+  const floorRound = 'floorRound' in schedule ? schedule.floorRound : undefined;
+  if (data.kind !== 'speech') return 'restarts' in schedule ? floorRound : undefined;
+  return floorRound && Math.min(floorRound, Math.ceil((speechWaitEpochs * epochSteps) / round.steps));
+}
+
 /** Of a peer that trains in a run with early stopping. */
 export function earlyStoppingOf(
   {
@@ -289,7 +300,7 @@ export function earlyStoppingOf(
         documents?.training?.masked && ((steps, round) => exposureOf({ run, epochSteps }, steps, round)),
       stepRows: { text: undefined, rows: samples && stepSamples }[taskTraitsOf(run.data).patience],
       studies,
-      roundsMin: 'restarts' in run.inner.schedule ? run.inner.schedule.floorRound : undefined,
+      roundsMin: roundsMinOf(run, epochSteps),
       rule: recipeOf(run, config, { study, hasLossMask: documents?.training?.masked !== undefined }).stopping,
     },
     store,
