@@ -102,7 +102,8 @@ export class Owner {
   #forgetRun(): void {
     delete this.group.link;
     for (const owner of this.group.owners) {
-      owner.crash();
+      // The founder's peer has exited, and a command beside it goes on.
+      if (owner !== this) owner.crash();
       owner.witness.declines = false;
       for (const path of [owner.directory, owner.backup]) rmSync(path, { recursive: true, force: true });
     }

@@ -35,5 +35,7 @@ const regressions = {
     'pools 1: start founder; start friend; wait 1.5; exclude friend; fill founder wholly; wait 1',
   'a step without a quorum on a full disk is no uncaught error':
     'study 102: start founder; start friend; wait 10; crash founder; wait 4; fill friend wholly; wait 4',
+  'an amendment is refused while its run is taken back for unusable data':
+    'amend+study+turns 641: start founder; edit founder unusable; wait 7; amend founder rate',
 };
 for (const [name, text] of Object.entries(regressions)) test(name, () => holds(text));
