@@ -37,5 +37,7 @@ const regressions = {
     'study 102: start founder; start friend; wait 10; crash founder; wait 4; fill friend wholly; wait 4',
   'an amendment is refused while its run is taken back for unusable data':
     'amend+study+turns 641: start founder; edit founder unusable; wait 7; amend founder rate',
+  'a peer is stopped just as its dial is refused':
+    'turns 944: start founder; crash founder; start friend; sleep friend; wait 4; stop friend',
 };
 for (const [name, text] of Object.entries(regressions)) test(name, () => holds(text));

@@ -13,7 +13,7 @@ export class Socket extends Duplex {
   #packet: { readonly sentMs: number; readonly chunks: Buffer[] } | undefined;
 
   constructor(owner: Process, remotePort: number) {
-    super({ allowHalfOpen: false });
+    super({ allowHalfOpen: false, emitClose: false });
     this.#owner = owner;
     this.remotePort = remotePort;
     owner.resources.set(this, () => this.#hangUp());
@@ -68,7 +68,8 @@ export class Socket extends Duplex {
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.#hangUp();
     this.#owner.resources.delete(this);
-    this.#owner.deliver(0, () => done(error));
+    this.#owner.deliver(0, () => this.emit('close'));
+    done(error);
   }
 
   destroySoon(): void {

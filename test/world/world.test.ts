@@ -36,6 +36,25 @@ test('a crash releases locks and sockets, and runs no more code', () =>
     await assert.rejects(once(connect(80), 'connect'), { code: 'ECONNREFUSED' });
   }));
 
+test("a socket emits its error before any other event can run, and closes later, like Node's", async () => {
+  const story = async () => {
+    const server = createServer().listen(0);
+    await once(server, 'listening');
+    const [socket, events] = [connect(server.address().port), []];
+    await once(socket, 'connect');
+    const closed = new Promise((resolve) => socket.on('close', resolve));
+    for (const event of ['error', 'close']) socket.on(event, () => events.push(event));
+    socket.destroy(new Error('lost'));
+    await new Promise(process.nextTick);
+    events.push('next tick');
+    await closed;
+    server.close();
+    return events;
+  };
+  assert.deepEqual(await story(), ['error', 'next tick', 'close']);
+  assert.deepEqual(await inWorld(story), ['error', 'next tick', 'close']);
+});
+
 test('a full disk fails the writes of one machine', () =>
   inWorld(async (world) => {
     const write = () => writeFile(join(world.folder, 'file'), 'text');
