@@ -64,10 +64,13 @@ export class ClassificationTally {
     const variances = present.map(
       ({ hits, actual }) => ((hits + 1) * (actual - hits + 1)) / (actual + 2) ** 3,
     );
+    const value = mean(present.map(({ hits, actual }) => hits / actual));
+    // That variance does not vanish near 0 and 1, where a logit interval would then span nearly everything.
+    const isWilson = this.#sample.units === this.#sample.rows && value > 0 && value < 1;
     return {
-      value: mean(present.map(({ hits, actual }) => hits / actual)),
+      value,
       variance: mean(variances) / present.length,
-      scale: 'logit',
+      scale: isWilson ? 'proportion' : 'logit',
       influence: (row) => {
         const { hits, actual } = totals[this.#targets[row] as number] as Total;
         return (this.#hit(row) - hits / actual) / actual / present.length;

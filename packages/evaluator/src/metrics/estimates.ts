@@ -100,7 +100,7 @@ export class Sample {
   /** So many independent rows would give a proportion the same variance (Kish 1965). */
   #effectiveRows(proportion: Estimate): number {
     const spread = proportion.value * (1 - proportion.value);
-    if (this.units === this.rows || spread === 0) return this.units;
+    if ((this.units === this.rows && proportion.variance === undefined) || spread === 0) return this.units;
     return Math.min(this.rows, spread / this.#variance(proportion));
   }
 

@@ -38,3 +38,21 @@ test('ClassificationTally lists the confusions of more classes than a matrix is 
   assert.equal(accuracy, 1_024 / 1_025);
   assert.ok(auc !== null && auc > 0.999 && auc < 1);
 });
+
+/** Each class is given as its hits and its samples. */
+function balancedInterval(...classes: [number, number][]) {
+  const tally = new ClassificationTally(classes.map((_, index) => `c${index}`));
+  for (const [target, [hits, samples]] of classes.entries())
+    for (let row = 0; row < samples; row++) {
+      const predicted = row < hits ? target : (target + 1) % classes.length;
+      tally.add(new Float32Array(classes.length).with(predicted, 1), target);
+    }
+  return tally.result()?.intervals?.balancedAccuracy?.map((bound) => bound.toFixed(3));
+}
+
+test("balanced accuracy's interval stays narrow with a single error, and wide with a rare class", () => {
+  assert.deepEqual(balancedInterval([39, 40], ...Array(5).fill([40, 40])), ['0.903', '1.000']);
+  assert.deepEqual(balancedInterval([39, 40], ...Array(39).fill([40, 40])), ['0.919', '1.000']);
+  assert.deepEqual(balancedInterval([300, 300], [0, 5]), ['0.374', '0.626']);
+  assert.equal(balancedInterval([300, 300], [5, 5]), undefined);
+});
