@@ -38,6 +38,7 @@ export class EventWords {
   #queuedAt: PeerId | undefined;
   #hasReloaded = false;
   #hasModel = true;
+  #isOver = false;
 
   constructor({ now = () => performance.now(), nameOf = (peer) => peer }: EventWordsInit = {}) {
     this.#now = now;
@@ -96,7 +97,14 @@ export class EventWords {
         this.#queuedAt = event.state === 'queued' ? event.host : undefined;
         return event.state === 'resting' || (before && before === this.#queuedAt) ? [] : this.#inWords(event);
       }
+      case 'ended':
+      case 'end-moved':
+        this.#isOver = event.kind === 'ended';
+        return this.#inWords(event);
       case 'rests':
+        // The budget is planned to last until the final round.
+        if (this.#isOver && event.reason === 'budget-spent')
+          return [{ level: 'info', text: restReason(event) }];
         return this.#status?.volunteer
           ? [
               {

@@ -104,3 +104,17 @@ test('EventWords blames inactivity for a lost seat only if it knows that the run
   words.of(status());
   assert.match(words.of(retired)[0].text, /inactive/);
 });
+
+test('EventWords does not warn of a pause when the privacy budget ends with the run', () => {
+  const words = new EventWords();
+  const told = () =>
+    words
+      .of({ kind: 'rests', reason: 'budget-spent' })
+      .map((news) => `${news.level} ${news.text}`)
+      .join();
+  assert.match(told(), /^warning training is paused/);
+  assert.match(words.of({ kind: 'ended', round: 100, stateRoot: 'ab' })[0]?.text ?? '', /^the run is over/);
+  assert.match(told(), /^info the privacy budget is spent/);
+  words.of({ kind: 'end-moved', round: 100, rounds: 200 });
+  assert.match(told(), /^warning training is paused/);
+});
