@@ -101,9 +101,11 @@ Examples:
   murmur data show tickets.csv --prompt-field text --answer-field category
   murmur data show result.json --speaker 'Ada Miller'
   murmur data show notes.csv --privacy epsilon=8,unit=patient
+  murmur data show recordings
   murmur data show cohort.xlsx --label outcome > schema.toml
 
-The exit code is 1 if there is no text, or if a peer would reject the data.`,
+The exit code is 1 if there is nothing to train on, or if a peer would reject
+the data.`,
     )
     .action(async (paths: string[], options: ShowOptions) => {
       if (paths.length > 0) return showData(paths, options);

@@ -2,7 +2,7 @@ import type { ReadingProgress } from '@murmuration/datasets';
 import { formatBytes, formatDuration } from '../words/format.ts';
 import { createLiveView } from './live-view.ts';
 
-/** One line on the error output that says how far texts are read. */
+/** One line on the error output that says how far the data are read. */
 export interface ReadingView {
   show(progress: ReadingProgress): void;
   close(): void;
@@ -18,7 +18,7 @@ export function readingParts({ doneBytes, totalBytes, secondsLeft }: ReadingProg
 }
 
 export const readingLine = (progress: ReadingProgress): string =>
-  `reading text: ${readingParts(progress).join(', ')}`;
+  `reading data: ${readingParts(progress).join(', ')}`;
 
 /** Only a terminal shows it. */
 export function createReadingView(): ReadingView {

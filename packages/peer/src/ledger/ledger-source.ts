@@ -79,7 +79,7 @@ export async function openLedgerNear(
     const settings = runId && (await store.getBlob(runId));
     if (!runId || !settings)
       throw new PeerError(
-        `${directory} does not belong to a run yet. For a model with parts, use \`murmur part list\`.`,
+        `${directory} does not belong to a run yet. Join a run with its link, or create one. For a model with parts, use \`murmur part list\`.`,
         {
           code: 'no-run',
           directory,

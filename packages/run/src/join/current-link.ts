@@ -21,7 +21,7 @@ export async function linkOf(store: Store, options: LinkAddressOptions = {}): Pr
   const { runId, directory, runSecret: secret } = store;
   if (!runId)
     throw new RunError(
-      `${directory} does not belong to a run yet. For a model with parts, use \`murmur part list\`.`,
+      `${directory} does not belong to a run yet. Join a run with its link, or create one. For a model with parts, use \`murmur part list\`.`,
       { code: 'no-store', directory },
     );
   const { addresses, ...reach } = linkAddresses(store, options);

@@ -22,7 +22,7 @@ export async function watchRun(directory: string): Promise<RunWatch> {
 function runIdIn({ runId }: Store, directory: string): Cid {
   if (runId) return runId;
   throw new RunError(
-    `${directory} does not belong to a run yet. For a model with parts, use \`murmur part list\`.`,
+    `${directory} does not belong to a run yet. Join a run with its link, or create one. For a model with parts, use \`murmur part list\`.`,
     { code: 'no-store', directory },
   );
 }
