@@ -5,35 +5,32 @@
  *     node scripts/python.ts
  */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const timeoutMs = 10 * 60_000;
+const timeoutMs = 20 * 60_000;
 const folder = fileURLToPath(new URL('../node_modules/.cache/murmuration/python', import.meta.url));
 const python = join(folder, 'bin/python3');
+/** The newest for which onnxruntime has a build. */
+const version = readFileSync(new URL('../.python-version', import.meta.url), 'utf8').trim();
 
-/**
- * Pinned, so that no new release fails a commit that has passed. PyTorch alone and first: without this very version pip
- * takes the newest, with some GB of CUDA.
- */
+/** Pinned, so that no new release fails a commit that has passed. */
 const packages = [
-  ['torch==2.13.0'],
-  [
-    'numpy==2.4.6',
-    'onnx==1.24.0',
-    'onnxruntime==1.32.0',
-    'pandas==3.1.2',
-    'pillow==13.0.0',
-    'transformers==5.27.1',
-    'safetensors==0.8.0',
-    'accelerate==1.16.0',
-    'peft==0.22.0',
-    'lightning==2.6.6',
-    'pytest==9.2.0',
-    'ruff==0.17.8',
-    'mypy==2.5.0',
-  ],
+  'torch==2.16.0',
+  'numpy==2.6.0',
+  'onnx==1.24.0',
+  'onnxruntime==1.32.0',
+  'pandas==3.1.2',
+  'pillow==13.1.0',
+  'transformers==5.27.1',
+  'safetensors==0.8.0',
+  'accelerate==1.16.0',
+  'peft==0.22.0',
+  'lightning==2.6.6',
+  'pytest==9.2.0',
+  'ruff==0.17.9',
+  'mypy==2.5.0',
 ];
 
 /** Only the modules that these import are compiled: most are never used, and tests do not write bytecode. */
@@ -48,9 +45,8 @@ const run = (program: string, ...words: readonly string[]): void => {
 
 try {
   mkdirSync(dirname(folder), { recursive: true });
-  if (!existsSync(python)) run('python3', '-m', 'venv', folder);
-  for (const names of packages)
-    run(python, '-m', 'pip', 'install', '--quiet', '--no-compile', '--disable-pip-version-check', ...names);
+  if (!existsSync(python)) run(`python${version}`, '-m', 'venv', folder);
+  run(python, '-m', 'pip', 'install', '--quiet', '--no-compile', '--disable-pip-version-check', ...packages);
   run(python, '-c', warmUp);
   console.log(`PyTorch is in ${folder}`);
 } catch (error) {

@@ -51,7 +51,7 @@ async function runEach(
     python ??= installPeft(
       join(scratch, 'python'),
       'opacus',
-      'flwr==1.42.0',
+      'flwr==1.47.0',
       'pillow',
       'onnx',
       ...rivalPackages,

@@ -25,9 +25,8 @@ const runScript = (python: string, name: string, ...words: readonly string[]): s
 export function installFlower(folder: string): string {
   const python = join(folder, 'bin/python3');
   execFileSync('python3', ['-m', 'venv', folder]);
-  // PyTorch alone and first: without this very version pip takes the newest, with some GB of CUDA.
-  for (const names of [['torch==2.13.0'], ['flwr==1.42.0', 'scikit-learn', 'statsmodels', 'pillow']])
-    execFileSync(python, ['-m', 'pip', 'install', '--quiet', ...names]);
+  const names = ['torch==2.16.0', 'flwr==1.47.0', 'scikit-learn', 'statsmodels', 'pillow'];
+  execFileSync(python, ['-m', 'pip', 'install', '--quiet', ...names]);
   return python;
 }
 

@@ -22,8 +22,7 @@ export interface PeftOutcome {
 export function installPeft(folder: string, ...others: readonly string[]): string {
   const python = join(folder, 'bin/python3');
   execFileSync('python3', ['-m', 'venv', folder]);
-  // PyTorch alone and first: without this very version pip takes the newest, with some GB of CUDA.
-  for (const name of ['torch==2.13.0', 'peft', ...others])
+  for (const name of ['torch==2.16.0', 'peft', ...others])
     execFileSync(python, ['-m', 'pip', 'install', '--quiet', name]);
   return python;
 }

@@ -13,8 +13,6 @@ from .options import parse_options
 
 def main() -> None:
     """Trains for the peer whose socket is in MURMURATION_TRAINER until it has no more orders."""
-    if sys.version_info < (3, 10):  # noqa: UP036 (macOS brings 3.9 along)
-        sys.exit(f"murmuration_trainer: Python 3.10 or newer is required, found {sys.version.split()[0]}")
     signal.signal(signal.SIGUSR1, signal.SIG_IGN)  # Until there is something to save.
     options = parse_options()
     # Threads that spin while they wait make steps on a busy processor five times as long.

@@ -115,7 +115,7 @@ def _gemm(
     trans_b: int = 0,
 ) -> Tensor:
     parts = [*weight.parts, None, None][:3]  # torch.compile needs a fixed number of arguments.
-    product: Tensor = _Product.apply(a.t() if trans_a else a, bool(trans_b), *parts)  # type: ignore[no-untyped-call]
+    product: Tensor = _Product.apply(a.t() if trans_a else a, bool(trans_b), *parts)
     scaled = product if alpha == 1 else alpha * product
     return scaled if c is None else scaled.add(c.to(scaled.dtype), alpha=beta)
 

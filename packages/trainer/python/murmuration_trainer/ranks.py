@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 from datetime import timedelta
-from typing import TypeVar
+from typing import TypeVar, cast
 
 import torch
 import torch.distributed as dist
@@ -52,7 +52,7 @@ class Ranks:
         if self.count > 1:
             backend = BACKENDS.get(self.device.type, "gloo")
             timeout = SILENCE if backend == "gloo" else DEVICE_SILENCE
-            self.device_group = dist.new_group(backend=backend, timeout=timeout)
+            self.device_group = cast(dist.ProcessGroup, dist.new_group(backend=backend, timeout=timeout))
             ones = torch.ones(1, device=self.device)
             self.add(ones)
             ones.item()

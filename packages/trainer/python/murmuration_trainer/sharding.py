@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
+from typing import cast
 
 import torch
 import torch.distributed as dist
@@ -48,7 +49,7 @@ def _mesh(ranks: Ranks, parallel: str) -> DeviceMesh:
     grid = torch.arange(ranks.count).view(-1, size)
     backend = dist.get_backend(ranks.device_group)
     groups = [
-        dist.new_subgroups_by_enumeration(each.tolist(), backend=backend)[0]  # type: ignore[no-untyped-call]
+        cast(dist.ProcessGroup, dist.new_subgroups_by_enumeration(each.tolist(), backend=backend)[0])
         for each in (grid.T, grid)
     ]
     return DeviceMesh.from_group(groups, ranks.device.type, grid, mesh_dim_names=("replicas", "shards"))

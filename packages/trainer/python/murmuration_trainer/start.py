@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import gc
 import os
 import re
@@ -64,6 +65,7 @@ def start(options: Options) -> None:
         from .serve import serve
 
         gc.freeze()
+        atexit.register(gc.unfreeze)  # Otherwise Triton reports its frozen objects as leaks.
         gc.enable()
         serve(ranks.share(received), ranks.share(options), ranks, connection)
         failures.finish()

@@ -11,7 +11,7 @@ from __future__ import annotations
 import operator
 import re
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 import onnx
 import torch
@@ -69,7 +69,7 @@ class TracedGraph:
         return _with_example(self.graph.get_attr(name), value.to("meta"))
 
 
-Value: TypeAlias = "Tensor | fx.Node"
+type Value = "Tensor | fx.Node"
 """A constant, or what a step computes."""
 
 

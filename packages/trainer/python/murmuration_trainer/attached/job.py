@@ -18,7 +18,7 @@ from pathlib import Path
 from shutil import rmtree
 from threading import Event, main_thread
 from time import monotonic, sleep
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 from uuid import uuid4
 
 import torch
@@ -57,7 +57,7 @@ class Job:
             (dist.get_rank(), dist.get_world_size()) if dist.is_initialized() else (0, 1)
         )
         # A group of its own, on the CPUs, so that no vote waits for a GPU or crosses the loop's collectives.
-        self._group = dist.new_group(backend="gloo") if self._ranks > 1 else None
+        self._group = cast(dist.ProcessGroup, dist.new_group(backend="gloo")) if self._ranks > 1 else None
         self._closed = Event()
         self._heartbeat: Heartbeat | None = None
         self._divide(model, optimizer, folder, rename)

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TypeAlias
 
 import torch
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor
 
-Activation: TypeAlias = "Callable[[Tensor], Tensor]"
+type Activation = "Callable[[Tensor], Tensor]"
 
 _plain: dict[str, Activation] = {
     "hardswish": F.hardswish,

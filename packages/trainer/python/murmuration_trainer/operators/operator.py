@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any
 
 import torch
 from torch import Tensor
 
-Outputs: TypeAlias = "Tensor | tuple[Tensor | None, ...]"
+type Outputs = "Tensor | tuple[Tensor | None, ...]"
 
 
 @dataclass(frozen=True)

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TypeAlias
 
 import torch
 from torch import Tensor
 
 from .operator import Operator, in_full
 
-Reduce: TypeAlias = "Callable[[Tensor, list[int], bool], Tensor]"
+type Reduce = "Callable[[Tensor, list[int], bool], Tensor]"
 
 
 def _over_axes(reduce: Reduce) -> Operator:
