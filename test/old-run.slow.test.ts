@@ -61,7 +61,7 @@ async function oldRun(t: TestContext, rounds: number, validRounds: number) {
   const prune = (): void =>
     withStore(directory, (store) => {
       // A new indexer now and then is a restart.
-      for (let isReading = true; isReading; ) {
+      for (let isReading = true; isReading;) {
         const indexer = new LedgerIndexer(store, named, { kept: 128, newest: 64 });
         for (let count = 0; count < 150; count++) isReading = indexer.advance();
       }

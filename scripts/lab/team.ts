@@ -144,7 +144,7 @@ export async function trainTeam(team: Team): Promise<Trained> {
   let rounds: readonly Round[] = [];
   let ledger = genesisOf(run, members);
   let [height, bytes] = [0, 0];
-  for (let time = 0; Number.isFinite(time) && height < Math.min(run.rounds, roundsMax); ) {
+  for (let time = 0; Number.isFinite(time) && height < Math.min(run.rounds, roundsMax);) {
     const alone = peers.filter((_, at) => isIn(members[at]?.alone, time));
     const present = peers.filter(
       (peer, at) => !alone.includes(peer) && isIn(members[at]?.online, time) !== false,

@@ -18,7 +18,7 @@ import { readFixture } from '../tiny-checkpoints.ts';
 
 /** Several passes, with shared prefixes. */
 const size = { batch: 16, context: 60 };
-const [rows = []] = fc.sample(rowsOf(size), { seed: 1, numRuns: 1, unbiased: true });
+const [rows = []] = await fc.sample(fc.noBias(rowsOf(size)), { seed: 1, numRuns: 1 });
 
 const modelOf = (name: string, target = '.1.', rank = 2) =>
   openModel(readFixture(name).checkpoint, { trains: { kind: 'lora', rank, targets: [target] } }, size);

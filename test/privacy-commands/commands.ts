@@ -47,8 +47,8 @@ const other: fc.Arbitrary<Command> = fc.oneof(
 );
 
 /** A backup, a first private start, and then so many starts, each after another command. */
-export const sequenceOf = (seed: number, starts: number): readonly Command[] => [
+export const sequenceOf = async (seed: number, starts: number): Promise<readonly Command[]> => [
   { kind: 'backup' },
   { kind: 'start', peer: 'first', privacy: 8, data: 'records' },
-  ...fc.sample(fc.tuple(other, start), { seed, numRuns: starts, unbiased: true }).flat(),
+  ...(await fc.sample(fc.noBias(fc.tuple(other, start)), { seed, numRuns: starts })).flat(),
 ];

@@ -5,5 +5,5 @@ import { perform } from './owner.ts';
 
 for (let seed = first; seed < first + 8; seed++)
   test(`the sequence of seed ${seed} keeps the promise`, async (t) => {
-    t.diagnostic((await perform(sequenceOf(seed, 10))).join());
+    t.diagnostic((await perform(await sequenceOf(seed, 10))).join());
   });

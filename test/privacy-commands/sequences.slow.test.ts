@@ -45,5 +45,5 @@ test('a backup from before the first private start does not bring back the budge
 });
 
 test('a seeded sequence keeps the promise', async () => {
-  await perform(sequenceOf(0, 3));
+  await perform(await sequenceOf(0, 3));
 });

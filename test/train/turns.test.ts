@@ -48,7 +48,7 @@ function ownerIn(world: World, name: string, port: number) {
     },
     async contributes(rounds: number) {
       const done = () => events.filter((event) => event.kind === 'certified' && event.own).length;
-      for (const end = done() + rounds; done() < end; ) await world.wait(second / 4);
+      for (const end = done() + rounds; done() < end;) await world.wait(second / 4);
     },
     /** Returns what became of the vote. */
     async stop() {

@@ -86,7 +86,7 @@ function requireRules(
     node.outputs.find((output) => readers.has(output) && wanted.has(output));
   const pathFrom = (node: Node): readonly string[] => {
     const path: string[] = [];
-    for (let next: Node | undefined = node; next; ) {
+    for (let next: Node | undefined = node; next;) {
       const output = readOutput(next) as string;
       path.push(`${next.operator} ${next.name || output}`);
       next = readers.get(output);

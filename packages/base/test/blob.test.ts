@@ -63,8 +63,8 @@ test('nameBlob gives the names of the first release', () => {
   assert.equal(cid, 'bafyreielast3jofky6udxrnotazjb7eeaboq2fs5e7vfqlilo66r4bppba');
 });
 
-test('nameBlob: manifest and chunks check out against the names, for any blob and either hash', () => {
-  fc.assert(
+test('nameBlob: manifest and chunks check out against the names, for any blob and either hash', async () => {
+  await fc.assert(
     fc.property(blob, (bytes) => {
       const named = nameBlob(bytes, platformHash);
       assert.equal(named.manifestBytes !== undefined, bytes.length > blobChunkBytes);
@@ -88,8 +88,8 @@ test('nameBlob: manifest and chunks check out against the names, for any blob an
   );
 });
 
-test('nameBlob gives different bytes different names', () => {
-  fc.assert(
+test('nameBlob gives different bytes different names', async () => {
+  await fc.assert(
     fc.property(blob, fc.nat(), fc.integer({ min: 1, max: 255 }), (bytes, at, difference) => {
       fc.pre(bytes.length > 0);
       const changed = bytes.slice();
@@ -218,8 +218,8 @@ test('parseManifest refuses everything that is no manifest of a blob within the 
   assert.throws(() => parseManifest(encodeCbor(tooMany), 4 * GiB), blobError('bad-manifest', 'a size in'));
 });
 
-test('parseManifest ends in BlobError for any bytes', () => {
-  fc.assert(
+test('parseManifest ends in BlobError for any bytes', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
       assert.throws(() => parseManifest(bytes, GiB), BlobError);
     }),

@@ -41,8 +41,8 @@ test('cidOf gives the CIDs that other IPFS software gives', () => {
   );
 });
 
-test('cidOfDigest, digestOfCid and parseCid are each other’s inverse', () => {
-  fc.assert(
+test('cidOfDigest, digestOfCid and parseCid are each other’s inverse', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 32, maxLength: 32 }),
       fc.constantFrom('raw' as const, 'dag-cbor' as const),
@@ -75,8 +75,8 @@ test('parseCid refuses every other kind of text and says what it was', () => {
   assert.throws(() => digestOfCid('z' as Cid), digestError('bad-cid'));
 });
 
-test('parseCid ends in DigestError for any text', () => {
-  fc.assert(
+test('parseCid ends in DigestError for any text', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.stringMatching(/^b[a-z2-7]{0,60}$/)), (text) => {
       try {
         assert.equal(parseCid(text), text);
@@ -119,7 +119,7 @@ test('publicKeyOf refuses other kinds of ids and rubbish', () => {
     assert.throws(() => publicKeyOf(text), digestError('bad-peer-id'), text.slice(0, 60));
 });
 
-test('encodeCbor is canonical and decodeCbor its inverse', () => {
+test('encodeCbor is canonical and decodeCbor its inverse', async () => {
   assert.equal(
     hex(encodeCbor({ b: 1, a: [null, true, 'x', Uint8Array.of(5)] })),
     'a2616184f6f5617841056162' + '01',
@@ -136,7 +136,7 @@ test('encodeCbor is canonical and decodeCbor its inverse', () => {
       fc.dictionary(fc.stringMatching(/^[a-z]{1,6}$/), tie('tree'), { maxKeys: 4, noNullPrototype: true }),
     ),
   })).tree;
-  fc.assert(
+  await fc.assert(
     fc.property(value, (tree) => {
       assert.deepEqual(decodeCbor(encodeCbor(tree)), tree);
     }),
@@ -161,8 +161,8 @@ test('decodeCbor refuses bytes that are valid CBOR but not the canonical encodin
     assert.throws(() => decodeCbor(fromHex(bytes)), digestError('bad-cbor'), name);
 });
 
-test('decodeCbor ends quickly in DigestError for any bytes and any nesting', () => {
-  fc.assert(
+test('decodeCbor ends quickly in DigestError for any bytes and any nesting', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       try {
         assert.deepEqual(new Uint8Array(encodeCbor(decodeCbor(bytes))), bytes);
@@ -182,7 +182,7 @@ function itemsIn(value: unknown): number {
   return Object.values(value).reduce((sum: number, item) => sum + 1 + itemsIn(item), 1);
 }
 
-test('decodeCbor refuses more values than it was told to expect, before it unfolds them', () => {
+test('decodeCbor refuses more values than it was told to expect, before it unfolds them', async () => {
   const values = fc.anything({
     values: [
       fc.integer(),
@@ -193,7 +193,7 @@ test('decodeCbor refuses more values than it was told to expect, before it unfol
     ],
     withNullPrototype: false,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(values, (value) => {
       const bytes = encodeCbor(value);
       const items = itemsIn(value);

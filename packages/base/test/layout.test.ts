@@ -22,9 +22,9 @@ test('createLayout puts tensors one after another', () => {
   assert.deepEqual(createLayout([]), { slots: [], length: 0 });
 });
 
-test('createLayout leaves no gap and no overlap, for any shapes', () => {
+test('createLayout leaves no gap and no overlap, for any shapes', async () => {
   const shapes = fc.array(fc.array(fc.integer({ min: 1, max: 9 }), { maxLength: 4 }), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(shapes, (list) => {
       const layout = createLayout(list.map((shape, index) => ({ name: `t${index}`, shape })));
       let next = 0;

@@ -42,8 +42,8 @@ test('merkleRoot gives the roots of certificate transparency, with either hash',
   assert.deepEqual(merkleRoot([]), sha256(new Uint8Array()));
 });
 
-test('merkleRoot changes with each leaf, with the order, and is never that of a leaf’s own preimage', () => {
-  fc.assert(
+test('merkleRoot changes with each leaf, with the order, and is never that of a leaf’s own preimage', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.uint8Array({ maxLength: 4 }), { minLength: 2, maxLength: 12 }),
       fc.nat(),
@@ -81,8 +81,8 @@ test('merkleProof gives the audit paths of certificate transparency', () => {
   assert.deepEqual(merkleProof(leaves.slice(0, 1), 0).path, []);
 });
 
-test('provenRoot of every leaf is the root of its tree', () => {
-  fc.assert(
+test('provenRoot of every leaf is the root of its tree', async () => {
+  await fc.assert(
     fc.property(withLeaf, ({ list, index }) => {
       const proof = merkleProof(list, index);
       assert.ok(proof.path.length <= Math.ceil(Math.log2(list.length)));
@@ -91,8 +91,8 @@ test('provenRoot of every leaf is the root of its tree', () => {
   );
 });
 
-test('provenRoot of another leaf, place, count or path is never the root', () => {
-  fc.assert(
+test('provenRoot of another leaf, place, count or path is never the root', async () => {
+  await fc.assert(
     fc.property(withLeaf, fc.nat(), fc.nat(7), ({ list, index }, pick, bit) => {
       const leaf = list[index] as Uint8Array;
       const proof = merkleProof(list, index);
@@ -114,8 +114,8 @@ test('provenRoot of another leaf, place, count or path is never the root', () =>
   );
 });
 
-test('provenRoot ends for any numbers and any path', () => {
-  fc.assert(
+test('provenRoot ends for any numbers and any path', async () => {
+  await fc.assert(
     fc.property(
       fc.double(),
       fc.double(),

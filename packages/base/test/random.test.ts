@@ -65,21 +65,21 @@ function stateOf(seed: string): bigint[] {
 const take = (count: number, draws: Generator<number>): number[] =>
   times(count, () => draws.next().value as number);
 
-test('createRandom is xoshiro128** on the seed’s state, for any seed', () => {
+test('createRandom is xoshiro128** on the seed’s state, for any seed', async () => {
   const published = [
     11520, 0, 5927040, 70819200, 2031721883, 1637235492, 1287239034, 3734860849, 3729100597, 4258142804,
   ];
   assert.deepEqual(take(10, xoshiro([1n, 2n, 3n, 4n])), published);
   const anySeed = fc.array(fc.nat(0xffff)).map((units) => String.fromCharCode(...units));
-  fc.assert(
+  await fc.assert(
     fc.property(anySeed, (seed) => {
       assert.deepEqual(times(20, createRandom(seed).uint32), take(20, xoshiro(stateOf(seed))));
     }),
   );
 });
 
-test('below draws every value, and none outside, for any bound', () => {
-  fc.assert(
+test('below draws every value, and none outside, for any bound', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 2 ** 32 }), fc.string(), (bound, seed) => {
       const random = createRandom(seed);
       for (const draw of times(20, () => random.below(bound)))

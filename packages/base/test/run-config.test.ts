@@ -231,8 +231,8 @@ test('deltaSettings gives settings that a run does not name the meaning that the
   assert.deepEqual(deltaSettings(parseRunConfig({ ...exampleRun, delta: chosen })), chosen);
 });
 
-test('parseRunConfig ends in RunConfigError for anything', () => {
-  fc.assert(
+test('parseRunConfig ends in RunConfigError for anything', async () => {
+  await fc.assert(
     fc.property(fc.anything(), (value) => {
       assert.throws(() => parseRunConfig(value), RunConfigError);
     }),
@@ -246,8 +246,8 @@ test('encodeRunConfig does not depend on the order of keys, and decodeRunConfig 
   assert.deepEqual(decodeRunConfig(encodeRunConfig(run)), run);
 });
 
-test('decodeRunConfig ends in a typed error for any bytes and for settings of another shape', () => {
-  fc.assert(
+test('decodeRunConfig ends in a typed error for any bytes and for settings of another shape', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       assert.throws(
         () => decodeRunConfig(bytes),

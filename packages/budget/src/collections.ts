@@ -60,7 +60,7 @@ export function writeCollection(ledger: string, { id, marks, touched }: Collecti
 /** Those that are of the same data, and all that hang together with them. */
 export function related(collections: readonly Collection[], marks: BigUint64Array): readonly Collection[] {
   const found = new Set(collections.filter((each) => areSameData(marks, each.marks)).map(({ id }) => id));
-  for (let before = -1; before < found.size; ) {
+  for (let before = -1; before < found.size;) {
     before = found.size;
     for (const { id, touched } of collections)
       if (found.has(id) || touched.some((other) => found.has(other)))

@@ -60,7 +60,7 @@ export class BitWriter {
   /** Writes the first `bits` bits of `bytes`. */
   append(bytes: Uint8Array, bits: number): void {
     const reader = new BitReader(bytes, 0);
-    for (let left = bits; left > 0; ) {
+    for (let left = bits; left > 0;) {
       let count = 0;
       for (; left > 0 && count < fewFields.length; left -= fieldBitsMax) {
         const width = Math.min(left, fieldBitsMax);

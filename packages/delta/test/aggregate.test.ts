@@ -26,9 +26,9 @@ const anyInputs = (length: number): fc.Arbitrary<WeightedDelta[]> =>
 
 const bitsOf = (values: Float32Array): Uint32Array => new Uint32Array(values.slice().buffer);
 
-test('aggregate gives each coordinate the clipped weighted mean of its definition', () => {
+test('aggregate gives each coordinate the clipped weighted mean of its definition', async () => {
   const length = 150_000;
-  fc.assert(
+  await fc.assert(
     fc.property(anyInputs(length), fc.double({ min: 0, max: 1, noNaN: true }), (inputs, kappa) => {
       const update = aggregate(inputs, { kappa, length });
       const sums = new Map<number, { sum: number; weight: number }>();
@@ -73,8 +73,8 @@ test('aggregate with κ 0 is the mean over senders; with κ > 0 what few say cou
   );
 });
 
-test('aggregate of inputs in another order differs by rounding only', () => {
-  fc.assert(
+test('aggregate of inputs in another order differs by rounding only', async () => {
+  await fc.assert(
     fc.property(anyInputs(5_000), fc.string(), (inputs, seed) => {
       const random = createRandom(seed);
       const shuffled = inputs
@@ -111,8 +111,8 @@ test('aggregate refuses other lengths, weights, clips and κ', () => {
     assert.throws(() => aggregate([good], { ...rule, kappa }), isBad);
 });
 
-test('applyUpdate subtracts outerStep · update, rounded once; revertUpdate restores every bit', () => {
-  fc.assert(
+test('applyUpdate subtracts outerStep · update, rounded once; revertUpdate restores every bit', async () => {
+  await fc.assert(
     fc.property(
       anyDelta(300),
       fc.double({ min: 1e-3, max: 2, noNaN: true }),
@@ -135,8 +135,8 @@ test('applyUpdate subtracts outerStep · update, rounded once; revertUpdate rest
   );
 });
 
-test('subtractDelta keeps the bits of what was not sent, and may write in place', () => {
-  fc.assert(
+test('subtractDelta keeps the bits of what was not sent, and may write in place', async () => {
+  await fc.assert(
     fc.property(anyDelta(300), fc.double({ min: 1e-3, max: 1, noNaN: true }), (delta, factor) => {
       const random = createRandom('residual');
       const u = Float32Array.from({ length: 300 }, () => random.unit() - 0.5);

@@ -22,8 +22,8 @@ const densify = (delta: SparseDelta): Float32Array => {
   return dense;
 };
 
-test('decodeDelta returns header, settings, rising indices of nonzero values with their signs', () => {
-  fc.assert(
+test('decodeDelta returns header, settings, rising indices of nonzero values with their signs', async () => {
+  await fc.assert(
     fc.property(anyVector, anySettings, (vector, settings) => {
       const bytes = encodeDelta(vector, header, settings);
       const decoded = decodeDelta(bytes, { parameters: vector.length, expected: header });
@@ -40,8 +40,8 @@ test('decodeDelta returns header, settings, rising indices of nonzero values wit
   );
 });
 
-test('decodeDelta accepts only what encodeDelta writes: decoding and encoding again gives the same bytes', () => {
-  fc.assert(
+test('decodeDelta accepts only what encodeDelta writes: decoding and encoding again gives the same bytes', async () => {
+  await fc.assert(
     fc.property(anyVector, anySettings, (vector, settings) => {
       const bytes = encodeDelta(vector, header, settings);
       const { delta } = decodeDelta(bytes, { parameters: vector.length });
@@ -51,9 +51,9 @@ test('decodeDelta accepts only what encodeDelta writes: decoding and encoding ag
   );
 });
 
-test('a dense delta has every nonzero value and one encoding, and only a reader with kMax accepts it', () => {
+test('a dense delta has every nonzero value and one encoding, and only a reader with kMax accepts it', async () => {
   const anyK = fc.oneof(fc.integer({ min: 1_025, max: chunkLength }), fc.constant(chunkLength));
-  fc.assert(
+  await fc.assert(
     fc.property(anyVector, anyK, fc.constantFrom(...valueBits), (vector, k, bits) => {
       const [bytes, parameters] = [encodeDelta(vector, header, { k, bits }), vector.length];
       const decoded = densify(decodeDelta(bytes, { parameters, kMax: k }).delta);
@@ -82,8 +82,8 @@ test('encodeDelta is deterministic, wherever the vector lies in memory', () => {
   assert.deepEqual(encodeDelta(shifted.subarray(3), header, settings), encodeDelta(vector, header, settings));
 });
 
-test('encodeDelta says of a vector that comes in chunks what it says of the whole', () => {
-  fc.assert(
+test('encodeDelta says of a vector that comes in chunks what it says of the whole', async () => {
+  await fc.assert(
     fc.property(anyVector, anySettings, (vector, settings) => {
       const scratch = new Float32Array(chunkLength);
       const source = {
@@ -99,8 +99,8 @@ test('encodeDelta says of a vector that comes in chunks what it says of the whol
   );
 });
 
-test('subtractDelta leaves the rounded difference where the delta speaks, and every other bit', () => {
-  fc.assert(
+test('subtractDelta leaves the rounded difference where the delta speaks, and every other bit', async () => {
+  await fc.assert(
     fc.property(anyVector, anySettings, (vector, settings) => {
       const { delta } = decodeDelta(encodeDelta(vector, header, settings), { parameters: vector.length });
       const decoded = densify(delta);
@@ -143,8 +143,8 @@ test('encodeDelta with 1 bit leaves the squared error that the mean magnitude of
   }
 });
 
-test('encodeDelta never makes a normal vector longer by its error, and more bits err less', () => {
-  fc.assert(
+test('encodeDelta never makes a normal vector longer by its error, and more bits err less', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.integer({ min: 1, max: 1_024 }), (seed, k) => {
       const vector = heavyTailed(chunkLength + 100, createRandom(seed));
       const [one, two, four, eight] = valueBits.map((bits) => {

@@ -29,16 +29,16 @@ const changed = (bytes: Uint8Array, at: number, ...values: number[]): Uint8Array
   return copy;
 };
 
-test('decodeDelta ends arbitrary bytes in a DeltaError', () => {
-  fc.assert(
+test('decodeDelta ends arbitrary bytes in a DeltaError', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 3_000 }), (bytes) => {
       assert.notEqual(codeOf(bytes), 'none');
     }),
   );
 });
 
-test('decodeDelta ends arbitrary chunks behind a good header in a DeltaError or a delta within bounds', () => {
-  fc.assert(
+test('decodeDelta ends arbitrary chunks behind a good header in a DeltaError or a delta within bounds', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ maxLength: 600 }),
       fc.integer({ min: 1, max: 1_024 }),

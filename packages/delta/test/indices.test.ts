@@ -30,8 +30,8 @@ function roundTrip(indices: Iterable<number>, length: number): number[] {
   return [...decodeDelta(bytes, { parameters: length }).delta.indices];
 }
 
-test('readIndices returns what writeIndices wrote, whatever k and length', () => {
-  fc.assert(
+test('readIndices returns what writeIndices wrote, whatever k and length', async () => {
+  await fc.assert(
     fc.property(lengthAndCount, fc.string(), ([length, count], seed) => {
       const indices = positions(length, count, seed);
       assert.deepEqual(roundTrip(indices, length), [...indices]);

@@ -5,8 +5,8 @@ import { createQuantizer, levelWeights, scaleBits, scaleBitsMax, scaleOf, twoLev
 
 const magnitude = fc.float({ noNaN: true, noDefaultInfinity: true, min: 2 ** -120, max: 2 ** 120 });
 
-test('scaleBits errs by at most 2⁻⁸ of a magnitude', () => {
-  fc.assert(
+test('scaleBits errs by at most 2⁻⁸ of a magnitude', async () => {
+  await fc.assert(
     fc.property(magnitude, (value) => {
       assert.ok(Math.abs(scaleOf(scaleBits(value)) - value) <= value * 2 ** -8);
     }),
@@ -17,12 +17,12 @@ test('scaleOf and scaleBits are inverse on every scale', () => {
   for (let bits = 1; bits <= scaleBitsMax; bits++) assert.equal(scaleBits(scaleOf(bits)), bits);
 });
 
-test('twoLevels finds the split of least squared error among all', () => {
+test('twoLevels finds the split of least squared error among all', async () => {
   const error = (group: number[]): number => {
     const mean = group.reduce((a, b) => a + b, 0) / group.length;
     return group.reduce((sum, value) => sum + (value - mean) ** 2, 0);
   };
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 1_000 }), { minLength: 2, maxLength: 60 }),
       (magnitudes) => {
@@ -52,8 +52,8 @@ for (const bits of [4, 8] as const) {
     return { magnitudes, codes, levels };
   });
 
-  test(`createQuantizer with ${bits} bits gives each magnitude its nearest level`, () => {
-    fc.assert(
+  test(`createQuantizer with ${bits} bits gives each magnitude its nearest level`, async () => {
+    await fc.assert(
       fc.property(grid, ({ magnitudes, codes, levels }) => {
         magnitudes.forEach((value, i) => {
           const errors = [...levels].map((level) => Math.abs(level - value));
@@ -64,8 +64,8 @@ for (const bits of [4, 8] as const) {
     );
   });
 
-  test(`createQuantizer with ${bits} bits uses the first and the last of its rising levels, or one`, () => {
-    fc.assert(
+  test(`createQuantizer with ${bits} bits uses the first and the last of its rising levels, or one`, async () => {
+    await fc.assert(
       fc.property(grid, ({ magnitudes, codes, levels }) => {
         if (magnitudes.length === 0) return;
         const isFlat = levels[0] === levels[last];
@@ -78,8 +78,8 @@ for (const bits of [4, 8] as const) {
   });
 }
 
-test('createQuantizer with 8 bits errs by at most 1 % of magnitudes that differ by a factor of two', () => {
-  fc.assert(
+test('createQuantizer with 8 bits errs by at most 1 % of magnitudes that differ by a factor of two', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.float({ min: 1, max: 2, noNaN: true }), { minLength: 1, maxLength: 100 }),
       (values) => {

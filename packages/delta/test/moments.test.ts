@@ -11,8 +11,8 @@ const anyMoments = fc
   })
   .map((values) => Float32Array.from(values));
 
-test('a delta carries its author’s second moments: zeros as they are, others an eighth off at most', () => {
-  fc.assert(
+test('a delta carries its author’s second moments: zeros as they are, others an eighth off at most', async () => {
+  await fc.assert(
     fc.property(anyVector, anySettings, anyMoments, (vector, settings, moments) => {
       const bytes = encodeDelta(vector, header, settings, moments);
       const limits = { parameters: vector.length, moments: moments.length };

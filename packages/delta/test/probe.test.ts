@@ -168,7 +168,7 @@ test('R165: without a site the others stop, and resume with it; new sums return 
   assert.deepEqual([run.stage(), run.state().isTuned, run.theta[15]], ['waiting', 0, 0]);
 });
 
-test('any messages keep θ finite, and a block of them is undone to the bit', () => {
+test('any messages keep θ finite, and a block of them is undone to the bit', async () => {
   const value = fc.oneof(
     fc.float({ min: -(2 ** 64), max: 2 ** 64, noNaN: true }),
     fc.integer({ min: 0, max: 3 }),
@@ -180,7 +180,7 @@ test('any messages keep θ finite, and a block of them is undone to the bit', ()
     fc.record({ kind: fc.constant('report'), tunes: fc.boolean(), curve: values(curveLength) }),
     fc.record({ kind: fc.constant('step'), check: value, gain: value }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(2), message), { maxLength: 12 }), (inputs) => {
       const run = createRun();
       for (const input of inputs) {

@@ -20,8 +20,8 @@ const select = (vector: Float32Array, k: number): number[] => {
   return [...selector.indices.subarray(0, count)];
 };
 
-test('createSelector chooses what a full sort chooses, ties to the lower index', () => {
-  fc.assert(
+test('createSelector chooses what a full sort chooses, ties to the lower index', async () => {
+  await fc.assert(
     fc.property(anyVector, fc.integer({ min: 1, max: 1_024 }), (vector, k) => {
       const chunk = vector.slice(0, chunkLength);
       assert.deepEqual(select(chunk, k), naive(chunk, k));
@@ -30,8 +30,8 @@ test('createSelector chooses what a full sort chooses, ties to the lower index',
   );
 });
 
-test('createSelector chooses what a full sort chooses from heavy-tailed values', () => {
-  fc.assert(
+test('createSelector chooses what a full sort chooses from heavy-tailed values', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.integer({ min: 1, max: 1_024 }), (seed, k) => {
       const chunk = heavyTailed(chunkLength, createRandom(seed));
       assert.deepEqual(select(chunk, k), naive(chunk, k));

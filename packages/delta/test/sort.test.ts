@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { fc } from '../../../test/properties.ts';
 import { createSorter } from '../src/sort.ts';
 
-test('createSorter gives what a comparison sort gives, and leaves its input', () => {
+test('createSorter gives what a comparison sort gives, and leaves its input', async () => {
   const sort = createSorter(1_024);
   const magnitude = fc.float({ min: 0, noNaN: true, noDefaultInfinity: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(magnitude, { maxLength: 300 }), fc.nat(300), (values, most) => {
       const magnitudes = Float32Array.from(values);
       const count = Math.min(most, magnitudes.length);

@@ -94,7 +94,7 @@ for (const [name, kind] of Object.entries(dataKinds))
   test(`one more unit of ${name} moves a sum by one clipping norm at most, and changes nothing else that leaves`, async (t) => {
     let moved = 0;
     await fc.assert(
-      fc.asyncProperty(cases, fc.nat(patients - 1), async (given, absent) => {
+      fc.property(cases, fc.nat(patients - 1), async (given, absent) => {
         const visits = visitsOf(patients, given.seed);
         const all = await trainOn(t, kind, given, visits);
         const fewer = await trainOn(

@@ -17,7 +17,7 @@ export async function* surprises(
   tokens: readonly number[],
   { from, fresh }: { readonly from: number; readonly fresh: number },
 ): AsyncGenerator<number, void, void> {
-  for (let at = from; at < tokens.length; ) {
+  for (let at = from; at < tokens.length;) {
     const end = Math.min(tokens.length, Math.max(at + fresh, context + 1));
     const start = Math.max(0, end - 1 - context);
     const read = BigInt64Array.from(tokens.slice(start, end - 1), BigInt);

@@ -44,7 +44,7 @@ test('createPattern makes patterns that never backtrack exponentially', () => {
     );
 });
 
-test('createPattern answers for any pattern and text', () => {
+test('createPattern answers for any pattern and text', async () => {
   const property = fc.property(
     fc.string({ maxLength: 40 }),
     fc.string({ unit: 'binary' }),
@@ -57,5 +57,5 @@ test('createPattern answers for any pattern and text', () => {
       }
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -116,7 +116,7 @@ const saved: Readonly<Record<string, (records: readonly Question[]) => Uint8Arra
 for (const [name, save] of Object.entries(saved))
   test(`readSet gives the same file for questions that were saved ${name}`, async (test) => {
     const write = writerIn(test);
-    const property = fc.asyncProperty(fc.array(question, { minLength: 1, maxLength: 5 }), async (items) => {
+    const property = fc.property(fc.array(question, { minLength: 1, maxLength: 5 }), async (items) => {
       const clean = encodeSet({ kind: 'choices', items });
       const set = await readSet(write('set.jsonl', save(items)));
       assert.deepEqual(Buffer.from(encodeSet(set)).toString(), Buffer.from(clean).toString());
@@ -200,15 +200,11 @@ test('readSet reads any file, or says what is wrong with it', async (test) => {
     fc.array(record, { maxLength: 3 }).map((records) => JSON.stringify({ records })),
     fc.string({ unit: fc.constantFrom(...'question,choices,answer;A\n"{}[]:\\x'), maxLength: 80 }),
   );
-  const property = fc.asyncProperty(
-    written,
-    fc.constantFrom('a.jsonl', 'a.csv', 'a.json'),
-    async (text, name) => {
-      await readSet(write(name, text)).catch((error: unknown) =>
-        assert.ok(error instanceof FactError, String(error)),
-      );
-    },
-  );
+  const property = fc.property(written, fc.constantFrom('a.jsonl', 'a.csv', 'a.json'), async (text, name) => {
+    await readSet(write(name, text)).catch((error: unknown) =>
+      assert.ok(error instanceof FactError, String(error)),
+    );
+  });
   await fc.assert(property, { numRuns: 300 });
 });
 

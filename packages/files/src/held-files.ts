@@ -53,7 +53,7 @@ export async function whenFree<T>(
   work: () => T,
   platform: NodeJS.Platform = fileSystem.platform,
 ): Promise<T> {
-  for (const waitAfter = createWaits(platform, false); ; )
+  for (const waitAfter = createWaits(platform, false); ;)
     try {
       return await work();
     } catch (error) {
@@ -64,7 +64,7 @@ export async function whenFree<T>(
 
 /** The same for callers that cannot wait: the thread sleeps. */
 export function whenFreeSync<T>(work: () => T, platform: NodeJS.Platform = fileSystem.platform): T {
-  for (const waitAfter = createWaits(platform, true); ; )
+  for (const waitAfter = createWaits(platform, true); ;)
     try {
       return work();
     } catch (error) {

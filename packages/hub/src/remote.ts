@@ -96,7 +96,7 @@ export function openRemote(
     });
 
   async function calling<Result>(use: (call: Call) => Promise<Result>): Promise<Result> {
-    for (const pausesMs: number[] = []; ; ) {
+    for (const pausesMs: number[] = []; ;) {
       const call = await beginCall(name, settings, signal);
       try {
         const result = await use(call).finally(call.end);
@@ -171,7 +171,7 @@ export function openRemote(
       }),
     async *read(file, from, to) {
       const pausesMs: number[] = [];
-      for (let at = from; at < to; )
+      for (let at = from; at < to;)
         try {
           for await (const chunk of readOnce(file, at, to)) {
             at += chunk.length;

@@ -37,8 +37,8 @@ for (const [name, decodeBytes] of [
   ['decodeCopyRequest', decodeCopyRequest],
   ['decodeCopyAnswer', decodeCopyAnswer],
 ] as const)
-  test(`${name} reads arbitrary bytes or throws NetworkError`, () => {
-    fc.assert(
+  test(`${name} reads arbitrary bytes or throws NetworkError`, async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         try {
           decodeBytes(bytes);

@@ -69,9 +69,9 @@ const sizes: fc.Arbitrary<Sizes> = fc.record({ batch: size, height: size, width:
 const evaluate = (dimension: Dimension, values: Sizes): number =>
   Number(runInNewContext(String(dimension), { ...values, floor: Math.floor }));
 
-test('dimension arithmetic means what arithmetic of numbers means', () => {
+test('dimension arithmetic means what arithmetic of numbers means', async () => {
   let known = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(made, sizes, ({ dimension, value }, values) => {
       if (dimension === '?') return;
       known++;
@@ -82,8 +82,8 @@ test('dimension arithmetic means what arithmetic of numbers means', () => {
   assert.ok(known > runsOf(1_000), `only ${known} known`);
 });
 
-test('canonicalDimension leaves what arithmetic gives as it is', () => {
-  fc.assert(
+test('canonicalDimension leaves what arithmetic gives as it is', async () => {
+  await fc.assert(
     fc.property(made, ({ dimension }) => {
       assert.equal(canonicalDimension(dimension), dimension);
     }),
@@ -91,8 +91,8 @@ test('canonicalDimension leaves what arithmetic gives as it is', () => {
   );
 });
 
-test('addDimensions does not depend on the order', () => {
-  fc.assert(
+test('addDimensions does not depend on the order', async () => {
+  await fc.assert(
     fc.property(fc.array(made, { maxLength: 4 }), (list) => {
       const sum = (each: readonly Made[]): Dimension =>
         each.reduce<Dimension>((total, { dimension }) => addDimensions(total, dimension), 0);
@@ -102,8 +102,8 @@ test('addDimensions does not depend on the order', () => {
   );
 });
 
-test('subtractDimensions undoes addDimensions, divideDimensions undoes multiplyDimensions', () => {
-  fc.assert(
+test('subtractDimensions undoes addDimensions, divideDimensions undoes multiplyDimensions', async () => {
+  await fc.assert(
     fc.property(made, made, (a, b) => {
       const sum = addDimensions(a.dimension, b.dimension);
       if (sum !== '?') assert.equal(subtractDimensions(sum, b.dimension), a.dimension);
@@ -118,8 +118,8 @@ test('subtractDimensions undoes addDimensions, divideDimensions undoes multiplyD
   assert.equal(divideDimensions('6*batch*height', '2*height'), '3*batch');
 });
 
-test('compareDimensions and isAtLeast hold for all sizes', () => {
-  fc.assert(
+test('compareDimensions and isAtLeast hold for all sizes', async () => {
+  await fc.assert(
     fc.property(made, made, sizes, (a, b, values) => {
       const known = a.dimension !== '?' && b.dimension !== '?';
       const rounded = `${a.dimension}${b.dimension}`.includes('floor');
@@ -150,7 +150,7 @@ test('canonicalDimension reads sums as PyTorch writes them, and leaves hyphens i
   assert.equal(canonicalDimension('Dim.0'), 'Dim.0');
 });
 
-test('canonicalDimension gives up on what is no expression', () => {
+test('canonicalDimension gives up on what is no expression', async () => {
   const odd = [
     '',
     '?',
@@ -167,7 +167,7 @@ test('canonicalDimension gives up on what is no expression', () => {
     'x'.repeat(300),
   ];
   for (const text of odd) assert.equal(canonicalDimension(text), '?', text);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom(...'ab1 +-*/()?floor,'), maxLength: 40 }), (text) => {
       const once = canonicalDimension(text);
       assert.equal(canonicalDimension(once), once);

@@ -80,9 +80,9 @@ test('checkExternalLocation refuses whatever could leave the folder', () => {
     assert.throws(() => checkExternalLocation(location), code('unsafe-location'), location);
 });
 
-test('checkExternalLocation lets nothing pass that a URL or a path would resolve to elsewhere', () => {
+test('checkExternalLocation lets nothing pass that a URL or a path would resolve to elsewhere', async () => {
   const part = fc.constantFrom('..', '.', '', 'a', 'b.bin', '\\', 'C:');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 6 }), (parts) => {
       const location = parts.join('/');
       try {

@@ -100,8 +100,8 @@ const change = fc.oneof(
   fc.record({ kind: fc.constant('cut' as const), at: fc.nat(), value: fc.nat(10) }),
 );
 
-test('a damaged file ends in a model or an OnnxError', () => {
-  fc.assert(
+test('a damaged file ends in a model or an OnnxError', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(...seeds, ...olds),
       fc.array(change, { minLength: 1, maxLength: 4 }),
@@ -148,8 +148,8 @@ const absurdity = fc.record({
   asConstants: fc.boolean(),
 });
 
-test('a node with absurd settings ends in a model or an OnnxError', () => {
-  fc.assert(
+test('a node with absurd settings ends in a model or an OnnxError', async () => {
+  await fc.assert(
     fc.property(absurdity, ({ node, operator, opset, attribute, which, shapes, dropped, asConstants }) => {
       const { graph, ...model } = oldModel(node);
       const [first] = graph.nodes as [Node];

@@ -55,8 +55,8 @@ const withInitializer = (tensor: Uint8Array): Uint8Array =>
     ),
   );
 
-test('readModel gives what writeModel was given', () => {
-  fc.assert(
+test('readModel gives what writeModel was given', async () => {
+  await fc.assert(
     fc.property(arbitraryModel, (model) => {
       assert.deepEqual(readModel(writeModel(model)), model);
     }),
@@ -109,8 +109,8 @@ test('readModel reads what the official onnx package wrote', () => {
   );
 });
 
-test('readModel ends in a model or an OnnxError on random bytes', () => {
-  fc.assert(
+test('readModel ends in a model or an OnnxError on random bytes', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
       readAll(bytes);
     }),

@@ -20,11 +20,11 @@ import {
   trained,
 } from './heads.ts';
 
-test('the residual is what was not said, to the bit, whatever k a peer takes from round to round', () => {
+test('the residual is what was not said, to the bit, whatever k a peer takes from round to round', async () => {
   const size = 9_000;
   const header = { runDigest: new Uint8Array(32), base: new Uint8Array(32), author: new Uint8Array(32) };
   const settings = fc.record({ k: fc.constantFrom(4, 16, 64, 1_024), bits: fc.constantFrom(...valueBits) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), fc.array(settings, { minLength: 2, maxLength: 5 }), (seed, rounds) => {
       const random = createRandom(seed);
       const head = createHead(new Float32Array(size), new Float32Array(size), genesis, errors);

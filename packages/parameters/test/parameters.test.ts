@@ -39,8 +39,8 @@ import {
 const owned = fc.array(fc.nat(2), { minLength: 1, maxLength: 6 });
 const allOf = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 
-test('undoBlock restores the bits of θ over any chain of blocks', () => {
-  fc.assert(
+test('undoBlock restores the bits of θ over any chain of blocks', async () => {
+  await fc.assert(
     fc.property(fc.string(), owned, (seed, owns) => {
       const head = randomHead(seed);
       const before = owns.map((count, index) => {

@@ -73,7 +73,7 @@ const blobsOf = (parts: readonly ListedPart[]): ReadonlySet<Cid> =>
 const lastChanges = new Map<string, Promise<unknown>>();
 
 async function openLocked(folder: string): Promise<Store> {
-  for (const deadline = performance.now() + lockPatienceMs; ; )
+  for (const deadline = performance.now() + lockPatienceMs; ;)
     try {
       return await whenFree(() => openStore({ directory: folder, blobBytesMax: Number.POSITIVE_INFINITY }));
     } catch (error) {

@@ -81,6 +81,6 @@ test("isModelLink tells a model's link from that of a run", () => {
   assert.deepEqual(links.map(isModelLink), [true, false, false]);
 });
 
-test('readInventory takes arbitrary bytes for no inventory', () => {
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => readInventory(bytes) === undefined));
+test('readInventory takes arbitrary bytes for no inventory', async () => {
+  await fc.assert(fc.property(fc.uint8Array(), (bytes) => readInventory(bytes) === undefined));
 });

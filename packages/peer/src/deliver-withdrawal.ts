@@ -61,7 +61,7 @@ export async function deliverWithdrawal(
     createNetwork({ ...init, listen }, components),
   );
   try {
-    for (let endMs = clock.now() + waitMs; clock.now() < endMs; ) {
+    for (let endMs = clock.now() + waitMs; clock.now() < endMs;) {
       for (const peer of reached.union(new Set(network.connected())).difference(confirmed))
         void network.exchangeNotices(peer).catch(() => undefined);
       await sleep(clock, statusEveryMs, signal);

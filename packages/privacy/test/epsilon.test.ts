@@ -35,8 +35,8 @@ const step = fc.record({
   steps: fc.integer({ min: 1, max: 1_000 }),
 });
 
-test('epsilonOf grows with every step, whatever it is, and does not ask in which order they came', () => {
-  fc.assert(
+test('epsilonOf grows with every step, whatever it is, and does not ask in which order they came', async () => {
+  await fc.assert(
     fc.property(step, step, (one, other) => {
       const [first, second] = [epsilonOf([one], delta), epsilonOf([other], delta)];
       const both = epsilonOf([one, other], delta);

@@ -42,8 +42,8 @@ const powerOfTen = (min: number, max: number): fc.Arbitrary<number> =>
   fc.integer({ min: 100 * min, max: 100 * max }).map((exponent) => 10 ** (exponent / 100));
 const step = fc.record({ rate: powerOfTen(-4, 0), noise: powerOfTen(-0.3, 1.5) });
 
-test('lossDistributions keeps all probability in both directions, however coarse the grid is', () => {
-  fc.assert(
+test('lossDistributions keeps all probability in both directions, however coarse the grid is', async () => {
+  await fc.assert(
     fc.property(step, fc.integer({ min: 2, max: 9 }), (given, bits) => {
       const [removed, added] = lossDistributions(given, 2 ** -bits);
       for (const masses of [removed, added]) {
@@ -58,9 +58,9 @@ test('lossDistributions keeps all probability in both directions, however coarse
   );
 });
 
-test('pldStepsWithin gives steps that keep the goal at every point, however they are split', () => {
+test('pldStepsWithin gives steps that keep the goal at every point, however they are split', async () => {
   const spent = fc.array(fc.tuple(step, fc.integer({ min: 1, max: 30 })), { maxLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(step, spent, powerOfTen(-0.5, 1.5), powerOfTen(-9, -3), (next, earlier, epsilon, delta) => {
       const spent = earlier.map(([phase, steps]) => ({ ...phase, steps }));
       const left = pldStepsWithin({ ...next, epsilon, delta, spent });

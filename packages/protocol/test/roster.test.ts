@@ -249,8 +249,8 @@ const memberArbitrary = fc
     })),
   );
 
-test('chooseVoters takes as many as may vote, those who waited longest, in the order of admission', () => {
-  fc.assert(
+test('chooseVoters takes as many as may vote, those who waited longest, in the order of admission', async () => {
+  await fc.assert(
     fc.property(memberArbitrary, fc.integer({ min: 1, max: 12 }), (members, votersMax) => {
       const voters = chooseVoters(members, votersMax);
       assert.equal(voters.length, Math.min(votersMax, members.length));

@@ -131,9 +131,9 @@ test('executionOf lets guests together weigh at most their share of the members'
   );
 });
 
-test('executionOf gives clips in (0, 1] and positive weights for every block that is valid', () => {
+test('executionOf gives clips in (0, 1] and positive weights for every block that is valid', async () => {
   const norm = fc.double({ min: 1e-6, max: 1e6, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(norm, { maxLength: 16 }),
       fc.array(norm, { minLength: 1, maxLength: 8 }),
@@ -166,12 +166,12 @@ const passedBy = (tokens: readonly number[], texts: readonly KnownText[] = []): 
   authors: { tokens: new Map(members.map((peer, index) => [peer, tokens[index] ?? 0])), texts },
 });
 
-test('voiceOf is 1 in the first pass over a text, and falls with each further one, whatever its author says', () => {
+test('voiceOf is 1 in the first pass over a text, and falls with each further one, whatever its author says', async () => {
   assert.equal(voiceOf(1_024, 0), 1);
   assert.equal(voiceOf(1_024, 1_024), 1);
   assert.equal(voiceOf(1_024, 16 * 1_024), 0.5);
   const power = fc.integer({ min: 0, max: 52 }).map((exponent) => 2 ** exponent);
-  fc.assert(
+  await fc.assert(
     fc.property(power, fc.maxSafeNat(), fc.maxSafeNat(), (text, tokens, more) => {
       const voice = voiceOf(text, tokens);
       assert.ok(voice > 0 && voice <= 1);
@@ -205,10 +205,10 @@ test('executionOf lets a member with little text that is alone in a block move Î
   assert.equal(stepOf([b], a, 2 ** 20), 1 / 1.5);
 });
 
-test('executionOf gives a member that lies about its text no more weight than an honest one has', () => {
+test('executionOf gives a member that lies about its text no more weight than an honest one has', async () => {
   const power = fc.integer({ min: 0, max: 52 }).map((exponent) => 2 ** exponent);
   const certified = fc.array(fc.integer({ min: 0, max: 2 ** 40 }), { minLength: 3, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(power, power, power, certified, (lie, ofB, ofC, tokens) => {
       const contributions = [withText(a, lie), withText(b, ofB), withText(c, ofC)];
       const { inputs } = executionOf(passedBy(tokens), genesis, 5, contributions);

@@ -16,9 +16,9 @@ const bytesOf = (k: number): number => deltaBytesMax(parameters, { k, bits: 1 })
 /** Half of this training is one second. */
 const trainingMs = 2_000;
 
-test('chooseK takes the largest k that goes up the line in half of a round, within the bounds', () => {
+test('chooseK takes the largest k that goes up the line in half of a round, within the bounds', async () => {
   const k = fc.integer({ min: 16, max: 256 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       k,
       fc.double({ min: 1, max: 1e8, noNaN: true }),

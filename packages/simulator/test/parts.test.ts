@@ -7,8 +7,8 @@ import { createClock } from '../src/time/clock.ts';
 import { drawMs } from '../src/time/distribution.ts';
 import { createWorld } from '../src/time/world.ts';
 
-test('drawMs draws uniformly within its bounds', () => {
-  fc.assert(
+test('drawMs draws uniformly within its bounds', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.nat(1_000), fc.nat(1_000), (seed, low, more) => {
       const drawn = drawMs([low, low + more], createRandom(seed));
       assert.ok(Number.isInteger(drawn) && drawn >= low && drawn <= low + more);
@@ -37,8 +37,8 @@ test('createClock drifts, jumps, and says how long until a time', () => {
   assert.equal(Math.round(clock.until(clock.now + 110)), 100);
 });
 
-test('createWorld runs events in the order of their times, and of their making among equal ones', () => {
-  fc.assert(
+test('createWorld runs events in the order of their times, and of their making among equal ones', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(50), { maxLength: 60 }), (delays) => {
       const world = createWorld();
       const ran: [number, number][] = [];
@@ -54,11 +54,11 @@ test('createWorld runs events in the order of their times, and of their making a
   );
 });
 
-test('createKeys tells every signer and every message apart', () => {
+test('createKeys tells every signer and every message apart', async () => {
   const keys = createKeys('seed');
   const [alice, bob] = [keys.idOf(0), keys.idOf(1)];
   const { sign, verify } = keys.componentsOf(alice);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 1, maxLength: 300 }), fc.nat(), fc.nat(7), (bytes, at, bit) => {
       const signature = sign(bytes);
       assert.ok(verify(alice, bytes, signature));

@@ -41,7 +41,7 @@ export function* hashedSlices({ bytes, pieces }: BlobSource): Generator<Uint8Arr
   const buffer = new Uint8Array(Math.min(bytes, sliceChunks * blobChunkBytes));
   let [filled, done] = [0, 0];
   for (const piece of pieces())
-    for (let from = 0; from < piece.length; ) {
+    for (let from = 0; from < piece.length;) {
       const slice = buffer.subarray(0, bytes - done);
       assert(slice.length > 0, 'a source has no more bytes than it declares');
       const part = piece.subarray(from, from + slice.length - filled);

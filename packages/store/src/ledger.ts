@@ -178,7 +178,7 @@ function entriesIn(database: Database): Omit<Entries, 'putState' | 'state'> {
     entries,
     chainEntries,
     *everyEntry(fromHeight = firstHeight() ?? 1) {
-      for (let height = fromHeight; ; ) {
+      for (let height = fromHeight; ;) {
         const page = entries(height, entriesPerPage);
         if (page.length === 0) return;
         yield* page;

@@ -41,8 +41,8 @@ test('verifySignature accepts the vectors of RFC 8032 and nothing changed by one
   }
 });
 
-test('verifySignature is false, never an exception, for any signer, message and signature', () => {
-  fc.assert(
+test('verifySignature is false, never an exception, for any signer, message and signature', async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.string(),
@@ -65,8 +65,8 @@ test('verifySignature stays right beyond the bound of its key cache', () => {
   assert.equal(verifySignature(signer, hex(message), hex(signature)), true);
 });
 
-test('hashBytes equals the portable SHA-256', () => {
-  fc.assert(
+test('hashBytes equals the portable SHA-256', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
       assert.deepEqual(hashBytes(bytes), sha256(bytes));
     }),

@@ -32,7 +32,7 @@ test('records come back after a restart, in the order of their last put, without
   again.close();
 });
 
-test('records hold what a map would, for any sequence of puts and forgets', (context) => {
+test('records hold what a map would, for any sequence of puts and forgets', async (context) => {
   const store = openStore({ directory: temporaryFolder(context) });
   context.after(() => store.close());
   const put = fc.record({
@@ -40,7 +40,7 @@ test('records hold what a map would, for any sequence of puts and forgets', (con
     height: fc.nat(5),
     bytes: fc.uint8Array({ maxLength: 4 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(put, fc.nat(6)), { maxLength: 12 }), (steps) => {
       store.forgetRecords(100);
       const model = new Map<string, StoredRecord>();

@@ -60,7 +60,7 @@ export class AddedTokenFinder {
   private longestAt(text: string, from: number): { readonly id: number; readonly end: number } {
     let longest = { id: absent, end: from };
     let node = root;
-    for (let at = from; at < text.length; ) {
+    for (let at = from; at < text.length;) {
       node = this.trie.step(node, text.charCodeAt(at++));
       if (node === root) break;
       if (this.trie.idAt(node) !== absent) longest = { id: this.trie.idAt(node), end: at };

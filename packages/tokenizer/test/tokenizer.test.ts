@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { fc } from '../../../test/properties.ts';
 import { byteTokenizer } from '../src/tokenizer.ts';
 
-test('byteTokenizer decodes what it encoded', () => {
-  fc.assert(
+test('byteTokenizer decodes what it encoded', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), (text) => {
       const tokens = byteTokenizer.encode(text);
       assert.equal(byteTokenizer.decode(tokens), text);

@@ -21,7 +21,7 @@ function withFile(path: string, flags: 'r' | 'r+' | 'w', use: (file: number) => 
 
 function writeAt(file: number, array: ArrayBufferView, position: number): number {
   const bytes = bytesOf(array);
-  for (let at = 0; at < bytes.length; )
+  for (let at = 0; at < bytes.length;)
     at += writeSync(file, bytes, at, Math.min(pieceBytes, bytes.length - at), position + at);
   return bytes.length;
 }

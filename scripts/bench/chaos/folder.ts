@@ -23,7 +23,7 @@ export function readFolder(
     if (!runId) return [];
     for (const { key, bytes } of store.records()) witness.readRecord(key, bytes, place);
     const rounds: Round[] = [];
-    for (let height = Math.max(fromHeight, store.firstHeight() ?? 1); ; ) {
+    for (let height = Math.max(fromHeight, store.firstHeight() ?? 1); ;) {
       const entries = store.entries(height, pageLength);
       if (entries.length === 0) return rounds;
       for (const { bytes } of entries) {

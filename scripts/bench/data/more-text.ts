@@ -35,7 +35,7 @@ export function createMoreText(text: Buffer, seed: string): (target: Buffer) => 
   const anywhere = (): number => sharedBytes + random.below(text.length - sharedBytes);
   let place = text.indexOf('\n', anywhere()) + 1;
   return (target) => {
-    for (let at = 0; at < target.length; ) {
+    for (let at = 0; at < target.length;) {
       const end = Math.min(
         place + 1 + random.below(stretchBytesMax),
         text.length,

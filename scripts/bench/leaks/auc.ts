@@ -5,7 +5,7 @@ export function auc(members: readonly number[], others: readonly number[]): numb
     ...others.map((score) => ({ score, isMember: false })),
   ].toSorted((a, b) => a.score - b.score);
   let wins = 0;
-  for (let start = 0, below = 0; start < scores.length; ) {
+  for (let start = 0, below = 0; start < scores.length;) {
     let end = start;
     while (end < scores.length && scores[end]?.score === scores[start]?.score) end++;
     const equal = scores.slice(start, end);

@@ -82,7 +82,7 @@ export async function reconstruct(
     (places[a] === places[b] || countOf(text[a] as number) > 1 || countOf(text[b] as number) > 1);
 
   let mismatch = await mismatchOf(text);
-  for (let isBetter = true; isBetter; ) {
+  for (let isBetter = true; isBetter;) {
     isBetter = false;
     for (let a = 0; a < context; a++)
       for (let b = a + 1; b < context; b++) {

@@ -73,7 +73,7 @@ for (const [name, form] of Object.entries(forms))
     const { graph, weights } = graphOf(form);
     const tokens = tensor([batch, steps], [1, 1, 2, 2, 1, 2, 3, 4, 2, 1, 0, 0], 'int64');
     await fc.assert(
-      fc.asyncProperty(units, async ({ seed, activations, gradient, remainder }) => {
+      fc.property(units, async ({ seed, activations, gradient, remainder }) => {
         const x = valuesOf(`x ${seed}`, activations, remainder === undefined ? undefined : 1);
         const dy = valuesOf(
           `dy ${seed}`,

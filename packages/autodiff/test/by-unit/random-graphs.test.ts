@@ -139,7 +139,7 @@ const illConditioned = {
 };
 
 test('differentiateByUnit gives what one sample at a time gives, for any graph of known operators', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     graphs,
     async ({ batch, length, width, steps, loss, seed, clipNorm, filler }) => {
       const sizes = { length, width };

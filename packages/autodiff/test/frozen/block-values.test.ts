@@ -7,12 +7,12 @@ import { largestMagnitude } from '../../src/frozen/largest-magnitude.ts';
 
 const block = { minLength: 32, maxLength: 32 };
 
-test('toBytes rounds as Math.round does, with ties and with the smallest scales', () => {
+test('toBytes rounds as Math.round does, with ties and with the smallest scales', async () => {
   const ties = fc
     .array(fc.integer({ min: -254, max: 254 }), block)
     .map((halves) => halves.with(0, 254).map((half) => half / 2));
   const any = fc.array(fc.float({ min: -127, max: 127, noNaN: true }), block);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(ties, any),
       fc.integer({ min: -27, max: 8 }),
@@ -32,8 +32,8 @@ test('toBytes rounds as Math.round does, with ties and with the smallest scales'
   );
 });
 
-test('largestMagnitude is the largest absolute value, with infinities and NaN', () => {
-  fc.assert(
+test('largestMagnitude is the largest absolute value, with infinities and NaN', async () => {
+  await fc.assert(
     fc.property(fc.float32Array(), (values) =>
       Object.is(largestMagnitude(values), Math.max(0, ...values.map(Math.abs))),
     ),

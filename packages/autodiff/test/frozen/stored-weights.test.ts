@@ -28,7 +28,7 @@ function stored(values: Float32Array, shape: readonly number[], bits: StoredWidt
   return readWeights(weights, blob).tensor('w');
 }
 
-test('toHalf rounds to the nearest number of half precision, and fromHalf reads it', () => {
+test('toHalf rounds to the nearest number of half precision, and fromHalf reads it', async () => {
   for (let bits = 0; bits < 0x1_0000; bits++) {
     const value = fromHalf(bits);
     if (!Number.isNaN(value)) assert.equal(toHalf(value), bits);
@@ -36,7 +36,7 @@ test('toHalf rounds to the nearest number of half precision, and fromHalf reads 
   assert.ok(Number.isNaN(fromHalf(toHalf(Number.NaN))));
   assert.equal(fromHalf(toHalf(65_519)), 65_504);
   assert.equal(fromHalf(toHalf(65_520)), Number.POSITIVE_INFINITY);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.float({ min: -65_504, max: 65_504, noNaN: true }), (value) => {
       const error = Math.abs(fromHalf(toHalf(value)) - value);
       assert.ok(error <= Math.max(Math.abs(value) * 2 ** -11, 2 ** -25), `${value}`);
@@ -50,10 +50,10 @@ const dust = 127 * 2 ** -25;
 /** Largest error as a share of the largest value in a block of 32: half of a step, and what a scale loses. */
 const errorMax: Readonly<Record<StoredWidth, number>> = { 16: 2 ** -11, 8: 0.51 / 127, 4: 0.2 };
 
-test('storeWeights keeps each value within half a step of its block', () => {
+test('storeWeights keeps each value within half a step of its block', async () => {
   const value = fc.float({ min: -8, max: 8, noNaN: true });
   const row = fc.array(value, { minLength: 64, maxLength: 64 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(row, { minLength: 1, maxLength: 3 }), (rows) => {
       const values = Float32Array.from(rows.flat());
       for (const bits of storedWidths) {

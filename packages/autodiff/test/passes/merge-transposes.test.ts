@@ -22,7 +22,7 @@ const permutation = fc.shuffledSubarray([0, 1, 2, 3], { minLength: 4 });
 
 test('mergeTransposes makes at most one of any number of transpositions in a row', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(permutation, { minLength: 2, maxLength: 4 }), async (permutations) => {
+    fc.property(fc.array(permutation, { minLength: 2, maxLength: 4 }), async (permutations) => {
       const written = modelOf((builder, x) =>
         permutations.reduce((value, each) => turn(builder, value, each), x),
       );

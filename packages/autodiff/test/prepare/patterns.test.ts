@@ -17,10 +17,10 @@ test('matchesPattern takes a star for any text, and needs the whole name', () =>
     assert.ok(!matchesPattern('abba', [pattern]), pattern);
 });
 
-test('matchesPattern agrees with a regular expression', () => {
+test('matchesPattern agrees with a regular expression', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', '.'), maxLength: 8 });
   const pattern = fc.string({ unit: fc.constantFrom('a', 'b', '.', '*'), maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, pattern, (name, stars) => {
       fc.pre(stars.includes('*'));
       const expected = new RegExp(`^${stars.replaceAll('.', '\\.').replaceAll('*', '.*')}$`);

@@ -6,10 +6,10 @@ import { quantizedStorages } from '../../src/files/gguf/quantized.ts';
 import { bfloat16, float16, float32, type Storage } from '../../src/files/storage/storage.ts';
 import { encodings } from '../../src/saving/encodings.ts';
 
-test('toHalf gives the nearest number of half precision', () => {
+test('toHalf gives the nearest number of half precision', async () => {
   const half = new Float16Array(1);
   const bits = new Uint16Array(half.buffer);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(fc.float({ noNaN: true }), fc.float({ min: -1e5, max: 1e5, noNaN: true })),
       (value) => {
@@ -30,10 +30,10 @@ const counterparts = {
 } as const;
 
 for (const [name, [storage, errorMax]] of Object.entries(counterparts))
-  test(`${name} gives back what was written`, () => {
+  test(`${name} gives back what was written`, async () => {
     const encoding = encodings[name as keyof typeof encodings];
     const block = fc.array(fc.float({ min: -100, max: 100, noNaN: true }), { minLength: 32, maxLength: 32 });
-    fc.assert(
+    await fc.assert(
       fc.property(block, (given) => {
         const values = Float32Array.from(given);
         const bytes = new Uint8Array((values.length / encoding.blockValues) * encoding.blockBytes);

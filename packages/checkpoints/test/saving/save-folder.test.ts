@@ -86,7 +86,7 @@ test('a tokenizer of bytes is one as a tokenizer.json, too', async (t) => {
   const { begin, end, vocabulary } = byteTokenizer;
   assert.deepEqual([tokenizer.begin, tokenizer.end, tokenizer.vocabulary], [begin, end, vocabulary]);
   const opened = openTokenizer(tokenizer);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       assert.deepEqual([...opened.encode(text)], [...byteTokenizer.encode(text)]);
       assert.equal(opened.decode(opened.encode(text)), text);

@@ -3,7 +3,7 @@ export function readTar(bytes: Buffer): ReadonlyMap<string, Buffer> {
   const files = new Map<string, Buffer>();
   const text = (start: number, length: number): string =>
     bytes.toString('utf8', start, start + length).replace(/\0.*$/s, '');
-  for (let at = 0; at + 512 <= bytes.length && bytes[at] !== 0; ) {
+  for (let at = 0; at + 512 <= bytes.length && bytes[at] !== 0;) {
     const size = Number.parseInt(text(at + 124, 12), 8);
     const prefix = text(at + 345, 155);
     const name = text(at, 100);

@@ -114,7 +114,7 @@ export async function launchHome(options: LaunchOptions): Promise<void> {
   const failure = Promise.withResolvers<never>();
   let cause = 'it has not started';
   let served: Promise<void> | undefined;
-  for (const untilMs = performance.now() + launchMs; performance.now() < untilMs; ) {
+  for (const untilMs = performance.now() + launchMs; performance.now() < untilMs;) {
     const isServed = processUsing(folder) !== undefined;
     if (!isServed && !served) {
       served = detach ? serveDetached(options, launched.signal) : serve(folder, options);

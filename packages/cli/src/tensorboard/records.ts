@@ -27,7 +27,7 @@ export function recordOf(data: Uint8Array): Buffer {
 
 /** The data of a file's records, up to the first one that a crash has cut off. TensorBoard reads no further either. */
 export function* readRecords(file: Buffer): Generator<Uint8Array> {
-  for (let at = 0; at + headBytes <= file.length; ) {
+  for (let at = 0; at + headBytes <= file.length;) {
     const end = at + headBytes + Number(file.readBigUInt64LE(at));
     if (end + checksumBytes > file.length) return;
     const data = file.subarray(at + headBytes, end);

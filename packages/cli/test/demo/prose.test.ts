@@ -39,8 +39,8 @@ test('cleanMarkdown keeps what a reader sees and nothing else', () => {
   ]);
 });
 
-test('cleanMarkdown takes any text, and hangs on no markup that stays open', () => {
-  fc.assert(
+test('cleanMarkdown takes any text, and hangs on no markup that stays open', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: fc.constantFrom('<', '`', '[', ']', '(', '!', '-', '\n', 'a', ' ', '|', '*') }),
       (text) => {

@@ -35,9 +35,9 @@ test('formatTable follows another alignment, and shows only a header when there 
   assert.equal(formatTable(['a', 'b'], []), 'a  b\n─  ─');
 });
 
-test('formatTable keeps columns in line whatever is in the cells', () => {
+test('formatTable keeps columns in line whatever is in the cells', async () => {
   const cell = fc.string({ unit: 'grapheme', maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(cell, cell), { maxLength: 5 }), (rows) => {
       const lines = formatTable(
         ['name', 'value'],

@@ -33,9 +33,9 @@ test('formatCount is formatBytes without the B', () => {
   assert.deepEqual([0, 999, 4_096, 1_234_567].map(formatCount), ['0', '999', '4.10k', '1.23M']);
 });
 
-test('formatBytes is within half of its last digit, for any amount', () => {
+test('formatBytes is within half of its last digit, for any amount', async () => {
   const factor: Record<string, number> = { B: 1, kB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12, PB: 1e15 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.double({ min: 0, max: 1e17, noNaN: true }), (amount) => {
       const bytes = Math.round(amount);
       const [digits, unit] = formatBytes(bytes).split(' ') as [string, string];

@@ -23,8 +23,8 @@ test('textWidth counts the columns of our languages', () => {
   for (const [text, width] of expected) assert.equal(textWidth(text), width, text);
 });
 
-test('fitWidth never takes more columns than there are, and changes nothing that fits', () => {
-  fc.assert(
+test('fitWidth never takes more columns than there are, and changes nothing that fits', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), fc.nat(20), (text, columns) => {
       const fitted = fitWidth(text, columns);
       assert.ok(textWidth(fitted) <= columns, JSON.stringify(fitted));
@@ -41,9 +41,9 @@ test('padWidth fills one side by columns, not by characters', () => {
   assert.equal(padWidth('long', 2, 'left'), 'long');
 });
 
-test('printable leaves nothing that steers a terminal', () => {
+test('printable leaves nothing that steers a terminal', async () => {
   assert.equal(printable('a\u001b[2Jb\nc\td\u0085\u2028e'), 'a [2Jb c d  e');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => !/[\p{Cc}\u2028\u2029]/u.test(printable(text))),
   );
 });

@@ -13,7 +13,7 @@ const fits = (samples: Inputs, inputs: Inputs): boolean =>
 export async function* heldOutInputs(data: RunData, inputs: Inputs): AsyncGenerator<Inputs, void, void> {
   if (data.report?.training?.hasValidation === false) return;
   const batch = Object.values(inputs)[0]?.shape[0] ?? 1;
-  for (let given = 1; given > 0; ) {
+  for (let given = 1; given > 0;) {
     given = 0;
     const batches = await data.batches({
       data: undefined,

@@ -91,7 +91,7 @@ export class Column {
 
   #put(bytes: Buffer): void {
     try {
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const written = writeSync(this.#file, bytes, at, bytes.length - at, this.#writtenBytes);
         at += written;
         this.#writtenBytes += written;

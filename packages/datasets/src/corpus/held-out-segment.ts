@@ -44,7 +44,7 @@ export function appendSegment(column: Pick<Column, 'append'>, segment: HeldOutSe
 
 export function* segmentsIn(column: Column, { start, end }: Extent): Generator<FoundSegment> {
   const header = new Uint32Array(headerBytes / 4);
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     column.read(header, at);
     const [draw, bytes, textTokens, place, lineCount, tokenCount] = header as unknown as [
       number,

@@ -40,7 +40,7 @@ interface Rows {
 
 function* textRows({ text }: SamplePlan, { context, batch }: EvaluationOptions): Generator<Rows, void> {
   const predictable = text.length - 1;
-  for (let start = 0; start < predictable; ) {
+  for (let start = 0; start < predictable;) {
     const left = predictable - start;
     const rows = Math.max(1, Math.min(batch, Math.floor(left / context)));
     const columns = Math.min(context, left);

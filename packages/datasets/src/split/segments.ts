@@ -45,7 +45,7 @@ export function forEachLine(
 ): void {
   const part = bytes.subarray(0, end);
   const endOf = lineEndsOf(part);
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const next = endOf(at);
     visit(at, next);
     at = next;

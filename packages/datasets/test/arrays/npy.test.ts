@@ -60,8 +60,8 @@ for (const [what, bytes, expected] of refused)
     assert.throws(() => parseNpyHeader(bytes), { code: 'bad-array', message: expected });
   });
 
-test('parseNpyHeader ends in DataError, or an array, for any bytes behind the magic', () => {
-  fc.assert(
+test('parseNpyHeader ends in DataError, or an array, for any bytes behind the magic', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (tail) => {
       const bytes = Buffer.concat([Buffer.from('\x93NUMPY\x01\x00', 'latin1'), tail]);
       try {

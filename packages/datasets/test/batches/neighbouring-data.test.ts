@@ -73,7 +73,7 @@ async function checkNeighbours<Row>(
   const before = await samplesOf(await read(others));
   assert.ok(new Set(before.values()).size > 10);
   await fc.assert(
-    fc.asyncProperty(more, async ({ rows, places }) => {
+    fc.property(more, async ({ rows, places }) => {
       const all = [...others];
       for (const [index, row] of rows.entries())
         all.splice((places[index % places.length] as number) % (all.length + 1), 0, row);

@@ -40,7 +40,7 @@ function documentOf({ path, texts }: TestFile): Document {
 
 test('createCorpus splits text of ordinary size, in pieces, as createShard splits it in memory, to the token', async (t) => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       anyFiles,
       fc.string(),
       fc.integer({ min: 1, max: 20_000 }),

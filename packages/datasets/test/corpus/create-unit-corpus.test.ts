@@ -122,7 +122,7 @@ test('createUnitCorpus goes on in the middle of a file', async (t) => {
   const whole = textsByMark(await unitsOf(t, temporaryFolder(t)));
   const killed = new Error('killed');
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 280 }), async (pieces) => {
+    fc.property(fc.integer({ min: 1, max: 280 }), async (pieces) => {
       const directory = temporaryFolder(t);
       const store = openStore(directory);
       const taker = takeUnits(store, { directory, seed, tokenizer: byteTokenizer }, 0);

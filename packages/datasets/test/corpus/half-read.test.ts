@@ -58,7 +58,7 @@ async function assertGoesOn(t: TestContext, directory: string, files: readonly T
 
 test('createCorpus goes on in the middle of a file, to the token', async (t) => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer({ min: 2, max: 40 }),
       fc.integer({ min: 7_000, max: 10_000 }),
       async (pieces, pieceBytes) => {

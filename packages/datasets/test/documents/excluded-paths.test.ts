@@ -19,10 +19,10 @@ const readIn = (folder: string, ...exclude: string[]): string[] =>
 
 test('findTexts leaves out a reported path, whatever its name', {
   skip: process.platform !== 'linux',
-}, (t) => {
+}, async (t) => {
   const scratch = temporaryFolder(t);
   const name = listOf([...pieces.map((piece) => Buffer.from(piece)), Buffer.of(0xff), Buffer.of(0xc3)]);
-  fc.assert(
+  await fc.assert(
     fc.property(name, name, fc.boolean(), (folderName, fileName, isLinked) => {
       const root = mkdtempSync(join(scratch, 'notes'));
       const folder = Buffer.concat([Buffer.from(`${root}/`), ...folderName]);
@@ -47,11 +47,11 @@ test('findTexts does not read an excluded path by its other name', (t) => {
   }
 });
 
-test('PatternList finds every absolute glob that matches', () => {
+test('PatternList finds every absolute glob that matches', async () => {
   const pathOf = (items: readonly string[]): fc.Arbitrary<string> =>
     listOf(items).map((parts) => resolve(`/n/${parts.join('')}`));
   const globs = pathOf([...'aB/*?[]!\\ ', '/**/', '[a-c]', '[!]]', '[[:alpha:]]', '{a,b/}']);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(globs, { minLength: 30 }),
       pathOf([...'aAb/] ']),

@@ -4,8 +4,8 @@ import { createRandom } from '@murmuration/base';
 import { fc } from '../../../../test/properties.ts';
 import { drawUnits } from '../../src/sampling/draw-units.ts';
 
-test('drawUnits draws each unit with the rate, whatever became of the one before it', () => {
-  fc.assert(
+test('drawUnits draws each unit with the rate, whatever became of the one before it', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: 0.01, max: 0.99, noNaN: true }), fc.string(), (rate, seed) => {
       const random = createRandom(seed);
       const [count, times] = [20, 4_000];

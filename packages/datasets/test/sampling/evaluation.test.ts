@@ -7,8 +7,8 @@ import { createTokenStream } from '../../src/sampling/shard.ts';
 import { streamOfTokens, type TokenStream, unlearned } from '../../src/sampling/token-stream.ts';
 import { documentOf, textOf } from '../texts.ts';
 
-test('evaluationWindows predicts every token but the first once, in order, and counts every byte', () => {
-  fc.assert(
+test('evaluationWindows predicts every token but the first once, in order, and counts every byte', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 60 }),
       fc.integer({ min: 1, max: 500 }),
@@ -72,8 +72,8 @@ test('evaluationWindows refuses an empty stream and shapes that are none', () =>
   assert.throws(() => evaluationWindows(stream, { context: 8, batch: -1 }).next(), isError('bad-input'));
 });
 
-test('evaluationWindows counts bytes exactly for the whole, and in proportion for a part, whatever a token is', () => {
-  fc.assert(
+test('evaluationWindows counts bytes exactly for the whole, and in proportion for a part, whatever a token is', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 2, max: 900 }), fc.integer({ min: 1, max: 40 }), (length, context) => {
       const stream = streamOfTokens(new Uint16Array(length).fill(7), 3 * length + 1);
       const windows = [...evaluationWindows(stream, { context, batch: 2 })];

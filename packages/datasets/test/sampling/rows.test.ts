@@ -7,8 +7,8 @@ import { createRowSampler, splitByLabels, splitRows } from '../../src/sampling/r
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 const sorted = (values: readonly number[]): number[] => values.toSorted((left, right) => left - right);
 
-test('createPermutation gives every index once, in an order that the seed decides', () => {
-  fc.assert(
+test('createPermutation gives every index once, in an order that the seed decides', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 3_000 }), fc.string(), (size, seed) => {
       const order = range(size).map(createPermutation(size, seed));
       assert.deepEqual(sorted(order), range(size));
@@ -35,8 +35,8 @@ test('createPermutation leaves neither neighbours nor places as they were', () =
   assert.ok(Math.abs(mean - size / 2) < 3 * (size / Math.sqrt(12 * half.length)), `${mean}`);
 });
 
-test('splitRows holds a tenth out, and createRowSampler shows every other row once per pass', () => {
-  fc.assert(
+test('splitRows holds a tenth out, and createRowSampler shows every other row once per pass', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 2, max: 500 }), fc.string(), (rows, seed) => {
       const split = splitRows(rows, seed);
       assert.equal(split.heldOut, Math.max(1, Math.floor(rows / 10)));

@@ -42,8 +42,8 @@ test('createSampler cuts text into windows of windowMax, and pads their rows', (
   assert.equal(draw(narrow, 96).targets.filter((target) => target < 0).length, 48);
 });
 
-test('createSampler resumes at a position as if it had never stopped', () => {
-  fc.assert(
+test('createSampler resumes at a position as if it had never stopped', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 700 }),
       fc.integer({ min: 1, max: 7 }),
@@ -76,8 +76,8 @@ test('createSampler: targets are the tokens that follow; rows are windows of the
   }
 });
 
-test('createSampler shows no token twice in a pass and misses less than two windows', () => {
-  fc.assert(
+test('createSampler shows no token twice in a pass and misses less than two windows', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 3_000 }),
       fc.integer({ min: 1, max: 300 }),

@@ -63,9 +63,9 @@ const segmentsOf = (documents: Document[]): string[] =>
     return ends.map((to, i) => Buffer.from(bytes.subarray(ends[i - 1] ?? 0, to)).toString('latin1'));
   });
 
-test('createShard: no held-out segment occurs in a training stretch, though passages and documents repeat', () => {
+test('createShard: no held-out segment occurs in a training stretch, though passages and documents repeat', async () => {
   let heldOutSeen = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyDocuments, fc.string(), fc.constantFrom(0.1, 0.3, 0.5), (documents, seed, heldOut) => {
       const shard = shardOf(documents, { heldOut, seed });
       if (!shard) return;
@@ -84,8 +84,8 @@ test('createShard: no held-out segment occurs in a training stretch, though pass
   assert.ok(heldOutSeen > runsOf(200));
 });
 
-test('createShard puts every segment on one side, by its content and the seed alone', () => {
-  fc.assert(
+test('createShard puts every segment on one side, by its content and the seed alone', async () => {
+  await fc.assert(
     fc.property(anyDocuments, fc.string(), (documents, seed) => {
       const shard = shardOf(documents, { heldOut: 0.3, seed });
       if (!shard) return;
@@ -179,8 +179,8 @@ test('createTokenStream keeps every byte in order, one frame per document', () =
   assert.equal(stream.bytes, 4);
 });
 
-test('cutSegments covers a document in pieces of 1 KiB or more that end with a line', () => {
-  fc.assert(
+test('cutSegments covers a document in pieces of 1 KiB or more that end with a line', async () => {
+  await fc.assert(
     fc.property(anyDocuments, (documents) => {
       for (const { bytes } of documents) {
         const ends = cutSegments(bytes);

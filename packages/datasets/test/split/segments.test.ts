@@ -21,15 +21,15 @@ const anyText: fc.Arbitrary<Uint8Array> = fc
     ),
   );
 
-test('createSegmentCutter cuts a text in pieces as it cuts the whole', () => {
-  fc.assert(
+test('createSegmentCutter cuts a text in pieces as it cuts the whole', async () => {
+  await fc.assert(
     fc.property(anyText, fc.integer({ min: 1, max: 9_000 }), fc.string(), (text, size, seed) => {
       const random = createRandom(seed);
       const cutter = createSegmentCutter();
       const ends: number[] = [];
       let end = 0;
       let told = Buffer.alloc(0);
-      for (let at = 0; at < text.length || at === 0; ) {
+      for (let at = 0; at < text.length || at === 0;) {
         const next = at + 1 + random.below(size);
         cutter.take(text.subarray(at, next), next >= text.length, (bytes, from, to) => {
           told = Buffer.concat([told, bytes.subarray(from, to)]);

@@ -19,9 +19,9 @@ test('cutSentences cuts after sentences and lines, but not within one or after a
     assert.deepEqual(sentencesOf(sentences.join('')), sentences);
 });
 
-test('cutSentences loses no byte, and cuts no letter', () => {
+test('cutSentences loses no byte, and cuts no letter', async () => {
   const piece = fc.oneof(fc.string({ unit: 'grapheme' }), fc.constantFrom('. ', '\n', '。', '। ', 'A'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece), (pieces) => sentencesOf(pieces.join('')).join('') === pieces.join('')),
   );
 });

@@ -23,8 +23,8 @@ test('readUnit takes for one what people mean as one', () => {
     assert.equal(new Set(same.map(readUnit).map(identifier)).size, 1, `${same}`);
 });
 
-test('readUnit gives a long number one unit as text, as an integer and as a float64', () => {
-  fc.assert(
+test('readUnit gives a long number one unit as text, as an integer and as a float64', async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: 1n, max: 2n ** 64n }), (id) => {
       const double = Number(id);
       const grouped = id.toLocaleString('en').replaceAll(',', ' ');

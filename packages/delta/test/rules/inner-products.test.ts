@@ -5,8 +5,8 @@ import { denseOf } from '../../src/index.ts';
 import { innerProducts } from '../../src/rules/inner-products.ts';
 import { anyDelta } from '../vectors.ts';
 
-test('innerProducts gives the float64 sums of products in the order of the coordinates', () => {
-  fc.assert(
+test('innerProducts gives the float64 sums of products in the order of the coordinates', async () => {
+  await fc.assert(
     fc.property(fc.array(anyDelta(10_000), { minLength: 1, maxLength: 5 }), (deltas) => {
       const products = innerProducts(deltas);
       const dense = deltas.map(denseOf);

@@ -65,14 +65,14 @@ for (const rule of robust)
       assert.deepEqual(aggregate(inputs, settings), aggregate(structuredClone(inputs), settings));
     });
 
-    test('makes finite values of any weights, clips and mixtures', () => {
+    test('makes finite values of any weights, clips and mixtures', async () => {
       const any = fc.record({
         seed: fc.string(),
         count: fc.integer({ min: 1, max: 9 }),
         mixed: fc.subarray([...preparations]),
         liars: fc.double({ min: 0, max: 0.49, noNaN: true }),
       });
-      fc.assert(
+      await fc.assert(
         fc.property(any, ({ seed, count, mixed, liars }) => {
           const random = createRandom(seed);
           const inputs = honestDeltas(count, random, 4).map((values) => ({

@@ -32,9 +32,9 @@ const fields = fc.record(
   { requiredKeys: [] },
 );
 
-test('any request is read, or refused with a reason that its client can mend', () => {
+test('any request is read, or refused with a reason that its client can mend', async () => {
   for (const read of [readChatRequest, readCompletionRequest])
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fields, fc.jsonValue()), (request) => {
         try {
           const { prompts, echoes, temperature, topP } = read(request, chatTokenizer, 512);

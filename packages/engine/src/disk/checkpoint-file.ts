@@ -91,7 +91,7 @@ export function writeCheckpointFile(
   let written = 0;
   let flushed = 0;
   function append(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at, bytes.length - at, written + at);
+    for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at, bytes.length - at, written + at);
     written += bytes.length;
     if (!onProgress || written - flushed < flushedPieceBytes) return;
     fdatasyncSync(file);

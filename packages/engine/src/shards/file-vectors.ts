@@ -31,7 +31,7 @@ export const nodePlatform: ShardPlatform = {
   write({ descriptor, path }, start, values) {
     const bytes = vectorBytes(values);
     try {
-      for (let at = 0; at < bytes.length; )
+      for (let at = 0; at < bytes.length;)
         at += writeSync(descriptor, bytes, at, bytes.length - at, start * valueBytes + at);
     } catch (error) {
       throw diskError(error, 'write', path);

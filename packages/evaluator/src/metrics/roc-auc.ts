@@ -52,7 +52,7 @@ export function rocCurve(targets: readonly number[], scoreOf: OfRow): Curve {
   let [negative, positive, drawn] = [negatives.length, positives.length, 0];
   let previous: number[] | undefined;
   const step = 2 / rocSegments;
-  for (let length = 0; negative + positive > 0; ) {
+  for (let length = 0; negative + positive > 0;) {
     const threshold = Math.max(negatives[negative - 1] ?? -Infinity, positives[positive - 1] ?? -Infinity);
     while (negatives[negative - 1] === threshold) negative--;
     while (positives[positive - 1] === threshold) positive--;

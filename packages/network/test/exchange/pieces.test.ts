@@ -20,8 +20,8 @@ import { BlobMemory, randomBytes } from '../blob-memory.ts';
 
 const sources = ['a', 'b', 'c'];
 
-test('Pieces becomes the blob, whoever delivers what in which order, with losses and lies between', () => {
-  fc.assert(
+test('Pieces becomes the blob, whoever delivers what in which order, with losses and lies between', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 6 * blobChunkBytes }), fc.string(), (length, seed) => {
       const memory = new BlobMemory();
       const bytes = randomBytes(length, seed);

@@ -9,12 +9,12 @@ import { ByteRate } from '../../src/node/byte-rate.ts';
 import { randomBytes } from '../blob-memory.ts';
 import { bounded, patient, roundTrip, startPeers, until } from '../peers.ts';
 
-test('ByteRate lets as much cross in the long run as it says, whatever crosses unasked', () => {
+test('ByteRate lets as much cross in the long run as it says, whatever crosses unasked', async () => {
   const sizes = fc.array(fc.record({ bytes: fc.integer({ min: 1, max: 300_000 }), waits: fc.boolean() }), {
     minLength: 50,
     maxLength: 200,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.integer({ min: 10_000, max: 10_000_000 }), (transfers, bytesPerSecond) => {
       let now = 0;
       const rate = new ByteRate(() => now);

@@ -98,12 +98,12 @@ const attributes: fc.Arbitrary<Attributes> = fc.dictionary(fc.constantFrom(...na
   maxKeys: 6,
 });
 
-test('shape rules end in bounded shapes or an OnnxError, whatever a node says', () => {
+test('shape rules end in bounded shapes or an OnnxError, whatever a node says', async () => {
   const operators = Object.entries(shapeRules).flatMap(([domain, rules]) =>
     Object.keys(rules).map((operator) => ({ domain, operator })),
   );
   const inferred = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...operators),
       fc.array(fc.option(value, { nil: undefined }), { maxLength: 6 }),

@@ -57,7 +57,7 @@ const expectedOf = (model: Model, feeds: Readonly<Record<string, Tensor>>) =>
 
 test('simplifyModel keeps what onnxruntime computes, bit for bit', async () => {
   await fc.assert(
-    fc.asyncProperty(arbitraryGraph, fc.boolean(), fc.nat({ max: 3 }), async (model, flag, count) => {
+    fc.property(arbitraryGraph, fc.boolean(), fc.nat({ max: 3 }), async (model, flag, count) => {
       const feeds = {
         x: noise([2, 3], 'x'),
         flag: tensor([], [Number(flag)], 'bool'),
@@ -72,8 +72,8 @@ test('simplifyModel keeps what onnxruntime computes, bit for bit', async () => {
   );
 });
 
-test('simplifyModel leaves no Constant, no If or Loop of constants, and no needless Identity', () => {
-  fc.assert(
+test('simplifyModel leaves no Constant, no If or Loop of constants, and no needless Identity', async () => {
+  await fc.assert(
     fc.property(arbitraryGraph, (model) => {
       const simple = simplifyModel(model);
       const constants = new Set(simple.graph.initializers.map(({ name }) => name));

@@ -45,8 +45,8 @@ function check(
   });
 }
 
-test('VectorMemory run accumulates, descends and averages in any range, and touches nothing beside it', () => {
-  fc.assert(
+test('VectorMemory run accumulates, descends and averages in any range, and touches nothing beside it', async () => {
+  await fc.assert(
     fc.property(fc.string(), ranges, (seed, { starts: [a, b, c, d], count }) => {
       const state = filled(seed);
       const { memory, vectors, before } = state;
@@ -69,8 +69,8 @@ test('VectorMemory run accumulates, descends and averages in any range, and touc
   );
 });
 
-test('VectorMemory sumOfSquares sums any range in float64', () => {
-  fc.assert(
+test('VectorMemory sumOfSquares sums any range in float64', async () => {
+  await fc.assert(
     fc.property(fc.string(), ranges, (seed, { starts: [start], count }) => {
       const { memory, vectors, before } = filled(seed);
       const expected = (before[0] as number[])

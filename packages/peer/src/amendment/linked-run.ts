@@ -44,7 +44,7 @@ export async function nextTowards(
   store: Store,
   settingsOf: (runId: Cid) => Promise<RunConfig>,
 ): Promise<Cid> {
-  for (let runId: Cid | undefined = linked; runId; ) {
+  for (let runId: Cid | undefined = linked; runId;) {
     const before: Cid | undefined = (await settingsOf(runId)).follows?.run;
     if (before === store.runId) return runId;
     runId = before;

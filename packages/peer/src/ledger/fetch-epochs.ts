@@ -65,7 +65,7 @@ async function download(
   const state = page && (await network.fetchState(peer, page.height, { signal }));
   if (!page || !state) return undefined;
   const entries: LedgerEntry[] = [];
-  for (let next = firstEntryAt(run, page.height); next <= page.height; ) {
+  for (let next = firstEntryAt(run, page.height); next <= page.height;) {
     const more = await network.fetchEntries(peer, next, { countMax: page.height - next + 1, signal });
     if (more.length === 0) return undefined;
     entries.push(...more);

@@ -192,7 +192,7 @@ async function* downloadedEntries(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<LedgerEntry> {
   let from: PeerId | undefined;
-  for (let height = first; ; ) {
+  for (let height = first; ;) {
     const page = await nextPage(network, height, from, connectMs, signal);
     if (page.entries.length === 0) return;
     from = page.from;

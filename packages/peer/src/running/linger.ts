@@ -29,7 +29,7 @@ export async function linger(
 ): Promise<boolean> {
   const servedBytes = (): number => network.traffic().byProtocol[blobProtocol]?.sent ?? 0;
   const lookMs = isStatisticsOnly(run) ? studyLingerMs : lingerMs;
-  for (let waitedMs = 0; ; ) {
+  for (let waitedMs = 0; ;) {
     const servedBefore = servedBytes();
     await sleep(peer.clock, lookMs, life.signal);
     const wantedMs = Math.max(

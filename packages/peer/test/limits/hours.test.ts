@@ -16,9 +16,9 @@ test('hoursBegin knows hours over midnight, and says when they begin', () => {
   assert.equal(hoursBegin({ from: 20, to: 24 }, at(10, 23, 59)), undefined);
 });
 
-test('hoursBegin leaves as much of a day as the hours do not last', () => {
+test('hoursBegin leaves as much of a day as the hours do not last', async () => {
   const quarters = fc.integer({ min: 0, max: 96 }).map((quarter) => quarter / 4);
-  fc.assert(
+  await fc.assert(
     fc.property(quarters, quarters, (from, to) => {
       fc.pre(from % 24 !== to % 24);
       const day = Array.from({ length: 96 }, (_, quarter) => at(10, 0, 15 * quarter));

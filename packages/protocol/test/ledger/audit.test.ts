@@ -72,8 +72,8 @@ describe('createAudit', () => {
     assert.equal(reading.final.block.height, run.rounds);
   });
 
-  test('finds the height of every changed byte', () => {
-    fc.assert(
+  test('finds the height of every changed byte', async () => {
+    await fc.assert(
       fc.property(fc.nat(entries.length - 1), fc.nat(), fc.nat(7), (index, at, bit) => {
         const entry = Uint8Array.from(entries[index] as Uint8Array);
         const position = at % entry.length;
@@ -269,8 +269,8 @@ describe('createAudit', () => {
     }
   });
 
-  test('answers arbitrary bytes with a fault', () => {
-    fc.assert(
+  test('answers arbitrary bytes with a fault', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         assert.equal(audit().take(bytes).fault?.height, 1);
       }),

@@ -50,9 +50,9 @@ test('R131: where a quorum differs the results wait for the others, and go once 
   });
 });
 
-test('R131: a liar among four moves no result, whatever it says and when', () => {
+test('R131: a liar among four moves no result, whatever it says and when', async () => {
   const value = fc.integer({ min: 0, max: 2 ** 31 });
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, fc.shuffledSubarray([0, 1, 2, 3], { minLength: 4 }), (honest, lie, order) => {
       const reports = voters.map((peer) => said(peer, 40, peer === d ? lie : honest));
       const { agreed } = after(order.map((index) => [reports[index] as Contribution]));

@@ -100,9 +100,9 @@ describe('checkShareProof', () => {
     assert.ok(shares.every(({ tokens }) => tokens > 0));
   });
 
-  test('refuses every changed byte', () => {
+  test('refuses every changed byte', async () => {
     const proof = prove(peers[1]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(proof.length - 1), fc.nat(7), (at, bit) => {
         const bytes = Uint8Array.from(proof);
         bytes[at] = (bytes[at] as number) ^ (1 << bit);
@@ -200,8 +200,8 @@ describe('checkShareProof', () => {
     assert.deepEqual([error.code, error.facts.version], ['unknown-version', 2]);
   });
 
-  test('refuses arbitrary bytes, and what would unfold to more memory than it has bytes', () => {
-    fc.assert(
+  test('refuses arbitrary bytes, and what would unfold to more memory than it has bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => {
         assert.equal(refusal(bytes).code, 'bad-proof');
       }),

@@ -54,14 +54,14 @@ function after(
 
 const factorOf = (opinion: Opinion, author = first): number => standingFactor(after(20, opinion), author);
 
-test('R125: scoreOf has room for effects of 0.02 to 250, and keeps their signs and their order', () => {
+test('R125: scoreOf has room for effects of 0.02 to 250, and keeps their signs and their order', async () => {
   assert.deepEqual([0, 1, -1, 252, -1e9].map(scoreOf), [0, 8, -8, 127, -127]);
   const effect = fc.double({ min: -300, max: 300, noNaN: true });
-  fc.assert(fc.property(effect, effect, (a, b) => a > b || scoreOf(a) <= scoreOf(b)));
+  await fc.assert(fc.property(effect, effect, (a, b) => a > b || scoreOf(a) <= scoreOf(b)));
 });
 
-test('R126: scoredPlaces asks each author about the next 32, so that all are judged by as many', () => {
-  fc.assert(
+test('R126: scoredPlaces asks each author about the next 32, so that all are judged by as many', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 100 }), (count) => {
       const authors = Array.from({ length: count }, (_, index) => `${index}` as PeerId);
       const asked = authors.map((peer) => scoredPlaces(authors, peer));
@@ -100,9 +100,9 @@ test('R128: weight that harm has cost returns slowly, and all of it', () => {
   assert.equal(factorAfter(60), 1);
 });
 
-test('R127: less than half of the scorers change no factor, whatever they say', () => {
+test('R127: less than half of the scorers change no factor, whatever they say', async () => {
   const lie = fc.double({ min: -300, max: 300, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(lie, fc.subarray(members.slice(1), { maxLength: 2 }), (value, liars) => {
       assert.equal(
         factorOf((scorer) => (liars.includes(scorer) ? value : 3)),

@@ -78,8 +78,8 @@ test('checkEdition refuses a withdrawn part, and one that is there twice', () =>
   );
 });
 
-test('one changed bit in an edition is found', () => {
-  fc.assert(
+test('one changed bit in an edition is found', async () => {
+  await fc.assert(
     fc.property(fc.nat(file.length - 1), fc.nat(7), (place, bit) => {
       const changed = file.with(place, file[place] ^ (1 << bit));
       assert.throws(() => checkEdition(changed, components), { code: 'bad-edition' });

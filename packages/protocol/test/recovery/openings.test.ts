@@ -281,14 +281,14 @@ test('who has a round that the other founder gave up is told so, and stops nobod
   assert.equal(a.replica.view.final.height, height + 6);
 });
 
-test('of two halves of a split run at most one goes on, by its quorum or by spare keys (R414, G1)', () => {
+test('of two halves of a split run at most one goes on, by its quorum or by spare keys (R414, G1)', async () => {
   const mode = fc.constantFrom('crash' as const, 'byzantine' as const);
   const sides = fc.array(fc.boolean(), { minLength: 24, maxLength: 24 });
   const counts = fc.record({
     founders: fc.integer({ min: 2, max: 8 }),
     others: fc.integer({ min: 0, max: 8 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       mode,
       counts,

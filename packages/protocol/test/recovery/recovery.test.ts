@@ -269,7 +269,7 @@ for (const seed of sampleOf(['3', '1', '2'], 3))
       return true;
     };
     const wait = (ms: number): void => {
-      for (const end = world.now + ms; world.now < end; ) {
+      for (const end = world.now + ms; world.now < end;) {
         world.wait(250);
         for (const { peer, until } of down) if (until <= world.now) peer.start();
       }

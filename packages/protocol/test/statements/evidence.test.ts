@@ -110,9 +110,9 @@ const rekeys = [undefined, undefined, renewal(alice, vote1), renewal(alice, vote
 
 const runs = isThorough ? { numRuns: 9_000 } : { numRuns: 1_500, seed: 1 };
 
-test('evidence convicts exactly who signed two conflicting statements by one key of its own (G5)', () => {
+test('evidence convicts exactly who signed two conflicting statements by one key of its own (G5)', async () => {
   const seen = { convicted: 0, byRenewedKey: 0, acquitted: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(pair, fc.constantFrom(...rekeys), ([a, b], rekey) => {
       const key = rekey?.key ?? a.peer;
       const isOwnKey = rekey === undefined || rekey.peer === a.peer;
@@ -191,8 +191,8 @@ test('parseEvidence refuses two statements that conflict but for run, epoch, ope
   }
 });
 
-test('conflict is no matter of order', () => {
-  fc.assert(
+test('conflict is no matter of order', async () => {
+  await fc.assert(
     fc.property(saying, saying, (a, b) => conflict(say(a), say(b)) === conflict(say(b), say(a))),
     {
       numRuns: 300,

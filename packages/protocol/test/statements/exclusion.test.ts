@@ -49,12 +49,12 @@ test('Exclusions.take believes founders of this run only, and of nobody but them
   assert.deepEqual([exclusions.has(guest.peer), exclusions.has(other.peer)], [true, false]);
 });
 
-test('Exclusions come to the same whatever the order: the newest statement of each founder counts', () => {
+test('Exclusions come to the same whatever the order: the newest statement of each founder counts', async () => {
   const all = [
     ...[statement('excluded', 1), statement('readmitted', 2), statement('excluded', 3)],
     ...[statement('excluded', 5, second), statement('readmitted', 6, second)],
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray(all, { minLength: all.length }), (order) => {
       const exclusions = new Exclusions({ run, runId, verify });
       for (const bytes of [...order, ...order]) exclusions.take(bytes);
@@ -89,8 +89,8 @@ test('Exclusions keep so many statements of a founder and no more', () => {
   assert.equal(exclusions.take(statement('excluded', 1, second)), true);
 });
 
-test('parseExclusion ends in ProtocolError for any bytes', () => {
-  fc.assert(
+test('parseExclusion ends in ProtocolError for any bytes', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {
       assert.throws(() => parseExclusion(bytes), ProtocolError);
     }),

@@ -172,10 +172,10 @@ const invitations = ({ member, bus: { runId } }: Means): fc.Arbitrary<Uint8Array
 /** The sample is one in which every kind of statement is accepted, and somebody convicted. */
 const runs = isThorough ? { numRuns: 30 } : { numRuns: 5, seed: 6 };
 
-test('handle survives whatever one member signs, the others close the run and convict nobody else (G5)', () => {
+test('handle survives whatever one member signs, the others close the run and convict nobody else (G5)', async () => {
   const accepted = new Set<string>();
   let convictions = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), fc.gen(), (_, draw) => {
       const bus = createBus({ members: 4, run: { rounds: 6, quorum: 'byzantine' } });
       const liar = bus.peers[1] as BusPeer;

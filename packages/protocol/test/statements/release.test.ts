@@ -58,7 +58,7 @@ test('R133: ReleasedStates.take believes founders only, about evaluated states a
   );
 });
 
-test('R134: ReleasedStates come to the same whatever the order: enough founders must say the same of a state', () => {
+test('R134: ReleasedStates come to the same whatever the order: enough founders must say the same of a state', async () => {
   const [alone, both] = [statement(), statement({ note: 'ours' }, second)];
   const releases = new ReleasedStates({ run, runId, verify });
   releases.take(alone);
@@ -66,7 +66,7 @@ test('R134: ReleasedStates come to the same whatever the order: enough founders 
   releases.take(statement({ values: [950_001] }, second));
   assert.deepEqual([releases.list().length, releases.list()[0]?.isValid], [2, false], 'of other results');
   const all = [alone, both, statement({ state: 'withdrawn', number: 2 }, third), statement({}, third)];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray(all, { minLength: all.length }), (order) => {
       const shuffled = new ReleasedStates({ run, runId, verify });
       for (const bytes of [...order, ...order]) shuffled.take(bytes);
@@ -79,9 +79,9 @@ test('R134: ReleasedStates come to the same whatever the order: enough founders 
   );
 });
 
-test('ReleasedStates keep the newest heights of a founder and no more, whatever the order', () => {
+test('ReleasedStates keep the newest heights of a founder and no more, whatever the order', async () => {
   const heights = Array.from({ length: 50 }, (_, index) => 10 * (index + 1));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray(heights, { minLength: heights.length }), (order) => {
       const releases = new ReleasedStates({ run, runId, verify: () => true });
       for (const height of order) releases.take(statement({ height }));
@@ -93,8 +93,8 @@ test('ReleasedStates keep the newest heights of a founder and no more, whatever 
   );
 });
 
-test('parseRelease ends in ProtocolError for any bytes', () => {
-  fc.assert(
+test('parseRelease ends in ProtocolError for any bytes', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {
       assert.throws(() => parseRelease(bytes), ProtocolError);
     }),

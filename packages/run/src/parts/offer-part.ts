@@ -118,7 +118,7 @@ async function spread(access: PartsAccess, part: ListedPart): Promise<Offered> {
   const holding = (): readonly KnownKeeper[] => informed().filter(({ holds }) => holds.includes(part.offer));
   if (access.keepers().length > 0) await waitFor(() => informed().length > 0, patienceMs.statement);
   const isDone = (): boolean => informed().length === 0 || !part.state || holding().length > 0;
-  for (let before = -1; !isDone() && before < access.servedBytes; ) {
+  for (let before = -1; !isDone() && before < access.servedBytes;) {
     before = access.servedBytes;
     await waitFor(isDone, patienceMs.weights);
   }

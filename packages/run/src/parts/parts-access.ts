@@ -52,7 +52,7 @@ const pollMs = 50;
 
 /** Whether the condition came true in time. */
 export async function waitFor(condition: () => boolean, timeoutMs: number): Promise<boolean> {
-  for (const deadline = performance.now() + timeoutMs; !condition(); ) {
+  for (const deadline = performance.now() + timeoutMs; !condition();) {
     if (performance.now() > deadline) return false;
     await new Promise((resume) => setTimeout(resume, pollMs));
   }
@@ -196,7 +196,7 @@ export class PartsAccess {
     const deadline = performance.now() + waitMs;
     const count = (): number => node.keeper.keepers().length;
     await waitFor(() => count() > 0, knowsOthers ? waitMs : patienceMs.next);
-    for (let before = 0; before < count() && performance.now() < deadline; ) {
+    for (let before = 0; before < count() && performance.now() < deadline;) {
       before = count();
       await waitFor(() => count() > before, patienceMs.next);
     }

@@ -85,7 +85,7 @@ export async function fineTune(
   const every = Math.ceil(steps / personalSteps.validations);
   // At the peak rate the loss may rise above that of the start, so the patience counts from the lowest loss since then.
   let lowest = { loss: Number.POSITIVE_INFINITY, steps: 0 };
-  for (let done = 0; done < steps && done - lowest.steps < personalSteps.patience * every; ) {
+  for (let done = 0; done < steps && done - lowest.steps < personalSteps.patience * every;) {
     signal?.throwIfAborted();
     init.onProgress?.(done / steps);
     await engine.train({ steps: 1, round: Math.floor((scheduleRounds * done++) / steps) });

@@ -55,8 +55,8 @@ const refusal = (text: string): string => {
   return assert.fail(`accepted ${text}`);
 };
 
-test('formatRunWord writes one word that parseRunLink reads back', () => {
-  fc.assert(
+test('formatRunWord writes one word that parseRunLink reads back', async () => {
+  await fc.assert(
     fc.property(link, (value) => {
       const word = formatRunWord(value);
       assert.match(word, /^murmur1[1-9A-HJ-NP-Za-km-z]+$/);
@@ -73,7 +73,7 @@ test('formatRunWord writes what every later release must read', () => {
   assert.deepEqual(parseRunLink(word), open);
 });
 
-test('parseRunLink forgives what chat windows do to either form', () => {
+test('parseRunLink forgives what chat windows do to either form', async () => {
   const around = [
     "'X'",
     '"X"',
@@ -89,7 +89,7 @@ test('parseRunLink forgives what chat windows do to either form', () => {
     'join X',
   ];
   const inside = ['\u200b', '\u00ad', '\u2060', '\n', '\r\n', ' ', '\u00a0', '\u202f'];
-  fc.assert(
+  await fc.assert(
     fc.property(
       link,
       fc.constantFrom(...around),
@@ -110,9 +110,9 @@ test('parseRunLink forgives what chat windows do to either form', () => {
   assert.deepEqual(parseRunLink(formatRunWord(some).replace('murmur', 'Murmur')), some);
 });
 
-test('parseRunLink tells a damaged word from a foreign one', () => {
+test('parseRunLink tells a damaged word from a foreign one', async () => {
   const word = formatRunWord(some);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 7, max: word.length - 1 }),
       fc.constantFrom('', '0', 'x', 'xy'),
@@ -156,10 +156,10 @@ test('parseRunLink checks each part of a whole word', () => {
 });
 
 for (const shell of ['bash', 'zsh', 'sh'])
-  test(`${shell} hands on a word as it is, alone and before options`, (context) => {
+  test(`${shell} hands on a word as it is, alone and before options`, async (context) => {
     if (spawnSync(shell, ['-c', 'true']).error) return context.skip(`${shell} is not installed`);
     const script = 'process.stdout.write(JSON.stringify(process.argv.slice(1)))';
-    fc.assert(
+    await fc.assert(
       fc.property(link, (value) => {
         const word = formatRunWord(value);
         const line = `"${process.execPath}" -e '${script}' ${word} --data texts`;

@@ -31,7 +31,7 @@ test('formatRunLink writes multiaddrs so that people can read them', () => {
   );
 });
 
-test('parseRunLink reads what formatRunLink writes', () => {
+test('parseRunLink reads what formatRunLink writes', async () => {
   const part = fc.stringMatching(/^[^/?#&\s]{1,12}$/).filter((text) => !text.includes('p2p'));
   const multiaddr = fc.array(part, { minLength: 1, maxLength: 6 }).map((parts) => `/${parts.join('/')}`);
   const link = fc.record(
@@ -55,7 +55,7 @@ test('parseRunLink reads what formatRunLink writes', () => {
     },
     { requiredKeys: ['runId', 'peers'], noNullPrototype: true },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(link, fc.constantFrom('', ' ', '\n'), (value, blank) => {
       assert.deepEqual(parseRunLink(`${blank}${formatRunLink(value)}${blank}`), value);
     }),
@@ -111,13 +111,13 @@ test('parseRunLink says what was expected and what came', () => {
     assert.throws(() => parseRunLink(link), badLink(...words), link.slice(0, 80));
 });
 
-test('parseRunLink ends in RunError for any text', () => {
+test('parseRunLink ends in RunError for any text', async () => {
   const text = fc.oneof(
     fc.string(),
     fc.string().map((rest) => `murmuration://${rest}`),
     fc.string().map((rest) => `murmuration://${runId}?${rest}`),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(text, (link) => {
       try {
         assert.equal(parseRunLink(link).runId, runId);

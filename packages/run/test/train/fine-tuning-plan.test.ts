@@ -80,9 +80,9 @@ test('planRun gives LoRA the same scale whether or not it is named, unless alpha
   assert.deepEqual([undefined, ...named].map(alphaOf), [64, 64, 128, 3]);
 });
 
-test('planRun makes usable settings of any data', () => {
+test('planRun makes usable settings of any data', async () => {
   const count = (max: number) => fc.integer({ min: 1, max });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(1e7), count(1e5), fc.nat(1e9), (conversations, length, textTokens) => {
       fc.pre(conversations + textTokens > 0);
       const data = {

@@ -103,7 +103,7 @@ export function readSums(data: SummedSettings, sums: readonly Answered[]): Findi
   const asking = (data.study ? askStatistics : askEarlierStatistics)(data, (more) =>
     Object.assign(found, more),
   );
-  for (let asked = asking.next(); !asked.done; ) {
+  for (let asked = asking.next(); !asked.done;) {
     const answers: BigInt64Array[] = [];
     for (const batch of batchesOf(asked.value)) {
       const next = {

@@ -1,5 +1,5 @@
 /** Sites that answer, receive and crash in a seeded random order. */
-import { generateKeyPairSync, type KeyPairKeyObjectResult, sign, verify } from 'node:crypto';
+import { generateKeyPairSync, sign, verify } from 'node:crypto';
 import { createRandom, type PeerId } from '@murmuration/base';
 import type { Consortium } from '../../src/sums/statement.ts';
 import { StepSums } from '../../src/sums/step-sums.ts';
@@ -17,7 +17,7 @@ export function simulateSums(
   const random = createRandom(seed);
   const sites = Array.from({ length: count }, (_, index) => `${index}` as PeerId);
   const keys = sites.map(() => generateKeyPairSync('ed25519'));
-  const keyOf = (peer: PeerId) => keys[Number(peer)] as KeyPairKeyObjectResult;
+  const keyOf = (peer: PeerId) => keys[Number(peer)] as (typeof keys)[number];
   const consortium: Consortium = {
     run: new Uint8Array(32),
     sites,

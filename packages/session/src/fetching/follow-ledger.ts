@@ -15,7 +15,7 @@ interface FollowComponents extends Pick<Ports, 'replica' | 'transport' | 'clock'
  * in turn for the blocks after ours.
  */
 export function* followLedger({ replica, transport, clock, stopped, post }: FollowComponents): Task {
-  for (let turn = 0; transport.isListening && !stopped.isCancelled; ) {
+  for (let turn = 0; transport.isListening && !stopped.isCancelled;) {
     const peers = transport.isListening() ? [] : transport.connected();
     const peer = peers[turn % Math.max(1, peers.length)];
     const request = peer && { fromHeight: replica.view.known + 1, countMax: syncEntriesMax };

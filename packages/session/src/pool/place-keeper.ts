@@ -94,7 +94,7 @@ export class PlaceKeeper {
     while (!stopped.isCancelled) {
       const choice = this.#rests ? undefined : yield* this.#hosts.choose(view().members, this.#former);
       if (choice) {
-        for (let host: PeerId | undefined = choice.host; host; ) host = yield* this.#visit(host);
+        for (let host: PeerId | undefined = choice.host; host;) host = yield* this.#visit(host);
         continue;
       }
       yield* this.#followAnother();

@@ -154,7 +154,7 @@ export function shrink(
   const kindOf = isAsked ? withoutNumbers : guaranteeOf;
   const candidatesOf = isAsked ? quieter : smaller;
   let simulations = isAsked ? 2 : 1;
-  for (let progress = true; progress && simulations < budget; ) {
+  for (let progress = true; progress && simulations < budget;) {
     progress = false;
     const size = JSON.stringify(best.scenario);
     for (const candidate of candidatesOf(best.scenario)) {

@@ -53,9 +53,9 @@ test('scenarioOf says which value was expected and which came', () => {
     );
 });
 
-test('scenarioOf gives a scenario or a SimulatorError, whatever was written', () => {
+test('scenarioOf gives a scenario or a SimulatorError, whatever was written', async () => {
   const key = fc.constantFrom(...Object.keys(calm));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(key, fc.jsonValue({ maxDepth: 3 })), (changes) => {
       try {
         assert.deepEqual(scenarioOf(changes), { ...calm, ...changes });

@@ -132,7 +132,7 @@ function symbolsOfCharacters(
       if (hasUnknown) merger.push(unknown as number);
       hasUnknown = false;
     };
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const character = String.fromCodePoint(text.codePointAt(at) as number);
       const next = at + character.length;
       const symbol = (at === from ? '' : prefix) + character + (next === to ? suffix : '');

@@ -41,13 +41,13 @@ export function createUnigramModel(settings: UnigramSettings): Model {
     }
     starts.fill(-1, 0, length + 1);
     totals[0] = 0;
-    for (let start = 0; start < length; ) {
+    for (let start = 0; start < length;) {
       const unit = text.charCodeAt(from + start);
       const size = unit >= 0xd800 && unit < 0xdc00 ? 2 : 1;
       const soFar = totals[start] as number;
       let hasCharacter = false;
       let node = root;
-      for (let end = start; end < length; ) {
+      for (let end = start; end < length;) {
         node = trie.step(node, text.charCodeAt(from + end++));
         if (node === root) break;
         const id = trie.idAt(node);
@@ -62,7 +62,7 @@ export function createUnigramModel(settings: UnigramSettings): Model {
       start += size;
     }
     const first = tokens.length;
-    for (let end = length; end > 0; ) {
+    for (let end = length; end > 0;) {
       const id = best[end] as number;
       let start = starts[end] as number;
       if (id === unknown) {

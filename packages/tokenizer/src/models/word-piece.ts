@@ -21,12 +21,12 @@ export function createWordPieceModel(settings: WordPieceSettings): Model {
   return (text, from, to, tokens) => {
     const before = tokens.length;
     if (isLongerThan(charactersMax, text, from, to)) return tokens.push(unknown);
-    for (let start = from; start < to; ) {
+    for (let start = from; start < to;) {
       let node = start === from ? root : continued;
       let longest = absent;
       let end = start;
       if (start === from || canContinue)
-        for (let at = start; at < to; ) {
+        for (let at = start; at < to;) {
           node = trie.step(node, text.charCodeAt(at++));
           if (node === root) break;
           if (trie.idAt(node) === absent) continue;

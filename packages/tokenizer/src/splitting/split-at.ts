@@ -55,7 +55,7 @@ export function searchPattern(pattern: RegExp): Search {
   const here = new RegExp(pattern.source, 'uy');
   return (whole, from, to, take) => {
     const text = from === 0 && to === whole.length ? whole : whole.slice(from, to);
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       here.lastIndex = at;
       // Most patterns take all of a text: this needs no array for each match.
       if (here.test(text) && here.lastIndex > at) {
@@ -89,7 +89,7 @@ function findFilled(
 export function searchCharacters(isWanted: (point: number) => boolean): Search {
   return (text, from, to, take) => {
     let last = from;
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const point = text.codePointAt(at) as number;
       const end = at + (point > 0xffff ? 2 : 1);
       if (isWanted(point)) {

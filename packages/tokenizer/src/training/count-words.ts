@@ -57,7 +57,7 @@ export function countWords(texts: Iterable<Uint8Array | string>, limits: Countin
 function* cutTexts(texts: Iterable<Uint8Array | string>): Generator<Uint8Array> {
   for (const text of texts) {
     const bytes = typeof text === 'string' ? new TextEncoder().encode(text) : text;
-    for (let start = 0; start < bytes.length; ) {
+    for (let start = 0; start < bytes.length;) {
       let end = start + pieceBytesMax;
       while (isWithinCharacter(bytes[end])) end += 1;
       yield bytes.subarray(start, end);

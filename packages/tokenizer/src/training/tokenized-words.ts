@@ -89,7 +89,7 @@ export class TokenizedWords {
   /** How many tokens each word takes. */
   countTokens(): Int32Array {
     const counts = new Int32Array(this.#words.occurrences.length);
-    for (let place = 1; place < this.#tokenAt.length; ) {
+    for (let place = 1; place < this.#tokenAt.length;) {
       const token = this.#tokenAt[place]!;
       if (token !== boundary) counts[this.#wordAt[place]!]! += 1;
       place += this.#bytes[token]!;

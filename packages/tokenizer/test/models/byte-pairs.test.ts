@@ -47,8 +47,8 @@ function encodeSlowly(word: string, all: Merges): readonly string[] {
   }
 }
 
-test('createBytePairModel merges a word as if it were never cut', () => {
-  fc.assert(
+test('createBytePairModel merges a word as if it were never cut', async () => {
+  await fc.assert(
     fc.property(merges, fc.array(text, { maxLength: 5 }), (all, words) => {
       const tokens = [...new Set([...letterOfByte, ...all.map(([left, right]) => left + right)])];
       const vocab = Object.fromEntries(tokens.map((token, id) => [token, id]));

@@ -56,12 +56,12 @@ const word = fc.string({
 });
 const group = fc.dictionary(word, fc.integer({ min: 1, max: 4 }), { minKeys: 1, maxKeys: 12 });
 
-test('chooseMerges makes the tokens that counting all pairs each time makes', () => {
+test('chooseMerges makes the tokens that counting all pairs each time makes', async () => {
   const rules = fc.record({
     occurrencesMin: fc.integer({ min: 1, max: 4 }),
     tokenLettersMax: fc.integer({ min: 1, max: 8 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(group, { minLength: 1, maxLength: 3 }), rules, (groups, chosen) => {
       const list = listWords(groups.map((counts) => new Map(Object.entries(counts))));
       const words = new TokenizedWords(list);

@@ -22,9 +22,9 @@ test('countWords cuts words with their marks and the space before them', () => {
   });
 });
 
-test('countWords counts every letter, in strings as in bytes', () => {
+test('countWords counts every letter, in strings as in bytes', async () => {
   const text = fc.string({ unit: 'grapheme', maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text), (texts) => {
       const { counts, bytes, sampledBytes } = countWords(texts, unlimited);
       const total = counts.entries().reduce((sum, [word, count]) => sum + count * Buffer.byteLength(word), 0);

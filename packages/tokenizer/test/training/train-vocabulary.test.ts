@@ -45,8 +45,8 @@ test('trainVocabulary does not depend on the order of texts and groups', () => {
   assert.deepEqual(trainVocabulary({ vocabulary: 1_000, groups }).file, vocabulary.file);
 });
 
-test('trainVocabulary loses no character', () => {
-  fc.assert(
+test('trainVocabulary loses no character', async () => {
+  await fc.assert(
     fc.property(anyText, (text) => {
       assert.equal(tokenizer.decode(tokenizer.encode(text)), text);
     }),

@@ -5,8 +5,8 @@ import { runsOf } from '../../../../test/thorough.ts';
 import { boundary, listWords } from '../../src/training/word-list.ts';
 import { anyText } from './any-text.ts';
 
-test('listWords writes all words in UTF-8 between boundaries', () => {
-  fc.assert(
+test('listWords writes all words in UTF-8 between boundaries', async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(anyText), (words) => {
       const { bytes } = listWords([new Map(words.map((word) => [word, 1]))]);
       const expected = words.flatMap((word) => [...new TextEncoder().encode(word), boundary]);

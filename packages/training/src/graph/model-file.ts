@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import nodePath, { dirname, type PlatformPath, resolve } from 'node:path';
+import nodePath, { dirname, resolve } from 'node:path';
 import { EngineError } from '@murmuration/base';
 import { addPart, graphOf, isCheckpoint, lazyGraphOf, openCheckpoint } from '@murmuration/checkpoints';
 import { diskError, readInto } from '@murmuration/files';
@@ -15,7 +15,7 @@ import type { TokenizerSource } from '@murmuration/tokenizer';
 import { readTokenizer, type TokenizerChoice } from './tokenizer-choice.ts';
 
 /** Whether a path lies inside a folder, which may be the root of a drive. */
-export function isInside(folder: string, path: string, system: PlatformPath = nodePath): boolean {
+export function isInside(folder: string, path: string, system: typeof nodePath = nodePath): boolean {
   const [first = ''] = system.relative(folder, path).split(system.sep);
   return first !== '' && first !== '..' && !system.isAbsolute(`${first}${system.sep}`);
 }

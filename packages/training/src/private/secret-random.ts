@@ -36,7 +36,7 @@ export function addGaussianNoise(
   { start, end }: CoordinateRange,
   deviation: number,
 ): void {
-  for (let i = start; i < end; ) {
+  for (let i = start; i < end;) {
     const at = take(4);
     const x = (bitsAt(at) + 0.5) * 2 ** -52 - 1;
     const y = (bitsAt(at + 2) + 0.5) * 2 ** -52 - 1;

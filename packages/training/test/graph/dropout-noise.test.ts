@@ -41,8 +41,8 @@ test('createNoise gives neighbours, distant bytes, masks and counters that do no
   for (const share of shares) assert.ok(Math.abs(share - 0.5) < 0.01, `${shares}`);
 });
 
-test('createNoise depends on seed and counter alone, whatever was drawn before', () => {
-  fc.assert(
+test('createNoise depends on seed and counter alone, whatever was drawn before', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.nat(), fc.integer({ min: 1, max: 200 }), (seed, counter, length) => {
       const inputs = [{ name: 'mask', shape: [length], keep: 0.7 }];
       const [one, two] = [createNoise(inputs, seed), createNoise(inputs, seed)];

@@ -27,7 +27,7 @@ for (const { name, what, request } of cases)
     const padded = await createTrainingProgram({ ...init, gradient: expected, provider: 'cpu' });
     const packed = await createPackedTraining({ ...init, gradient });
     const forward = await createPackedLoss(init);
-    const property = fc.asyncProperty(rowsOf(size), async (rows) => {
+    const property = fc.property(rowsOf(size), async (rows) => {
       for (const { inputs } of [padded, packed]) fillRows(inputs, rows);
       const loss = await padded.run(0);
       const [measured = Number.NaN] = await forward.run(init.parameters, packed.inputs);

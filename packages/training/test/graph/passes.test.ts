@@ -27,7 +27,7 @@ test('passesOf computes a shared prefix once, no padding, and logits of learned 
   assert.deepEqual(valuesOf('visible').slice(-6), [0, 1, 1, 1, 0, 1]);
 });
 
-test('passesOf exceeds the limit only for one longer sequence, and keeps every target', () => {
+test('passesOf exceeds the limit only for one longer sequence, and keeps every target', async () => {
   const property = fc.property(
     rowsOf({ batch: 12, context: 40 }),
     fc.integer({ min: 1, max: 200 }),
@@ -44,5 +44,5 @@ test('passesOf exceeds the limit only for one longer sequence, and keeps every t
       );
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -142,7 +142,7 @@ for (const optimizer of kinds)
   test(`Optimizer ${optimizer.kind} goes on to the bit from its states, its sum and its counters`, async () => {
     const from = create({ optimizer, accumulate: 2 });
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 0, max: 8 }), fc.string(), async (stop, seed) => {
+      fc.property(fc.integer({ min: 0, max: 8 }), fc.string(), async (stop, seed) => {
         const feed = async (target: Optimizer, microBatch: number): Promise<void> => {
           target.gradient.set(draws(`${seed} ${microBatch}`));
           target.collect();

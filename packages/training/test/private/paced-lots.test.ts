@@ -64,7 +64,7 @@ async function stepOf(model, rows: readonly Row[]) {
   return { ...step, tokens };
 }
 
-const [rows] = fc.sample(rowsOf({ batch: 12, context }), { seed: 1, numRuns: 1 });
+const [rows] = await fc.sample(rowsOf({ batch: 12, context }), { seed: 1, numRuns: 1 });
 
 test('PacedLots gives the clipped sum of padded rows, with more noise for its timing', async () => {
   const model = open(32);

@@ -90,7 +90,7 @@ for (const multiple of [undefined, true] as const)
     for (const mechanism of [sums, (all, noise) => noisyCurve(all, head, probe, noise)]) {
       let most = 0;
       await fc.assert(
-        fc.asyncProperty(anyUnit(multiple ? 5 : 1), fc.constantFrom(0.7, 4), async (unit, multiplier) => {
+        fc.property(anyUnit(multiple ? 5 : 1), fc.constantFrom(0.7, 4), async (unit, multiplier) => {
           const cost = await privacyCost(mechanism, records, [...records, ...unit], multiplier);
           most = Math.max(most, cost * multiplier ** 2);
           assert.ok(most < 1.002, `${most} of the budget`);

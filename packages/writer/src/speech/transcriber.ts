@@ -90,7 +90,7 @@ export async function createTranscriber(
         [offset, filled] = [offset + next, filled - next];
       }
       for await (const piece of audio)
-        for (let at = 0; at < piece.length; ) {
+        for (let at = 0; at < piece.length;) {
           if (filled === windowSamples) await advance(false);
           const part = piece.subarray(at, at + windowSamples - filled);
           window.set(part, filled);

@@ -22,7 +22,7 @@ export function withFile<Result>(path: string, use: (file: FileBytes) => Result)
       path,
       size,
       read(from, target) {
-        for (let done = 0; done < target.length; ) {
+        for (let done = 0; done < target.length;) {
           const count = readSync(descriptor, target, done, target.length - done, from + done);
           if (count === 0) throw cutError(path, from + target.length, size);
           done += count;

@@ -23,10 +23,10 @@ function opener(test: TestContext): (bytes: Uint8Array) => void {
 }
 
 describe('openCheckpoint of a GGUF file', () => {
-  it('refuses one that ends too early, wherever that is', (test) => {
+  it('refuses one that ends too early, wherever that is', async (test) => {
     const open = opener(test);
     assert.doesNotThrow(() => open(whole));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: whole.length - 1 }), (length) => {
         assert.throws(() => open(whole.subarray(0, length)), CheckpointError);
       }),
@@ -34,11 +34,11 @@ describe('openCheckpoint of a GGUF file', () => {
     );
   });
 
-  it('opens or refuses one with wrong bytes, and fails in no other way', (test) => {
+  it('opens or refuses one with wrong bytes, and fails in no other way', async (test) => {
     const open = opener(test);
     const headerBytes = whole.length / 2;
     const change = fc.tuple(fc.integer({ min: 0, max: headerBytes }), fc.integer({ min: 0, max: 255 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { minLength: 1, maxLength: 4 }), (changes) => {
         const bytes = Buffer.from(whole);
         for (const [at, value] of changes) bytes[at] = value;

@@ -207,7 +207,7 @@ function openArray(path: string, { input, type, rule: wanted }: Wanted): ArrayFi
         for (let first = 0; first < last; first += perPiece) {
           const count = Math.min(perPiece, rows - first);
           readRows(first, new Uint8Array(count * rowBytes), data, 0);
-          for (let next = 0; next < count; ) {
+          for (let next = 0; next < count;) {
             const bad = badRowIn(data, first + next, next * values, count * values);
             if (!bad) break;
             found.push(bad);

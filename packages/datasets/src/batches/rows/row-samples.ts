@@ -198,7 +198,7 @@ export async function readRowData(init: RowsInit): Promise<RunData> {
     let skipped: SkippedSamples | undefined;
     let expected = 0;
     const groupOfRow = init.groupsOf?.(columns);
-    for (let index = 0; index < end; ) {
+    for (let index = 0; index < end;) {
       while (expected < Math.min(end, index + 2 * size)) expectRow(columns, rowOf(expected++));
       const length = Math.min(size, end - index);
       const inputs = Object.fromEntries(

@@ -32,7 +32,7 @@ function createStretches(stream: TokenStream): (start: number, end: number) => S
     const stretches: Stretch[] = [];
     let next = lastAtMost(starts, start);
     if ((starts[next] ?? start) < start) next++;
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const isConversation = starts[next] === at;
       const to = isConversation ? (ends[next++] as number) : Math.min(end, starts[next] ?? end);
       stretches.push({ start: at, length: to - at, isConversation });

@@ -110,7 +110,7 @@ export function branchOf({ [tree]: nodes, current_node: last }: Fields): readonl
   if (!isFields(nodes)) return [];
   const messages: unknown[] = [];
   const seen = new Set<unknown>();
-  for (let id = last; typeof id === 'string' && !seen.has(id); ) {
+  for (let id = last; typeof id === 'string' && !seen.has(id);) {
     seen.add(id);
     const node = nodes[id];
     if (!isFields(node)) break;
@@ -129,7 +129,7 @@ const saidInTree = (record: Fields): Said[] =>
 function saidInReplies({ prompt }: Fields): Said[] {
   if (!isFields(prompt) || !Array.isArray(prompt.replies)) return [];
   const path: Fields[] = [];
-  for (let message: Fields | undefined = prompt; message; ) {
+  for (let message: Fields | undefined = prompt; message;) {
     path.push(message);
     const replies: readonly Fields[] = Array.isArray(message.replies) ? message.replies.filter(isFields) : [];
     const good = replies.filter((reply) => !isMarkedBad(reply, true));

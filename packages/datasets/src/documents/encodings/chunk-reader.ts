@@ -35,7 +35,7 @@ export class ChunkReader implements AsyncIterable<Buffer> {
 
   /** Looks further and further ahead until this is enough, or so many bytes, or all. */
   async peekUntil(isEnough: (ahead: Buffer) => boolean, bytesMax: number): Promise<Buffer> {
-    for (let ahead = await this.peek(1); ; ) {
+    for (let ahead = await this.peek(1); ;) {
       if (ahead.length >= bytesMax || isEnough(ahead)) return ahead;
       const longer = await this.peek(Math.min(2 * ahead.length, bytesMax));
       if (longer.length === ahead.length) return ahead;

@@ -11,7 +11,7 @@ const carriageReturn = 13;
 function withoutReturns(bytes: Buffer, areLineEnds: boolean): Buffer {
   const text = Buffer.allocUnsafe(bytes.length);
   let to = 0;
-  for (let from = 0; from < bytes.length; ) {
+  for (let from = 0; from < bytes.length;) {
     const found = bytes.indexOf(carriageReturn, from);
     const end = found < 0 ? bytes.length : found;
     to += bytes.copy(text, to, from, end);

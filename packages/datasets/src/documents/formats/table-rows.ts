@@ -97,7 +97,7 @@ class RowParser {
       end = text.indexOf('\n', start) + 1;
       rows.push(this.#lineAsRow(text.slice(start, end - 1)));
     };
-    for (let start = -1; start < end; ) {
+    for (let start = -1; start < end;) {
       start = end;
       this.#parse(text.slice(start), isLast, ({ data, errors, meta }, parser) => {
         const written = text.slice(end, start + meta.cursor);

@@ -23,7 +23,7 @@ export function readStruct(bytes: Buffer): { readonly fields: ThriftStruct; read
   };
   const struct = (): ThriftStruct => {
     const fields: Record<number, number | ThriftStruct> = {};
-    for (let field = 0; ; ) {
+    for (let field = 0; ;) {
       const head = bytes.readUInt8(at++);
       if (head === 0) return fields;
       field = head >> 4 === 0 ? signed() : field + (head >> 4);

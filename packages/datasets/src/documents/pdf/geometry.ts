@@ -47,7 +47,7 @@ const pointCounts = [1, 1, 3, 2, 0];
 /** The points of each subpath. */
 export function outlinesOf(path: ArrayLike<number>, matrix: Matrix): Point[][] {
   const outlines: Point[][] = [];
-  for (let at = 0; at < path.length; ) {
+  for (let at = 0; at < path.length;) {
     const code = path[at++] as number;
     if (code === 0) outlines.push([]);
     for (let count = pointCounts[code] ?? 0; count > 0; count--)

@@ -49,7 +49,7 @@ function cellAt(runs: readonly Span[], start: number, leftMin: number): Cell {
 /** Cells side by side, aligned at the top or in the middle. */
 function rowAt(runs: readonly Span[], start: number): Cell[] {
   const cells: Cell[] = [];
-  for (let at = start; at < runs.length; ) {
+  for (let at = start; at < runs.length;) {
     const last = cells.at(-1);
     const cell = cellAt(runs, at, last?.right ?? -Infinity);
     const isLevel =
@@ -77,7 +77,7 @@ function inColumns(row: readonly Cell[], first: readonly Cell[]): string[] | und
 
 function tableAt(runs: readonly Span[], start: number): Cell[][] {
   const rows: Cell[][] = [];
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     const row = rowAt(runs, at);
     const [cell, above] = [row[0], rows.at(-1) ?? row];
     const isNear = ({ bottom, size }: Cell): boolean =>
@@ -112,7 +112,7 @@ function linesOfTable(rows: readonly Cell[][]): Line[] {
 
 export function linesOf(runs: readonly Span[]): Line[] {
   const parts: Line[] = [];
-  for (let at = 0; at < runs.length; ) {
+  for (let at = 0; at < runs.length;) {
     const run = runs[at] as Span;
     const table = at > 0 && shareBaseline(runs[at - 1] as Span, run) ? [] : tableAt(runs, at);
     parts.push(...(table.length > 0 ? linesOfTable(table) : [run]));

@@ -44,7 +44,7 @@ export class DiskFile {
 
   async #read(start: number, end: number): Promise<Buffer> {
     const bytes = Buffer.allocUnsafeSlow(end - start);
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const { bytesRead } = await promisify(read)(this.#file, bytes, at, bytes.length - at, start + at);
       if (bytesRead === 0) throw new LeftOut('truncated while it was read');
       at += bytesRead;

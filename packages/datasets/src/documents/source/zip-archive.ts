@@ -66,7 +66,7 @@ function nameOf(written: Buffer, extras: Buffer): string {
 }
 
 function* membersIn(directory: Buffer, archive: string, modifiedMs: number): Generator<[string, ZipMember]> {
-  for (let rest = directory; rest.length > 0; ) {
+  for (let rest = directory; rest.length > 0;) {
     if (rest.toString('latin1', 0, 4) !== 'PK\x01\x02') throw new LeftOut(damagedZip);
     const nameEnd = 46 + rest.readUInt16LE(28);
     const extras = rest.subarray(nameEnd, nameEnd + rest.readUInt16LE(30));

@@ -73,7 +73,7 @@ class OdtStyles {
 
   #stylesOf(name: string | undefined): Attributes[] {
     const all: Attributes[] = [];
-    for (let style = this.#styles.get(name); style && all.length < styleDepthMax; ) {
+    for (let style = this.#styles.get(name); style && all.length < styleDepthMax;) {
       all.push(style);
       style = this.#styles.get(style['style:parent-style-name']);
     }

@@ -66,7 +66,7 @@ export class WordStyles {
 
   #stylesOf(id: string | undefined): Properties[] {
     const all: Properties[] = [];
-    for (let style = this.#styles.get(id); style && all.length < styleDepthMax; ) {
+    for (let style = this.#styles.get(id); style && all.length < styleDepthMax;) {
       all.push(style);
       style = this.#styles.get(valueIn(style, 'w:basedOn'));
     }

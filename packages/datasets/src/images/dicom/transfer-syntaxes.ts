@@ -68,7 +68,7 @@ function runLength(file: DataSet, { pixels, channels, sampleBytes }: FrameFormat
   const bytes = new Uint8Array(pixels * channels * sampleBytes);
   for (let segment = 0; segment < channels * sampleBytes; segment++) {
     const plane = Buffer.alloc(pixels);
-    for (let from = packed.readUInt32LE(4 + 4 * segment), to = 0; to < pixels; ) {
+    for (let from = packed.readUInt32LE(4 + 4 * segment), to = 0; to < pixels;) {
       const code = packed.readInt8(from++);
       if (code === -128) continue;
       if (code < 0) plane.fill(packed.readUInt8(from++), to, Math.min(pixels, to + 1 - code));

@@ -71,7 +71,7 @@ const textsOf = (lengths: readonly number[]): string[] =>
 test('a window holds text of one unit, each token with the next one as its target, and filler behind the last', async (t) => {
   let [all, heldOut] = [0, 0];
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 60, maxLength: 90 }),
       fc.string(),
       async (lengths, seed) => {

@@ -309,12 +309,12 @@ test('an export with one author is text, and none is read where records count fo
   );
 });
 
-test('conversationsIn gives short conversations that alternate, with the right voices and no message twice', () => {
+test('conversationsIn gives short conversations that alternate, with the right voices and no message twice', async () => {
   const written = fc.array(fc.tuple(fc.constantFrom('a', 'b', 'c'), fc.nat(300), fc.nat(200)), {
     maxLength: 80,
     size: 'max',
   });
-  fc.assert(
+  await fc.assert(
     fc.property(written, (all) => {
       let timeMs = 0;
       const chat = all.map(([name, length, minutes], at) => {

@@ -80,24 +80,19 @@ test('json leaves out settings, numbers, endless depth and what is too large, an
 test('a list of JSON is cut where its elements end, wherever its chunks do', async () => {
   const value = fc.jsonValue({ maxDepth: 3 });
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(value),
-      fc.integer({ min: 1, max: 9 }),
-      fc.boolean(),
-      async (list, size, isWide) => {
-        const written = Buffer.from(` ${JSON.stringify(list, null, isWide ? 2 : 0)}\n`);
-        async function* chunks(): AsyncGenerator<Buffer> {
-          for (let at = 0; at < written.length; at += size) yield written.subarray(at, at + size);
-        }
-        const elements = (await Array.fromAsync(elementsIn(chunks())))
-          .flat()
-          .filter((json) => json.trim() !== '');
-        assert.deepEqual(
-          elements.map((json) => JSON.parse(json)),
-          JSON.parse(JSON.stringify(list)),
-        );
-      },
-    ),
+    fc.property(fc.array(value), fc.integer({ min: 1, max: 9 }), fc.boolean(), async (list, size, isWide) => {
+      const written = Buffer.from(` ${JSON.stringify(list, null, isWide ? 2 : 0)}\n`);
+      async function* chunks(): AsyncGenerator<Buffer> {
+        for (let at = 0; at < written.length; at += size) yield written.subarray(at, at + size);
+      }
+      const elements = (await Array.fromAsync(elementsIn(chunks())))
+        .flat()
+        .filter((json) => json.trim() !== '');
+      assert.deepEqual(
+        elements.map((json) => JSON.parse(json)),
+        JSON.parse(JSON.stringify(list)),
+      );
+    }),
   );
 });
 

@@ -251,7 +251,7 @@ const writers = {
 
 test('a record more or less changes no other one, whatever it says', async (t) => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(anyText, { minLength: 2, maxLength: 30 }),
       fc.nat(),
       fc.constantFrom(...Object.keys(writers)) as fc.Arbitrary<keyof typeof writers>,

@@ -189,7 +189,7 @@ test('a changed byte of a ZIP never gives another text, or an error', async (t) 
   const whole = packed({ 'a.txt': mill.german, 'b/c.txt': mill.french });
   const zip = savedZip(t, whole);
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 2, max: whole.length - 1 }), fc.nat(255), async (at, value) => {
+    fc.property(fc.integer({ min: 2, max: whole.length - 1 }), fc.nat(255), async (at, value) => {
       writeFileSync(zip, whole.with(at, value));
       for (const text of (await read([zip])).texts) assert.ok(text === mill.german || text === mill.french);
     }),

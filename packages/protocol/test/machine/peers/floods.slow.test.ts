@@ -273,7 +273,7 @@ const shuffled = <Item>(items: readonly Item[], weights: readonly number[]): Ite
     .sort((a, b) => a.weight - b.weight)
     .map(({ item }) => item);
 
-test('the draw of strangers does not depend on the order in which they come', () => {
+test('the draw of strangers does not depend on the order in which they come', async () => {
   const strangers = Array.from({ length: 100 }, createStranger);
   const drawn = (weights: readonly number[]): ReadonlySet<unknown> => {
     const bus = createBus({ members: 1 });
@@ -285,7 +285,7 @@ test('the draw of strangers does not depend on the order in which they come', ()
     return new Set(fetched);
   };
   const expected = drawn([]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat(), { minLength: 100, maxLength: 100 }), (weights) => {
       assert.deepEqual(drawn(weights), expected);
     }),
@@ -308,8 +308,8 @@ test('lotOf is fair: over many rounds every peer wins about as often, whoever it
   assert.ok(fewest >= 57 && most <= 143, `between ${fewest} and ${most} wins of 100`);
 });
 
-test('keepGuests forgets the oldest, those that nobody vouched for first', () => {
-  fc.assert(
+test('keepGuests forgets the oldest, those that nobody vouched for first', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.boolean(), { maxLength: 1_400, minLength: 900 }), (list) => {
       const guests = list.map((vouched, seen) => ({
         peer: `peer ${seen}` as PeerId,

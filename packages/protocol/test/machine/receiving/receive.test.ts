@@ -55,11 +55,11 @@ function recorded(): { readonly bus: Bus; readonly messages: readonly Uint8Array
   return { bus, messages };
 }
 
-test('receiveMessage rejects random bytes, and nothing of the view changes', () => {
+test('receiveMessage rejects random bytes, and nothing of the view changes', async () => {
   const bus = createBus({ members: 4 });
   const [peer] = bus.peers as [BusPeer];
   const before = peer.replica.view;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => {
       assert.equal(judge(peer, bytes).verdict, 'reject');
       assert.deepEqual(peer.replica.view, before);
@@ -90,7 +90,7 @@ test('receiveMessage never accepts a statement with a flipped bit', () => {
   assert.deepEqual(fresh.replica.view, before);
 });
 
-test('receiveMessage rejects well-formed cbor of the wrong shape without throwing', () => {
+test('receiveMessage rejects well-formed cbor of the wrong shape without throwing', async () => {
   const [peer] = createBus({ members: 4 }).peers as [BusPeer];
   const value = fc.anything({
     maxDepth: 3,
@@ -108,7 +108,7 @@ test('receiveMessage rejects well-formed cbor of the wrong shape without throwin
     'evidence',
     'other',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(kind, value, fc.uint8Array({ minLength: 64, maxLength: 64 }), (name, body, signature) => {
       let statement: Uint8Array;
       try {

@@ -84,7 +84,7 @@ class BackupFile {
       const { size } = await source.stat();
       await this.#write(tarHeader({ name, size, seconds: this.#seconds }));
       const buffer = new Uint8Array(copiedBytes);
-      for (let at = 0; at < size; ) {
+      for (let at = 0; at < size;) {
         const { bytesRead } = await source.read(buffer, 0, Math.min(buffer.length, size - at), at);
         if (bytesRead === 0)
           throw new RunError(

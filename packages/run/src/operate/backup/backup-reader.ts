@@ -82,7 +82,7 @@ export class BackupReader {
   async #read(length: number, isSealed = true): Promise<Uint8Array> {
     this.#signal?.throwIfAborted();
     const bytes = new Uint8Array(length);
-    for (let filled = 0; filled < length; ) {
+    for (let filled = 0; filled < length;) {
       const { bytesRead } = await this.#file.read(bytes, filled, length - filled, this.#at);
       if (bytesRead === 0) throw this.#refuse(`the backup is truncated after ${this.#at} bytes`);
       filled += bytesRead;

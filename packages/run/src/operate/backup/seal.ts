@@ -11,7 +11,7 @@ export class Seal {
   #filled = 0;
 
   add(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const part = bytes.subarray(at, at + pieceBytes - this.#filled);
       this.#piece.set(part, this.#filled);
       this.#filled += part.length;

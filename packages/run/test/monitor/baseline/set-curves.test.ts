@@ -15,8 +15,8 @@ test('comparisonOf takes the common model as it was before the peer worked again
   assert.equal(comparisonOf(common.slice(0, 1), alone), undefined);
 });
 
-test('thinned keeps the first point, the last and the order', () => {
-  fc.assert(
+test('thinned keeps the first point, the last and the order', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 300 }), fc.integer({ min: 2, max: 40 }), (count, max) => {
       const points = Array.from({ length: count }, (_, index) => index);
       const shown = thinned(points, max);

@@ -21,9 +21,9 @@ import { fc } from '../../../../../test/properties.ts';
 import { backUp, found, limitsOf, parseRunLink, policyOf, restore } from '../../../src/index.ts';
 import { readTarHeader, tarHeader } from '../../../src/operate/backup/tar-header.ts';
 
-test('tarHeader and readTarHeader agree, also beyond 8 GiB', () => {
+test('tarHeader and readTarHeader agree, also beyond 8 GiB', async () => {
   const sizes = fc.oneof(fc.nat(), fc.integer({ min: 8 ** 11 - 2, max: 8 ** 11 + 2 }), fc.maxSafeNat());
-  fc.assert(
+  await fc.assert(
     fc.property(
       sizes,
       fc.nat(),
@@ -147,11 +147,11 @@ describe('a backup', () => {
     };
     const position = fc.nat(bytes.length - 1);
     await fc.assert(
-      fc.asyncProperty(position, async (length) => refuses(bytes.subarray(0, length))),
+      fc.property(position, async (length) => refuses(bytes.subarray(0, length))),
       { numRuns: 20 },
     );
     await fc.assert(
-      fc.asyncProperty(position, fc.integer({ min: 1, max: 255 }), async (at, change) => {
+      fc.property(position, fc.integer({ min: 1, max: 255 }), async (at, change) => {
         const altered = Buffer.from(bytes);
         altered[at] = (altered[at] as number) ^ change;
         await refuses(altered);
