@@ -95,7 +95,7 @@ export async function bundleCode(dist: string): Promise<string[]> {
     splitting: true,
     format: 'esm',
     platform: 'node',
-    target: 'node22.13',
+    target: 'node26',
     conditions: ['murmuration-source'],
     external: [...nativePackages, ...replaceablePackages, ...leftOut],
     // Bundled CommonJS packages require Node's own modules.

@@ -154,10 +154,7 @@ describe('the installed package', () => {
     });
     writeFiles(join(home, 'lowest-documents'), { ...documents, 'zstd.parquet': new Uint8Array(zstd) });
     const { left } = JSON.parse(await murmur('data show lowest-documents --speaker Ben --json', env));
-    assert.deepEqual(
-      left.map(({ reason }) => reason),
-      Array(2).fill('compressed with zstd, which needs Node 22.15 or newer'),
-    );
+    assert.deepEqual(left, []);
 
     await writeTinyChatModel(join(home, 'lowest-model'), mill.french);
     const settings = `--context 16 --batch 2 --steps 2 --rounds ${rounds}`;

@@ -27,7 +27,7 @@ jobs:
     timeout-minutes: ${{ matrix.suite == 'quick' && 45 || 360 }}
     # .ci/run installs Debian packages and makes network namespaces, so it needs Debian and root.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # Tests wait for orphaned processes to vanish, and trainers exchange parameters in /dev/shm.
       options: --privileged --init --shm-size 4g
     steps:
@@ -35,14 +35,17 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
-      - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 nftables python3-pip python3-venv systemd
+      - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 nftables systemd
       - run: git config --global --add safe.directory "$PWD"
       # The slow tests install llama.cpp, Ollama, TensorBoard and qemu from conda-forge.
-      - if: matrix.suite == 'all'
-        uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      # Debian's Python is too old.
+      - run: |
+          micromamba create --yes --prefix /opt/python --channel conda-forge "python=$(cat .python-version)" pip
+          echo /opt/python/bin >> "$GITHUB_PATH"
       - run: .ci/run ${{ matrix.suite }}
 
   # Some bundled packages are declared for development, so the audit omits nothing.
@@ -61,7 +64,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -92,7 +95,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - id: install
         run: npm install --no-progress

@@ -13,6 +13,16 @@ fs.statSync = (...given) => {
 };
 require('node:module').syncBuiltinESMExports();`;
 
+/** Wine's VirtualAlloc2 cannot split a reservation, and V8 aborts. Without that function, V8 does as on older Windows. */
+function hideVirtualAlloc2(prefix: string): void {
+  const file = join(prefix, 'drive_c/windows/system32/kernelbase.dll');
+  const library = readFileSync(file, 'latin1')
+    .replaceAll('\0VirtualAlloc2\0', '\0VirtualAlloc1\0')
+    // With its mark, Wine would load the system's copy.
+    .replace('Wine builtin DLL', 'Wine patched DLL');
+  writeFileSync(file, library, 'latin1');
+}
+
 const dosPathOf = (path: string) => `Z:${path.replaceAll('/', '\\')}`;
 
 export function startWine(home: string, temporary: string, browser: string) {
@@ -35,6 +45,9 @@ export function startWine(home: string, temporary: string, browser: string) {
   for (const name of ['TEMP', 'TMP'])
     wine('reg', 'add', 'HKCU\\Environment', '/v', name, '/d', dosPathOf(temporary), '/f');
   wine('reg', 'add', 'HKCU\\Software\\Wine\\WineBrowser', '/v', 'Browsers', '/d', `"${browser}"`, '/f');
+  // Running programs have the library mapped.
+  spawnSync('wineserver', ['-w'], options);
+  hideVirtualAlloc2(prefix);
   // Wine would reset the user's profile at each boot.
   const profile = `process.env.USERPROFILE = ${JSON.stringify(dosPathOf(home))};`;
   writeFileSync(join(prefix, 'drive_c/preload.cjs'), profile + withoutBirth);
@@ -42,7 +55,7 @@ export function startWine(home: string, temporary: string, browser: string) {
     env: {
       ...env,
       // onnxruntime makes Wine start a desktop, which can inherit the engine's output and block the peer's stop.
-      WINEDLLOVERRIDES: 'mscoree,mshtml,explorer.exe=',
+      WINEDLLOVERRIDES: 'mscoree,mshtml,explorer.exe=;kernelbase=n',
       NODE_OPTIONS: '--require C:/preload.cjs',
     },
     killAll: () => void spawnSync('wineserver', ['-k'], options),

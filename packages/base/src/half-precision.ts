@@ -1,4 +1,4 @@
-/** Numbers of 16 bits (IEEE 754 binary16). `Float16Array` does the same, and Node 22 does not have it. */
+/** Numbers of 16 bits (IEEE 754 binary16). */
 const [number, bits] = ((buffer) => [new Float32Array(buffer), new Uint32Array(buffer)] as const)(
   new ArrayBuffer(4),
 );
@@ -27,20 +27,13 @@ export function toHalves(values: Float32Array): Uint16Array {
   return halves;
 }
 
-function decode(half: number): number {
-  const sign = half & 0x8000 ? -1 : 1;
-  const exponent = (half >>> 10) & 0x1f;
-  const fraction = half & 0x3ff;
-  if (exponent === 0) return sign * fraction * 2 ** -24;
-  if (exponent === 0x1f) return fraction ? Number.NaN : sign * Number.POSITIVE_INFINITY;
-  return sign * (1 + fraction / 1024) * (1 << exponent) * 2 ** -15;
-}
-
 let numbers: Float32Array | undefined;
 
 /** All numbers of half precision by their bits: 256 KiB, made when first asked for. */
 export function halfPrecision(): Float32Array {
-  numbers ??= Float32Array.from({ length: 0x1_0000 }, (_, half) => decode(half));
+  numbers ??= new Float32Array(
+    new Float16Array(Uint16Array.from({ length: 0x1_0000 }, (_, half) => half).buffer),
+  );
   return numbers;
 }
 

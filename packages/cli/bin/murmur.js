@@ -3,13 +3,13 @@
 import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 
-const needed = [22, 13];
-const parts = process.versions.node.split('.').map(Number);
+const needed = 26;
+const major = Number.parseInt(process.versions.node, 10);
 
 // A job scheduler's warning. Without a listener, Node opens its inspector.
 process.on('SIGUSR1', () => undefined);
 
-if (parts[0] < needed[0] || (parts[0] === needed[0] && parts[1] < needed[1])) runWithOwnNode();
+if (major < needed) runWithOwnNode();
 else run();
 
 /** On Linux x64 a current Node comes along as a package. */
@@ -19,12 +19,10 @@ function runWithOwnNode() {
     node = createRequire(import.meta.url).resolve(`node-${process.platform}-${process.arch}/bin/node`);
   } catch {
     console.error(
-      `murmur needs Node ${needed.join('.')} or newer, but this is Node ${process.versions.node}. Install it from https://nodejs.org`,
+      `murmur needs Node ${needed} or newer, but this is Node ${process.versions.node}. Install it from https://nodejs.org`,
     );
     process.exit(1);
   }
-  // Node 20 can list the commands itself, in half the time.
-  if (parts[0] >= 20 && /^(--help|-h|help|--version|-V)$/.test(process.argv.slice(2).join(' '))) return run();
   const child = spawn(node, process.argv.slice(1), { stdio: ['inherit', 'inherit', 'inherit', 'ipc'] });
   child.on('error', (error) => {
     console.error(`murmur: Cannot start ${node}: ${error.message}`);
@@ -47,13 +45,6 @@ function run() {
     process.on('disconnect', () => process.kill(process.pid, 'SIGTERM'));
     process.channel.unref();
   }
-
-  // Node 22 calls its SQLite experimental at each start; users need not see that.
-  const emitWarning = process.emitWarning;
-  process.emitWarning = (warning, ...rest) => {
-    if (!/SQLite is an experimental feature/.test(String(warning)))
-      emitWarning.call(process, warning, ...rest);
-  };
 
   // npm runs scripts in the project's folder; paths on the command line are meant where the user stands.
   if (process.env.npm_lifecycle_event === 'murmur' && process.env.INIT_CWD)

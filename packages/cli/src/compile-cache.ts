@@ -49,8 +49,7 @@ export function compileCacheFolder(cache: string, installation: string, user: Us
 /** For the installed command. Node's own variables take precedence. */
 export function useCompileCache(): void {
   const { NODE_COMPILE_CACHE: chosen, NODE_DISABLE_COMPILE_CACHE: disabled } = process.env;
-  // Node 20, which may print the help, has none.
-  if (!isBundled || !nodeModule.enableCompileCache || chosen || disabled) return;
+  if (!isBundled || chosen || disabled) return;
   try {
     const folder = compileCacheFolder(
       userCache(),

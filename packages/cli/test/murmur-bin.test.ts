@@ -31,10 +31,10 @@ const printing = `export const main = async (argv) => { console.log(JSON.stringi
 
 test('murmur refuses an old Node before it loads anything, and says what to do', (context) => {
   const entry = entryWith(context, 'this is no JavaScript');
-  for (const version of ['18.20.0', '20.19.4', '22.12.0']) {
+  for (const version of ['18.20.0', '22.13.0', '25.9.0']) {
     const { status, stderr } = run(asNode(version), entry);
     assert.equal(status, 1);
-    assert.ok(stderr.includes('needs Node 22.13 or newer') && stderr.includes(version), stderr);
+    assert.ok(stderr.includes('needs Node 26 or newer') && stderr.includes(version), stderr);
     assert.match(stderr, /Install it from \S+\n$/);
     assert.doesNotMatch(stderr, /SyntaxError/);
   }
@@ -42,7 +42,7 @@ test('murmur refuses an old Node before it loads anything, and says what to do',
 
 test('murmur hands its arguments to main and exits with what main says', (context) => {
   const entry = entryWith(context, printing);
-  for (const version of ['22.13.0', '24.0.0', '30.1.0']) {
+  for (const version of ['26.0.0', '30.1.0']) {
     const { status, stdout, stderr } = run(asNode(version), entry, 'log', '--json');
     assert.deepEqual([status, stdout, stderr], [2, '["log","--json"]\n', '']);
   }
@@ -51,15 +51,6 @@ test('murmur hands its arguments to main and exits with what main says', (contex
 test('murmur ends after main even if something still holds the process', (context) => {
   const entry = entryWith(context, `setInterval(() => {}, 1_000); export const main = async () => 3;`);
   assert.equal(run(entry).status, 3);
-});
-
-test('murmur keeps silent about SQLite being experimental, and about nothing else', (context) => {
-  const warn = `process.emitWarning('SQLite is an experimental feature and might change at any time', 'ExperimentalWarning');
-    process.emitWarning('something else');
-    export const main = async () => 0;`;
-  const { stderr } = run(entryWith(context, warn));
-  assert.match(stderr, /something else/);
-  assert.doesNotMatch(stderr, /SQLite/);
 });
 
 test('murmur says so when it is not built, and shows any other error as it is', (context) => {
@@ -72,13 +63,13 @@ test('murmur says so when it is not built, and shows any other error as it is', 
   assert.doesNotMatch(broken.stderr, /npm run build/);
 });
 
-test('murmur under Node 20 starts its own Node, except for the help', (context) => {
+test('murmur under an older Node starts its own', (context) => {
   const entry = entryWith(context, 'export const main = async () => (process.channel ? 4 : 3);');
   const bin = join(entry, `../../node_modules/node-${process.platform}-${process.arch}/bin`);
   mkdirSync(bin, { recursive: true });
   symlinkSync(process.execPath, join(bin, 'node'));
-  assert.equal(run(asNode('20.19.4'), entry, '--help').status, 3);
-  assert.equal(run(asNode('20.19.4'), entry, 'help', 'train').status, 4);
+  assert.equal(run(asNode('26.0.0'), entry).status, 3);
+  assert.equal(run(asNode('24.21.0'), entry).status, 4);
 });
 
 test("murmur prints the same help with the system's Node", () => {

@@ -12,11 +12,10 @@ import { type HttpProxy, proxyFor } from './proxy-settings.ts';
 
 let trusted: tls.SecureContext | undefined;
 
-/** Node's authorities, those of `NODE_EXTRA_CA_CERTS`, and from Node 22.15 on those of the system. */
+/** Node's authorities, those of `NODE_EXTRA_CA_CERTS`, and those of the system. */
 function trustedAuthorities(): tls.SecureContext {
   if (trusted) return trusted;
-  const known =
-    tls.getCACertificates?.('default').concat(tls.getCACertificates('system')) ?? tls.rootCertificates;
+  const known = tls.getCACertificates('default').concat(tls.getCACertificates('system'));
   const extra = authoritiesIn(process.env.NODE_EXTRA_CA_CERTS);
   trusted = tls.createSecureContext({ ca: [...new Set([...known, ...extra])] });
   return trusted;

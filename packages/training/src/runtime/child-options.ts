@@ -5,16 +5,14 @@ import { withoutTelemetry } from './telemetry.ts';
 /** On Linux, glibc then asks for transparent huge pages. Page faults are otherwise a fifth of an engine's start. */
 const hugePages = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
 
-/** A job scheduler's SIGUSR1 reaches all processes. Node 22.13 lacks the option. */
-const withoutInspector = ['--disable-sigusr1'].filter((option) =>
-  process.allowedNodeEnvironmentFlags.has(option),
-);
+/** A job scheduler's SIGUSR1 reaches all processes. */
+const withoutInspector = '--disable-sigusr1';
 
 /** How a child process that loads onnxruntime is started: to be spread into the options of `fork`. */
 export const childSettings = (): { execArgv: string[]; env: NodeJS.ProcessEnv; windowsHide: boolean } => ({
   // It gets a console of its own: a window that closes ends its processes before the peer can request a checkpoint.
   windowsHide: true,
-  execArgv: [...withoutInspector, ...childOptions(process.execArgv)],
+  execArgv: [withoutInspector, ...childOptions(process.execArgv)],
   env: { NODE_COMPILE_CACHE: getCompileCacheDir(), ...hugePages, ...process.env, ...withoutTelemetry },
 });
 

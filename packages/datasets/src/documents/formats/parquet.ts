@@ -1,4 +1,4 @@
-import zlib, { brotliDecompressSync, gunzipSync } from 'node:zlib';
+import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from 'node:zlib';
 import type { Compressors, SchemaTree } from 'hyparquet';
 import { documentBytesMax, sampledRecords } from '../../defaults.ts';
 import { Ambiguous, LeftOut, WithoutUnit } from '../../errors.ts';
@@ -33,7 +33,7 @@ const limit = (length: number): { readonly maxOutputLength: number } => ({
 const zlibCompressors: Compressors = {
   GZIP: (input, length) => gunzipSync(input, limit(length)),
   BROTLI: (input, length) => brotliDecompressSync(input, limit(length)),
-  ZSTD: (input, length) => zlib.zstdDecompressSync(input, limit(length)),
+  ZSTD: (input, length) => zstdDecompressSync(input, limit(length)),
 };
 
 /** The table of contents is at the end, so that a packed file is unpacked first. */
@@ -56,8 +56,6 @@ export async function openParquet(file: SourceFile): Promise<ParquetFile> {
   });
   const groups = metadata.row_groups;
   const codecs = new Set(groups.flatMap(({ columns }) => columns.map((column) => column.meta_data?.codec)));
-  if (codecs.has('ZSTD') && !zlib.zstdDecompressSync)
-    throw new LeftOut('compressed with zstd, which needs Node 22.15 or newer');
   if (codecs.has('LZO')) throw new LeftOut('Parquet with LZO compression: rewrite it with Snappy or zstd');
   const compressors = { ...zlibCompressors, LZ4: decompressLz4, LZ4_RAW: decompressLz4Raw };
   return { parts, schema: parquetSchema(metadata), groups, compressors };

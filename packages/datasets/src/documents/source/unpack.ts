@@ -1,6 +1,6 @@
 import { Readable, type Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import zlib, { createGunzip } from 'node:zlib';
+import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { packedRatioMax, packedTimesMax, probeBytes, readBytes, unpackedBytesMaxOf } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import { ChunkReader } from '../encodings/chunk-reader.ts';
@@ -27,11 +27,7 @@ const packings: readonly Packing[] = [
       // Or a part that is skipped, which tells how long the next one is.
       return magic === 0xfd2fb528 || magic >>> 4 === 0x184d2a5;
     },
-    unpack() {
-      if (!zlib.createZstdDecompress)
-        throw new LeftOut('compressed with zstd, which needs Node 22.15 or newer');
-      return zlib.createZstdDecompress({ chunkSize: readBytes });
-    },
+    unpack: () => createZstdDecompress({ chunkSize: readBytes }),
   },
 ];
 
@@ -40,7 +36,7 @@ async function* unpackChunks(packing: Packing, chunks: ChunksFrom, bytesMax: num
   let size = 0;
   try {
     // Programs that pack with several processors write one part after another; Node's zstd ends with the first.
-    for (let start = 0; start === 0 || packing.matches(await headOf(chunks(start))); ) {
+    for (let start = 0; start === 0 || packing.matches(await headOf(chunks(start)));) {
       const unpacking = packing.unpack();
       // What goes wrong is thrown to the reader below, too.
       pipeline(Readable.from(chunks(start)), unpacking).catch(() => undefined);
