@@ -3,7 +3,8 @@
  * but one. Who can be dialled keeps all who cannot, for these have few others. Who cannot has nobody to pass things on
  * to, so two neighbours are enough for it, and one while its line is full. Who has a slow line takes no more than the
  * line carries beside everything else, for gossip must not keep a delta or a vote from getting through. Who does not
- * vote can do without on such a line: the ledger tells the same in a third of the bytes.
+ * vote can do without on such a line: the ledger tells the same in a third of the bytes. But a peer that may
+ * be the only path between two others keeps listening, or they would not hear each other.
  */
 import {
   gossipLineShare,
@@ -95,7 +96,9 @@ export function meshSize(
   { connected, dependent, neighbours, isLeaf, isCongested, canFollowLedger, line, gossip }: Neighbourhood,
   before: MeshSize = usualMesh,
 ): MeshSize {
-  if (canFollowLedger && before.isListening === false) return before;
+  const isBridge = !isLeaf && dependent > 0 && connected > 1;
+  const mayBeDeaf = canFollowLedger && !isBridge;
+  if (mayBeDeaf && before.isListening === false) return before;
   const carried = Math.min(
     affordable(line.downBytesPerSecond, gossip.received, neighbours),
     affordable(line.upBytesPerSecond, gossip.sent, neighbours),
@@ -103,7 +106,7 @@ export function meshSize(
   if (isLeaf && carried >= meshDegreeLeaf) return narrow(isCongested ? 1 : meshDegreeLeaf);
   if (carried >= meshDegree)
     return { ...usualMesh, max: Math.min(meshDegreeHub, meshDegreeHigh + dependent) };
-  if (canFollowLedger && carried < meshOutbound) return deaf;
+  if (mayBeDeaf && carried < meshOutbound) return deaf;
   // Authors send to all whom they know where they are few: a neighbour would send the same again.
   const least = connected <= meshDegree ? 0 : 1;
   return narrow(Math.max(least, Math.floor(carried)));

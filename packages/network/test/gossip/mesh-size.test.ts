@@ -47,6 +47,17 @@ test('meshSize spares a slow line the gossip while the ledger tells enough, and 
   assert.equal(meshSize({ ...usual, canFollowLedger: true }, undefined).isListening, true);
 });
 
+test('meshSize keeps a peer listening on a slow line while others may need it to reach each other', () => {
+  const line = { downBytesPerSecond: 10_000, upBytesPerSecond: undefined };
+  const observer = { ...usual, canFollowLedger: true, line, connected: 1, dependent: 1, neighbours: 1 };
+  const deaf = meshSize(observer);
+  assert.equal(deaf.isListening, false);
+  for (const before of [undefined, deaf])
+    for (const dependent of [1, 2])
+      assert.equal(meshSize({ ...observer, connected: 2, dependent }, before).isListening, true);
+  assert.equal(meshSize({ ...observer, connected: 2, isLeaf: true }).isListening, false);
+});
+
 test('GossipRateMeter tells the bytes of gossip per second between two looks', () => {
   const meter = new GossipRateMeter();
   const traffic = (received: number, sent: number) => ({
