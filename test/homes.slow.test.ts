@@ -51,6 +51,10 @@ inHomes('a late friend contributes through an observer', async (trial) =>
   assert.ok(Number.isFinite(await throughObserver(trial))),
 );
 
+inHomes('it does so too if the observer has little bandwidth', async (trial) =>
+  assert.ok(Number.isFinite(await throughObserver(trial, ['--up', '100kB/s']))),
+);
+
 inHomes('peers meet again at new addresses', async (trial) =>
   assert.ok(Object.values(await reconnect(trial)).every(Number.isFinite)),
 );

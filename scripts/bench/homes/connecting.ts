@@ -59,7 +59,7 @@ export async function equalRoots(trial: Trial): Promise<boolean> {
 }
 
 /** The manual's remedy without rendezvous, after round 100. Returns the friend. */
-async function joinThroughObserver(trial: Trial): Promise<Friend> {
+async function joinThroughObserver(trial: Trial, observerOptions: readonly string[]): Promise<Friend> {
   const { homes } = trial;
   const home = await homes.home();
   const founder = trial.start(home, 'founder', [...tinyRun, '--no-rendezvous', '--json']);
@@ -70,6 +70,7 @@ async function joinThroughObserver(trial: Trial): Promise<Friend> {
     '--observer',
     '--listen',
     '4150',
+    ...observerOptions,
   ]);
   const link = await linkOf(observer);
   await founder.stop();
@@ -78,8 +79,11 @@ async function joinThroughObserver(trial: Trial): Promise<Friend> {
 }
 
 /** Seconds until one of the friend's deltas is certified. */
-export async function throughObserver(trial: Trial): Promise<number> {
-  const friend = await joinThroughObserver(trial);
+export async function throughObserver(
+  trial: Trial,
+  observerOptions: readonly string[] = [],
+): Promise<number> {
+  const friend = await joinThroughObserver(trial, observerOptions);
   return secondsUntil(() => eventsOf(friend, 'certified').some(({ own }) => own), 180);
 }
 

@@ -254,14 +254,16 @@ export function skipToSnapshot(machine: Machine): boolean {
 
 /** R324: Asks for the snapshot once no more ledger entries are on their way. */
 export function askInstall(machine: Machine): void {
-  const { installing } = writable(machine);
+  const { installing, supplier } = writable(machine);
   if (!installing || machine.chain.syncing?.isLikely || machine.now < installing.askedAt + installTimeoutMs)
     return;
   const { block, height, tensors, own } = installing;
   const ahead = aheadOf(machine, height);
   // A volunteer is outside gossip, so it knows nobody's height.
   const isVolunteer = machine.rules.run.pools && machine.init.role === 'observer';
-  const from = ahead.length === 0 && isVolunteer ? membersOf(machine) : ahead;
+  // Nor does a peer on a slow line, which polls the ledger.
+  const likely = isVolunteer ? membersOf(machine) : supplier ? [supplier] : [];
+  const from = ahead.length > 0 ? ahead : likely;
   // R353: Nor does a restored only member know that of its volunteers and observers.
   const isAlone = membersOf(machine).every((member) => member === machine.init.self);
   if (from.length === 0 && !isAlone && !needsState(machine) && height !== machine.chain.stored.snapshot)

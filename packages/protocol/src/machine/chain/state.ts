@@ -68,6 +68,8 @@ export interface Chain {
         readonly isLikely: boolean;
       }
     | undefined;
+  /** Whose ledger entries last extended ours. */
+  supplier: PeerId | undefined;
   /** Others have blocks of a later epoch that do not follow ours: older entries tell why. */
   astray: boolean;
   behindSince: number | undefined;
@@ -91,6 +93,7 @@ export const createChain = (genesis: BlockRecord): Chain => ({
   atHand: new Map(),
   stored: { replayable: 0, snapshot: 0 },
   syncing: undefined,
+  supplier: undefined,
   astray: false,
   behindSince: undefined,
   bridge: undefined,

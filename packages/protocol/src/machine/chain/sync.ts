@@ -137,8 +137,10 @@ export function onSynced(machine: Machine, from: PeerId, entries: readonly Ledge
   for (const [id, { block }] of machine.chain.records)
     if (!known.has(id) && block.height > highestOf(machine)) writable(machine).records.delete(id);
   passOver(machine, asked.slice(0, Math.max(0, asked.indexOf(from))));
-  if (highestOf(machine) > bridgeBefore) noteServed(machine, from);
-  else {
+  if (highestOf(machine) > bridgeBefore) {
+    writable(machine).supplier = from;
+    noteServed(machine, from);
+  } else {
     writable(machine).bridge = undefined;
     writable(machine).astray = noticeFork(machine, from, entries) === 'astray';
     markEmpty(machine, [from]);

@@ -164,6 +164,20 @@ test('skipToSnapshot stores the entries before a snapshot and installs it', () =
   assert.equal(install.tensors, readLedgerEntry((ledger[19] as LedgerEntry).bytes, bus.runId).tensors);
 });
 
+test('a peer that follows the ledger without gossip asks its supplier for the snapshot', () => {
+  const bus = createBus({ members: 4, run: { rounds: 24, snapshotEvery: 20 } });
+  for (let round = 0; round < 24; round++) bus.round();
+  const key = createKey(33);
+  const init = { run: bus.run, runId: bus.runId, self: key.peer, role: 'guest' as const, wallMs: 0 };
+  const replica = createReplica(init, key.components);
+  replica.handle({ kind: 'start', records: [], ledger: [], applied: undefined }, 0);
+  const entries = (bus.peers[0] as BusPeer).ledger;
+  const from = createKey(34).peer;
+  const effects = replica.handle({ kind: 'synced', from, entries }, 20);
+  const install = effects.find((effect) => effect.kind === 'install');
+  assert.deepEqual([install?.height, install?.from], [20, [from]]);
+});
+
 /** A newcomer, and what somebody tells it: that a block of this height is final. */
 function withClaims(rounds: number, snapshotEvery = 1_000) {
   const bus = createBus({ members: 4, run: { rounds: 1_000, snapshotEvery } });
