@@ -54,7 +54,7 @@ def embeddings(embed, inputs):
 
 def scores(train, labels, test, truth):
     """Cross-validation on the training rows chooses the regularization."""
-    search = GridSearchCV(LogisticRegression(max_iter=1000), {"C": [1, 10, 100, 1000]}, cv=3).fit(
+    search = GridSearchCV(LogisticRegression(max_iter=1000), {"alpha": [1, 0.1, 0.01, 0.001]}, cv=3).fit(
         train, labels
     )
     probabilities = search.predict_proba(test)
