@@ -1,6 +1,6 @@
 /** Question `speech`: does a community teach Whisper its language better together, and at what cost? See README.md. */
 import '../../own-state.ts';
-import { execFile } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -13,6 +13,7 @@ import { installPeft } from '../friends/peft.ts';
 import { listOf } from '../list-option.ts';
 import { type Corpus, dealCorpus } from './corpora.ts';
 import { train } from './peers.ts';
+import { writeSyntheticCorpus } from './synthetic-corpus.ts';
 
 const corpora = ['kichwa', 'tusom'];
 const sides = ['base', 'alone', 'together', 'exports', 'pooled'];
@@ -110,36 +111,40 @@ async function measure(job: Job): Promise<object> {
   };
 }
 
+function findCorpus(given: string, name: string): string {
+  const found = ['.', 'public', 'speech/public', '../speech/public']
+    .map((below) => resolve(given, below, name))
+    .find(existsSync);
+  if (given && found) return found;
+  throw new Error(
+    `The corpus ${name} is missing. Pass its parent folder: see scripts/bench/speech/README.md.`,
+  );
+}
+
 export async function bench(options: readonly string[]): Promise<object> {
   const { values, positionals } = parseArgs({ args: [...options], options: flags, allowPositionals: true });
   const [given = '', ...words] = positionals;
   const wanted = listOf('sides', values.sides, sides);
+  const isSynthetic = values.quick && !given;
   const names = listOf('corpora', values.quick ? 'kichwa' : values.corpora, corpora);
-  const sources = names.map((name) => {
-    const found = ['.', 'public', 'speech/public', '../speech/public']
-      .map((below) => resolve(given, below, name))
-      .find(existsSync);
-    if (given && found) return found;
-    throw new Error(
-      `The corpus ${name} is missing. Pass its parent folder: see scripts/bench/speech/README.md.`,
-    );
-  });
+  const sources = isSynthetic ? [] : names.map((name) => [name, findCorpus(given, name)] as const);
+  for (const program of isSynthetic ? ['ffmpeg', 'espeak-ng'] : ['ffmpeg'])
+    if (spawnSync(program, ['--help']).error)
+      throw new Error(`The benchmark needs ${program}, which is not on the PATH. Install it.`);
+  const every = values.quick && !isSynthetic ? { train: 10, test: 25 } : { train: 1, test: 1 };
   const scratch = values.keep ? resolve(values.keep) : mkdtempSync(join(tmpdir(), 'murmuration-speech-'));
   const at = (name: string): string => join(scratch, name);
   try {
+    if (isSynthetic) sources.push(['synthetic', writeSyntheticCorpus(at('spoken'))]);
     const murmur = values.murmur
       ? resolve(values.murmur)
       : installInto(at('installed'), packInto(at('packed')), at('npm'));
     const python = values.python ?? installPeft(at('python'));
     await promisify(execFile)(python, ['-m', 'pip', 'install', '--quiet', 'jiwer', 'pywhispercpp']);
     const figures: Record<string, object> = {};
-    for (const [index, name] of names.entries()) {
+    for (const [name, source] of sources) {
       figures[name] = await measure({
-        ...dealCorpus(
-          sources[index] as string,
-          at(`${name}/data`),
-          values.quick ? { train: 10, test: 25 } : { train: 1, test: 1 },
-        ),
+        ...dealCorpus(source, at(`${name}/data`), every),
         murmur,
         python,
         model: existsSync(values.model) ? resolve(values.model) : values.model,
