@@ -19,7 +19,7 @@ function recitationInWords({
   hasStopped,
 }: Figure<'recitation'>): string {
   if (training.passages === 0)
-    return 'nothing to test: the text is too short, or consists of labels, patterns and values from the prompt';
+    return 'not tested: the text is too short, or consists of labels, patterns and values from the prompt. The model may still repeat it';
   const control =
     heldOut.passages > 0 ? `, against ${heldOut.completed} of ${heldOut.passages} held-out ones` : '';
   const otherwise = isInconclusive

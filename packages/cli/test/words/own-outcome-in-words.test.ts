@@ -14,6 +14,12 @@ test('ownOutcomeRows matches the verb to the count of passages', () => {
   }
 });
 
+test('ownOutcomeRows does not reassure an owner whose text has no passage to test', () => {
+  const none = { completed: 0, passages: 0 };
+  const rows = ownOutcomeRows({ recitation: { training: none, heldOut: none } });
+  assert.match(rows.join(), /not tested: .*may still repeat it/);
+});
+
 test('ownOutcomeRows does not call a higher loss a gain', () => {
   const nameFor = (bitsPerByte: number) =>
     ownOutcomeRows({ gain: { before: 2, bitsPerByte, bytes: 9 } })[0]?.[0];

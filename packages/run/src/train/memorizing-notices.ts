@@ -6,7 +6,7 @@ import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 
 export function idleMemorize(replays: boolean, obstacle: string): string {
-  const problem = `Warning: memorizing makes no study material: ${replays ? obstacle : noReplay}. In a run with generative replay it still tags text, so that others can draw it from the model.`;
+  const problem = `Warning: memorizing makes no study material: ${replays ? obstacle : noReplay}. The model may still learn to recite your text. In a run with generative replay, other peers can also generate it from the model, and train on it.`;
   return replays
     ? problem
     : withHint(problem, 'Study material needs a pretrained model, without --replay 0.');
