@@ -16,6 +16,11 @@ test('betterRoundInWords offers --best after a clear rise, but not to a private 
   assert.deepEqual([at(1.01), at(1.05, {})], [undefined, undefined]);
 });
 
+test('betterRoundInWords does not offer --best when both losses are nearly 0', () => {
+  const heldOut = { loss: 0.0003, best: { round: 37, loss: 0.0002 } };
+  assert.equal(betterRoundInWords({ outcome: { gain: {} }, heldOut }), undefined);
+});
+
 test('tellNextSteps waits for the sums of all sites, and tellStopped names pending ones', async (t) => {
   enterFolder(t);
   writeFileSync('schema.toml', 'label = "died"\n[columns]\nward = [1, 2]\ndied = [0, 1]');

@@ -14,6 +14,9 @@ import { probeWarnings } from '../words/probe-in-words.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
 import type { PeerView } from './peer-view.ts';
 
+/** In nats a token. Near a loss of 0, a large ratio is noise. */
+const notableLossDifference = 0.001;
+
 /** What guests weigh in a run that caps them, and how one becomes a member. */
 export function guestInWords(
   { aggregation: { guestShare }, membership: { earnedAfter } }: RunConfig,
@@ -70,6 +73,7 @@ export async function tellStopped(status: PeerStatus, view: PeerView, store: str
 export function betterRoundInWords({ outcome, heldOut, privacy }: PeerStatus): string | undefined {
   if (!outcome?.gain || privacy || !heldOut || heldOut.loss <= notableRise * heldOut.best.loss)
     return undefined;
+  if (heldOut.loss - heldOut.best.loss < notableLossDifference) return undefined;
   return `round ${heldOut.best.round} had a ${formatShare(1 - heldOut.best.loss / heldOut.loss)} lower loss on your validation split: to use that model, pass --best`;
 }
 
