@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
-import { evaluate, join, planTraining, predict, train } from '@murmuration/run';
+import { evaluate, join, planTraining, predict, saveModel, train } from '@murmuration/run';
 import { whoMustBeOnline } from '../../packages/cli/src/words/absence-in-words.ts';
 import { seed } from '../seed.ts';
 import { slowTest } from '../thorough.ts';
@@ -67,6 +67,16 @@ test('the sites of a table are not told that they can take turns', async (t) => 
   const { run } = await planTraining({ ...peerOptions, data, label: 'died' });
   assert.ok(run.trusted);
   assert.match(whoMustBeOnline(run), /Rounds need a quorum of its members online\.$/);
+});
+
+test('the export of a table model to a folder is refused with the format that works', async (t) => {
+  enterFolder(t);
+  const data = writeTable('site.csv', 'age,died', 60, (draw, row) => [draw(), row % 2]);
+  await (await train({ ...peerOptions, data, label: 'died' })).peer.stop();
+  await assert.rejects(saveModel({ directory: 'peer', path: 'out', kind: 'transformers' }), {
+    code: 'not-text',
+    message: /needs a language model.*murmur export model\.onnx/s,
+  });
 });
 
 slowTest('a skewed cost is fitted, and never negative', async (t) => {

@@ -19,7 +19,7 @@ function offerInWords(
     return [
       `withdrew ${name} from the model`,
       informed > 0
-        ? `${counted(informed, 'keeper')} deleted it or did not have it, and others follow.`
+        ? `${counted(informed, 'keeper')} deleted it or did not have it. Keepers that are offline delete it when they reconnect.`
         : untold,
       'Exports and other copies of its weights cannot be recalled.',
     ];

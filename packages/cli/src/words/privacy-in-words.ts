@@ -27,7 +27,7 @@ export function privacyInWords(status: PrivacyStatus): string {
   const { delta, unit } = guarantee;
   const left =
     roundsLeft > 0
-      ? `about ${roundsLeft} more ${roundsLeft === 1 ? 'round' : 'rounds'}`
+      ? `with budget for about ${roundsLeft} more ${roundsLeft === 1 ? 'round' : 'rounds'}`
       : 'no privacy budget left';
   const said = isClaimed
     ? 'contributions state the guarantee'

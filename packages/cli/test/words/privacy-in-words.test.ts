@@ -12,7 +12,7 @@ const status = { guarantee, spent: 3.214, roundsLeft: 412, isClaimed: false };
 test('privacyInWords says what is spent of how much, for whom, and for how many more rounds', () => {
   assert.equal(
     privacyInWords(status),
-    'ε 3.21 of 8 is spent (δ 1e-6, for each patient), about 412 more rounds; contributions in this run cannot state the guarantee',
+    'ε 3.21 of 8 is spent (δ 1e-6, for each patient), with budget for about 412 more rounds; contributions in this run cannot state the guarantee',
   );
   assert.match(
     privacyInWords({ ...status, roundsLeft: 1, isClaimed: true }),

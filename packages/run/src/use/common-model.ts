@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { type Cid, nameVector, type RunConfig, tokenizerFileOf } from '@murmuration/base';
-import { taskTraitsOf } from '@murmuration/base/internal';
+import { taskTraitsOf, withHint } from '@murmuration/base/internal';
 import { type Checkpoint, checkpointIn, mergePart } from '@murmuration/checkpoints';
 import { openStoredModel } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
@@ -101,9 +101,13 @@ export async function readCommonModel(
     if (!takesClassifier) checkHasGraph(run);
     const task = taskTraitsOf(run.data);
     if (!task.generates && !(takesClassifier && task.exports.length > 0))
-      throw new RunError(`This needs a text model, but the run trains on ${run.data.kind}.`, {
-        code: 'not-text',
-      });
+      throw new RunError(
+        withHint(
+          "This needs a language model, and the run's model does not generate text.",
+          'Run `murmur predict` to use it, or `murmur export model.onnx` to export it.',
+        ),
+        { code: 'not-text' },
+      );
     let stored = await openStoredModel({
       run,
       runId,
