@@ -148,7 +148,13 @@ describe('the installed package', () => {
     assert.equal(stdout.trim(), version);
 
     const zstd = parquetWriteBuffer({
-      columnData: [{ name: 'text', data: [mill.french], type: 'STRING' }],
+      columnData: [
+        {
+          name: 'text',
+          data: ['The ferry crosses the lake twice a day, and waits at the pier for the evening train.'],
+          type: 'STRING',
+        },
+      ],
       codec: 'ZSTD',
       compressors: { ZSTD: (bytes) => zstdCompressSync(bytes) },
     });
