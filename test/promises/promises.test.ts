@@ -23,7 +23,13 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
   const { folder, startPeer, run } = site;
   const { lossOf, statusOf } = typedRows.includes(t.name) ? byCommands(site) : byLibrary(site);
   const files = await writeInputs(folder, kind);
-  const command = commandOf({ ...kind.job, ...kind.quick, ...(isPrivate && kind.declared), seed });
+  const command = commandOf({
+    ...kind.job,
+    ...kind.quick,
+    ...kind.steady,
+    ...(isPrivate && kind.declared),
+    seed,
+  });
   const privacy = isPrivate
     ? `--ask-privacy epsilon=30,delta=1e-6 --privacy epsilon=30,unit=${kind.unit}`
     : '';

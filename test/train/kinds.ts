@@ -19,6 +19,8 @@ export interface Kind {
   readonly job: Partial<TrainRequest>;
   /** Settings with which it learns within seconds. */
   readonly quick?: Partial<TrainRequest>;
+  /** If its labels are noisy: settings under which the loss varies little from one round to the next. */
+  readonly steady?: Partial<TrainRequest>;
   /** If its gradients need longer than others to outweigh the noise, which has no seed. */
   readonly privateRounds?: number;
   /** Declares what must not be derived from private data. */
@@ -74,6 +76,7 @@ export const kinds: Readonly<Record<string, Kind>> = {
   survival: {
     data: followUps,
     job: { label: 'outcome', duration: 'days', horizon: 200 },
+    steady: { learningRate: 0.01 },
     declared: { schema: 'test/test.csv' },
     unit: 'row',
     exported: ['model.onnx', 'survival'],
