@@ -37,7 +37,7 @@ for (const [name, kind] of Object.entries(kinds))
     (t) => {
       async function check() {
         await writeInputs('.', kind);
-        await finish({ ...kind.job, ...kind.quick, data: ['train'], rounds: 6 });
+        await finish({ ...kind.job, ...kind.quick, data: ['train'], rounds: 6, seed });
         await assertAgrees(6);
       }
       if (kind.data !== images && name !== 'speech') return scenario(check)(t);
