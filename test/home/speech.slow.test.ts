@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { predict } from '@murmuration/run';
 import { bounded } from '../bounded.ts';
 import { findBrowser } from '../harness/find-browser.ts';
 import { whyNoNamespaces } from '../harness/lan/lan.ts';
@@ -13,6 +14,12 @@ import { spokenWords, writeTinyWhisper } from '../tiny-whisper.ts';
 import { openDesktop } from './desktop.ts';
 
 const skip = whyNoNamespaces() ?? (!findBrowser() && 'no Chromium on the path');
+
+async function transcriptOf(request) {
+  const rows = [];
+  await predict(request, (some) => rows.push(...some));
+  return rows.map(({ prediction }) => (prediction === null ? '' : `${prediction}\n`)).join('');
+}
 
 test('the home screen plays clips, trains on them, and transcribes a file', {
   ...bounded,
@@ -45,12 +52,17 @@ test('the home screen plays clips, trains on them, and transcribes a file', {
     assert.equal(seconds, 0.3);
     await owner.checkScreen();
     await button('Start training').click();
+    // Training takes up to 40 processor seconds.
+    page.setDefaultTimeout(400_000);
     await owner.state('Training finished');
     await page.getByLabel('Transcribe a recording').first().setInputFiles(join(home, 'test/0.wav'));
     await page.getByText(/^Shared model, round/).waitFor();
     await page.locator('.reply.base[aria-busy=false]').waitFor();
     const [newest, base] = await page.locator('.reply p').allTextContents();
-    assert.match(newest, /^(wa|ke|ʃõ|मी)\n$/);
+    // The home screen takes no seed, so what the model has learned varies.
+    const request = { directory: owner.stores()[0], data: [join(home, 'test/0.wav')] };
+    assert.equal(newest, await transcriptOf(request));
+    assert.equal(base, await transcriptOf({ ...request, round: 0 }));
     assert.notEqual(base, newest);
     await owner.checkScreen();
   } finally {
