@@ -20,7 +20,6 @@ import {
   train,
   trainPersonal,
 } from '@murmuration/run';
-import { seed } from '../seed.ts';
 import { slowTest } from '../thorough.ts';
 import { assertClose, chats, finish, own, scenario, writeChats, writeLines, writeTexts } from './controls.ts';
 import { images } from './datasets.ts';
@@ -213,10 +212,10 @@ for (const [name, kind] of Object.entries(kinds))
     (t) => {
       async function check() {
         await writeInputs('.', kind);
-        await finish({ ...kind.job, ...kind.quick, data: ['train'], rounds: 3, seed });
+        // Some seeds hold out a single clip of speech, too few to compare.
+        await finish({ ...kind.job, ...kind.quick, data: ['train'], rounds: 3, seed: 1 });
         if (name === 'local-part') return assert.rejects(trainPersonal({ directory }), /has local parts/);
-        // The validation split of so few sentences may be a single clip.
-        const { losses } = await compareModels({ directory, ...(name === 'speech' && { data: ['test'] }) });
+        const { losses } = await compareModels({ directory });
         assert.ok(losses.personal < losses.shared, JSON.stringify(losses));
         assertClose(losses.alone, losses.personal, 0.05);
         if (name !== 'table') return;
