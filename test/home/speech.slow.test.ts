@@ -52,7 +52,7 @@ test('the home screen plays clips, trains on them, and transcribes a file', {
     assert.equal(seconds, 0.3);
     await owner.checkScreen();
     await button('Start training').click();
-    // Training takes up to 40 processor seconds.
+    // Training can take minutes on a busy machine.
     page.setDefaultTimeout(400_000);
     await owner.state('Training finished');
     await page.getByLabel('Transcribe a recording').first().setInputFiles(join(home, 'test/0.wav'));
