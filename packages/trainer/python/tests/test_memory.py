@@ -16,12 +16,17 @@ pytestmark = pytest.mark.slow
 LAYERS = 64
 
 MODEL = """
-import atexit, sys
+import atexit, ctypes, sys
 from tests.deep_text import blocks, build, loss, parameters
 
+MCL_CURRENT, MCL_ONFAULT = 1, 4
+ctypes.CDLL(None).mlockall(MCL_CURRENT | MCL_ONFAULT)
 atexit.register(lambda: print(open("/proc/self/status").read(), file=sys.stderr))
 """
-"""Prints its own peak: `ru_maxrss` would include that of pytest, from before `exec`."""
+"""Prints its own peak: `ru_maxrss` would include that of pytest, from before `exec`.
+
+The peak includes 300 MB of libraries, which the kernel may reclaim unless they are locked. Only root may lock so much.
+"""
 
 
 def largest_peak(statuses: Iterable[str]) -> int:
