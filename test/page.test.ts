@@ -70,6 +70,8 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     const { link } = murmur(
       ...['init', '--store', storeOf('first'), '--name', runName, '--rounds', '100000'],
       ...['--context', '32', '--width', '32', '--layers', '1', '--heads', '2'],
+      // Rounds are so short that a member that pauses or stops would be retired within seconds.
+      ...['--silent-after', '0'],
       ...founders.flatMap((founder) => ['--founder', founder]),
     );
     const [first, ...others] = names.map(createPeer);
@@ -228,7 +230,8 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     await page.getByText('Rounds need a quorum of its members online.').waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('button', { name: 'Pause training' }).press('Enter');
-    await page.getByRole('button', { name: 'Resume training' }).waitFor();
+    // The new state arrives before the answer, and until then the button ignores a key.
+    await page.getByRole('button', { name: 'Resume training', disabled: false }).waitFor();
     // Whoever has no mouse is still there.
     await page.keyboard.press('Enter');
     await page.getByRole('button', { name: 'Pause training' }).waitFor();
