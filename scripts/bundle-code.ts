@@ -8,7 +8,6 @@ import { cmapFolder } from '../packages/datasets/src/documents/pdf/cmaps.ts';
 import { codecFile, wasmCodecs } from '../packages/datasets/src/images/dicom/codec-files.ts';
 import { nativePackages, replaceablePackages } from './locked-versions.ts';
 
-// @reads packages/*/{src,bin,browser,python,examples}/**
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** Packages of ours that programs may import, as `murmuration-peer/<name>`. */

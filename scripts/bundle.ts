@@ -14,7 +14,6 @@ import { noticesOf } from './bundle-notices.ts';
 import { copyForeignTypes, writeTypes } from './bundle-types.ts';
 import { expectedDependencies } from './locked-versions.ts';
 
-// @reads packages/*/src/**
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
 

@@ -352,7 +352,7 @@ function checkTools(sources: readonly Source[], tools: ReadonlySet<string>, name
         const short = target.slice(own.length);
         const layer = rules[name ?? '']?.layer ?? Number.POSITIVE_INFINITY;
         // Released programs import the former entry points.
-        if (short !== name && file !== 'test/released-programs.test.ts')
+        if (short !== name && file !== 'test/released-programs.slow.test.ts')
           for (const problem of problemOfLayers(name ?? file, short, (rule) => rule.layer < layer))
             complain(problem);
       } else if (!target.startsWith('node:') && !tools.has(target))

@@ -5,7 +5,6 @@ import { mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-// @reads .npmrc README.md LICENSE-* scripts/{pack.mjs,without-cuda.mjs,bundle.ts} packages/*/*.json packages/compat/**
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** The environment of a shell outside the checkout: nothing of the npm that runs us, no Node that it brought along. */

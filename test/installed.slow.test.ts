@@ -27,7 +27,6 @@ import { assertLockedVersions } from './installed/versions.ts';
 import { startMockHub } from './mock-hub.ts';
 import { writeTinyChatModel } from './tiny-chat-model.ts';
 
-// @reads package.json
 const root = fileURLToPath(new URL('..', import.meta.url));
 const home = realpathSync(mkdtempSync(join(tmpdir(), 'murmuration-installed-')));
 const user = await createUserWithPackage(home, {

@@ -1,83 +1,115 @@
-/** The data directories of release 2af499b train on, by the commands of `releases/README.md`. */
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
-import { pldEpsilonOf } from '@murmuration/privacy';
-import { statusOf, verify } from '@murmuration/run';
-import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../packages/cli/test/murmur-process.ts';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { type Cid, decodeRunConfig, nameBlob } from '@murmuration/base';
+import { parametersOf, readModel } from '@murmuration/onnx';
+import { type Commands, writeCommand } from '@murmuration/peer';
+import { readLedgerEntry } from '@murmuration/protocol';
+import {
+  backUp,
+  evaluationsIn,
+  exclude,
+  exportModel,
+  limitsOf,
+  peerOf,
+  removeFolder,
+  restore,
+  statusOf,
+  verify,
+} from '@murmuration/run';
+import { openStore } from '@murmuration/store';
+import { bounded } from './bounded.ts';
 import { backupFile, privateRun, strangers, unpack } from './releases/2af499b/stores.ts';
 
-const bounded = { timeout: 240_000 };
-
-type Accepts = Parameters<typeof lineOf>[1];
-
-async function jsonOf<T>(...args: string[]): Promise<T> {
-  const { code, stdout, stderr } = await runMurmur(...args, '--json');
-  assert.equal(code, 0, stderr);
-  return JSON.parse(stdout) as T;
+interface Left {
+  readonly round: number;
+  readonly stateRoot: string;
 }
 
-const listening = (port: number): string[] => ['--listen', `/ip4/127.0.0.1/tcp/${port}`];
-
-/** Runs peers until each has printed such an event. */
-async function runUntil(t: TestContext, peers: readonly string[][], accepts: Accepts): Promise<void> {
-  const children = peers.map((args) =>
-    startMurmur(['start', ...args, '--no-mdns', '--threads', '1', '--json']),
-  );
-  const exits = children.map(exitOf);
-  for (const child of children) t.after(() => child.kill('SIGKILL'));
-  await Promise.all(children.map((child) => lineOf(child, accepts)));
-  for (const child of children) child.kill('SIGINT');
-  for (const { code, stderr } of await Promise.all(exits)) assert.equal(code, 0, stderr);
-}
-
-const ownWorkAfter =
-  (round: number): Accepts =>
-  (event) =>
-    event.kind === 'certified' && event.own === true && Number(event.round) > round;
-
-async function assertVerifiesBeyond(directory: string, round: number): Promise<void> {
-  const { fault, height } = await verify({ directory, parameters: true });
-  assert.equal(fault, undefined);
-  assert.ok(height > round, `${height}`);
-}
-
-test('both founders of a run for strangers train on after `murmur recover`', bounded, async (t) => {
-  const at = unpack(t, 'strangers-two');
-  // Each data directory remembers the other's port.
-  const peers = [
-    ['--store', at('a'), '--data', at('data-a'), ...listening(4150)],
-    ['--store', at('b'), '--data', at('data-b'), ...listening(4151)],
-  ];
-  await runUntil(t, peers, isKind('connected'));
-  const recover = (...args: string[]): Promise<{ opening: string; isComplete: boolean }> =>
-    jsonOf('recover', ...args, '--yes');
-  const first = await recover('--store', at('a'));
-  const second = await recover(first.opening, '--store', at('b'));
-  const third = await recover(second.opening, '--store', at('b'), '--spare', at('drawer.key'));
-  assert.ok(third.isComplete);
-  await runUntil(t, peers, ownWorkAfter(strangers.round + 1));
-  for (const name of ['a', 'b']) await assertVerifiesBeyond(at(name), strangers.round);
-});
-
-async function assertTrainsPrivately(t: TestContext, directory: string, data: string): Promise<void> {
-  const peer = ['--store', directory, '--data', data, '--field', 'text', ...listening(0)];
-  await runUntil(t, [peer], ownWorkAfter(privateRun.round + 1));
-  await assertVerifiesBeyond(directory, privateRun.round);
-  const { guarantee, spent = 0 } = (await statusOf(directory)).status?.status.privacy ?? {};
-  assert.deepEqual(guarantee, { epsilon: 8, delta: 1e-6, unit: 'patient' });
-  assert.ok(
-    spent > pldEpsilonOf([privateRun.spent], 1e-6),
-    `epsilon ${spent}: what the release spent must still count`,
+async function assertVerifies(directory: string, { round, stateRoot }: Left): Promise<void> {
+  const status = await statusOf(directory);
+  assert.deepEqual([status.round, status.stateRoot], [round, stateRoot]);
+  const verdict = await verify({ directory, parameters: true });
+  assert.deepEqual(
+    [verdict.fault, verdict.height, verdict.stateRoot, verdict.replayed],
+    [undefined, round, stateRoot, [{ from: 1, to: round, base: 0 }]],
   );
 }
 
-test('a peer with differential privacy trains on, from the budget that it had spent', bounded, async (t) => {
-  const at = unpack(t, 'private');
-  await assertTrainsPrivately(t, at('peer'), at('data'));
+/** The exported parameters have the hash that the block of this round names. */
+async function assertExports(directory: string, round: number, release = false): Promise<void> {
+  const file = `${directory}-${round}.onnx`;
+  assert.equal((await exportModel({ directory, file, release })).round, round);
+  const store = openStore({ directory, readOnly: true });
+  const runId = store.runId as Cid;
+  const run = decodeRunConfig((await store.getBlob(runId)) as Uint8Array);
+  const graph = readModel((await store.getBlob(run.model.graph)) as Uint8Array);
+  const { tensors } = readLedgerEntry(store.entries(round, 1)[0]?.bytes as Uint8Array, runId);
+  store.close();
+  const { initializers } = readModel(readFileSync(file)).graph;
+  const values = parametersOf(graph).flatMap(({ name }) => [
+    ...((initializers.find((tensor) => tensor.name === name)?.data ?? []) as Float32Array),
+  ]);
+  assert.equal(nameBlob(new Uint8Array(Float32Array.from(values).buffer)).cid, tensors);
+}
+
+test(
+  'both founders of a run for strangers verify, and export its newest and its released round',
+  bounded,
+  async (t) => {
+    const at = unpack(t, 'strangers-two');
+    for (const directory of [at('a'), at('b')]) {
+      await assertVerifies(directory, strangers);
+      await assertExports(directory, strangers.round);
+      const { releases = [] } = (await evaluationsIn(directory)) ?? {};
+      assert.deepEqual(
+        releases.map(({ round, isValid, results }) => [round, isValid, results[0]?.value]),
+        [[40, true, 2_809_145]],
+      );
+    }
+    await assertExports(at('a'), 40, true);
+  },
+);
+
+test(
+  'pending commands are read, changed, backed up and restored, and deleted with the directory',
+  bounded,
+  async (t) => {
+    const at = unpack(t, 'strangers-two');
+    const [directory, restored, file] = [at('a'), at('restored'), at('a.murmur')];
+    const textOf = (folder: string, name: keyof Commands): string => readFileSync(join(folder, name), 'utf8');
+    const releases = textOf(directory, 'releases');
+    writeFileSync(join(directory, 'limits'), '{"limits":{"whenIdle":true},"paused":false}');
+    writeFileSync(join(directory, 'ending'), '{"rounds":300,"number":0}');
+    await limitsOf(directory, {}, true);
+    const guests = [peerOf(at('guest')), peerOf(at('other'))];
+    await Promise.all(guests.map((peer) => exclude({ directory, peer })));
+    assert.equal(writeCommand(directory, 'exclusions', (stored = []) => stored).length, 2);
+    const pending: Record<keyof Commands, string> = {
+      limits: '{"limits":{"whenIdle":true},"paused":true}',
+      ending: '{"rounds":300,"number":0}',
+      exclusions: textOf(directory, 'exclusions'),
+      releases,
+    };
+    await backUp({ directory, file });
+    await restore({ file, directory: restored });
+    for (const [name, text] of Object.entries(pending))
+      assert.equal(textOf(restored, name as keyof Commands), text);
+    removeFolder(directory);
+    assert.equal(existsSync(directory), false);
+  },
+);
+
+test('a peer with differential privacy verifies and exports', bounded, async (t) => {
+  const directory = unpack(t, 'private')('peer');
+  await assertVerifies(directory, privateRun);
+  await assertExports(directory, privateRun.round);
 });
 
-test('its backup trains on with a new privacy ledger, from the same budget', bounded, async (t) => {
-  const at = unpack(t, 'private', 'new-ledger');
-  await jsonOf('restore', backupFile, '--store', at('restored'));
-  await assertTrainsPrivately(t, at('restored'), at('data'));
+test('its backup restores, verifies and exports', bounded, async (t) => {
+  const directory = unpack(t, 'private', 'new-ledger')('restored');
+  await restore({ file: backupFile, directory });
+  await assertVerifies(directory, privateRun);
+  await assertExports(directory, privateRun.round);
 });

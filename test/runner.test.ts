@@ -1,17 +1,15 @@
 /** The test runner itself: a fault in it would turn every other test green. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { whyAllowed } from '../scripts/test/allowed-skips.ts';
-import { readDurations } from '../scripts/test/durations.ts';
-import { alwaysFirst, firstTier } from '../scripts/test/first-tier.ts';
 import { runJob } from '../scripts/test/run-job.ts';
 import { schedule } from '../scripts/test/schedule.ts';
-import { jobsOf, testsIn } from '../scripts/test/test-files.ts';
+import { chooseTests, jobsOf } from '../scripts/test/test-files.ts';
 import { until } from './until.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-runner-'));
@@ -107,39 +105,41 @@ test('each row of a file is a test that runs only that row', async () => {
     import { rows } from './table.rows.ts';
     for (const row of rowsOf(import.meta.url, rows)) test(row, () => console.log(row));`,
   );
+  const tests = await chooseTests(folder, ['table.test.ts'], { suites: ['quick'], parts: [] });
   const printed = [];
-  for (const job of jobsOf(await testsIn(folder, 'table.test.ts'), () => 1))
+  for (const job of jobsOf(tests, () => 1))
     for await (const result of runJob(folder, job, 120_000)) printed.push(result.printed);
   assert.deepEqual(printed, ['plain a\n', 'private a\n']);
 });
 
-test('jobsOf puts the longest first, and lets only quick files of one package share a process', () => {
+test('jobsOf puts the longest first, and lets the files of one package share a process, except release tests', () => {
   const seconds = {
     'packages/a/1': 2,
-    'packages/a/2': 3,
+    'packages/a/2.slow.test.ts': 3,
     'packages/a/3': 180,
-    'packages/a/4.slow.test.ts': 4,
+    'packages/a/4.release.test.ts': 4,
     'packages/b/1': 1,
   };
   assert.deepEqual(
-    jobsOf([...Object.keys(seconds), 'test/new.slow.test.ts'], (name) => seconds[name]),
+    jobsOf([...Object.keys(seconds), 'test/new.release.test.ts'], (name) => seconds[name]),
     [
       ['packages/a/3'],
-      ['test/new.slow.test.ts'],
-      ['packages/a/1', 'packages/a/2'],
-      ['packages/a/4.slow.test.ts'],
+      ['test/new.release.test.ts'],
+      ['packages/a/1', 'packages/a/2.slow.test.ts'],
+      ['packages/a/4.release.test.ts'],
       ['packages/b/1'],
     ],
   );
 });
 
-test('firstTier has the real peers, and the cheapest recorded tests that fit its budget', () => {
-  const seconds = { dear: 170, cheap: 1, middle: 160 };
-  const tier = firstTier(['new', ...Object.keys(seconds), ...alwaysFirst], (name) =>
-    alwaysFirst.includes(name) ? 10 : seconds[name],
-  );
-  assert.deepEqual([...tier], [...alwaysFirst, 'cheap', 'middle']);
-  for (const file of alwaysFirst) assert.ok(existsSync(file) && readDurations('sample').has(file), file);
+test('chooseTests takes the suite from the end of a name, and a file of another suite only by its whole path', async () => {
+  const files = ['a/release.test.ts', 'a/one.slow.test.ts', 'b/two.slow.test.ts', 'b/three.release.test.ts'];
+  const choose = (suites, ...parts) => chooseTests(folder, files, { suites, parts });
+  assert.deepEqual(await choose(['quick']), [files[0]]);
+  assert.deepEqual(await choose(['quick', 'slow']), files.slice(0, 3));
+  assert.deepEqual(await choose(['release']), [files[3]]);
+  assert.deepEqual(await choose(['quick', 'slow'], 'b/'), [files[2]]);
+  assert.deepEqual(await choose(['quick'], files[3], 'a/'), [files[0], files[3]]);
 });
 
 for (const [idle, most] of [

@@ -1,9 +1,4 @@
-/**
- * What both tiers of `npm test` leave to `npm run test:all`: whole files named `*.slow.test.ts`, and of long series of cases all but
- * a sample, and single slow tests.
- */
-import { test } from 'node:test';
-
+/** Long series of cases: `npm test` runs a sample, and `npm run test:all` every case. */
 export const isThorough: boolean = process.env.MURMURATION_TESTS === 'all';
 
 /** Every `every`-th case, or all of them in `npm run test:all`. */
@@ -16,6 +11,3 @@ export const oneOfEach = <T>(cases: readonly T[], kindOf: (value: T) => unknown)
 
 /** Runs of a property: a tenth of all in `npm test`. */
 export const runsOf = (all: number): number => (isThorough ? all : Math.ceil(all / 10));
-
-/** A test that only `npm run test:all` runs, in a file whose other tests are quick. */
-export const slowTest: (...parameters: Parameters<typeof test>) => unknown = isThorough ? test : () => {};

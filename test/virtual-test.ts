@@ -1,6 +1,5 @@
 /** Tests whose peers would wait for timers, or train flat out meanwhile. Body and `t.after` hooks run in a world. */
 import { type TestContext, test } from 'node:test';
-import { isThorough } from './thorough.ts';
 import { inWorld } from './world/world.ts';
 
 export function virtualTest(name: string, body: (t: TestContext) => Promise<void>): void {
@@ -16,5 +15,3 @@ export function virtualTest(name: string, body: (t: TestContext) => Promise<void
     }),
   );
 }
-
-export const slowVirtualTest: typeof virtualTest = isThorough ? virtualTest : () => {};

@@ -103,7 +103,7 @@ jobs:
         with:
           name: archives
           path: release
-      - run: npm test -- --strict test/portable.slow.test.ts
+      - run: npm test -- --strict test/portable.release.test.ts
         env:
           MURMURATION_ARCHIVES: release
       - if: ${{ !cancelled() && steps.install.outcome == 'success' }}

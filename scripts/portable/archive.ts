@@ -16,7 +16,6 @@ import { fromCondaForWindows, fromNpm, run } from './downloads.ts';
 import { writeLicenses } from './licenses.ts';
 import { archiveNameOf, homeLaunchers, type System, systems } from './systems.ts';
 
-// @reads scripts/portable/files/*
 const bytesMax = 100_000_000;
 const runtime = 'onnxruntime-node/bin/napi-v6';
 /** onnxruntime imports these, and a fresh Windows lacks them. */

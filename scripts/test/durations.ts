@@ -1,19 +1,16 @@
-/** How long each test took with `--record`. The records are committed: they decide the first tier, and the order of jobs. */
+/** How long each test took with `--record`. The record is committed: it decides the order of jobs, and their sizes. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { FileResult } from './run-files.ts';
 import { fileOf } from './test-files.ts';
 
 type Duration = Pick<FileResult, 'file' | 'seconds' | 'cpuSeconds'>;
 
-/** A file takes longer with all its cases than with a sample. */
-const records = {
-  sample: new URL('durations.tsv', import.meta.url),
-  all: new URL('durations-all.tsv', import.meta.url),
-};
-type Cases = keyof typeof records;
+const record = new URL('durations.tsv', import.meta.url);
+/** Shorter tests do not change the schedule. */
+const recordedSecondsMin = 5;
 
-export function readDurations(cases: Cases): Map<string, Duration> {
-  const [, ...rows] = readFileSync(records[cases], 'utf8')
+export function readDurations(): Map<string, Duration> {
+  const [, ...rows] = readFileSync(record, 'utf8')
     .trim()
     .split(/\r?\n/)
     .map((line) => line.split('\t'));
@@ -34,9 +31,11 @@ export const tableOf = (durations: readonly Duration[]): string[] => [
 ];
 
 /** Tests that did not run keep their duration, if their file is among `files`. */
-export function recordDurations(cases: Cases, files: readonly string[], results: readonly Duration[]): void {
-  const durations = readDurations(cases);
+export function recordDurations(files: readonly string[], results: readonly Duration[]): void {
+  const durations = readDurations();
   for (const result of results) durations.set(result.file, result);
-  const kept = [...durations.values()].filter(({ file }) => files.includes(fileOf(file)));
-  writeFileSync(records[cases], `${tableOf(kept).join('\n')}\n`);
+  const kept = [...durations.values()].filter(
+    ({ file, seconds }) => seconds >= recordedSecondsMin && files.includes(fileOf(file)),
+  );
+  writeFileSync(record, `${tableOf(kept).join('\n')}\n`);
 }

@@ -26,23 +26,44 @@ export const findTests = (root: string): string[] =>
 
 export const fileOf = (test: string): string => test.replace(/#.*/, '');
 
-export const isSlow = (test: string): boolean => fileOf(test).endsWith('.slow.test.ts');
+export const suites = ['quick', 'slow', 'release'] as const;
+type Suite = (typeof suites)[number];
+
+export const suiteOf = (test: string): Suite =>
+  suites.find((suite) => fileOf(test).endsWith(`.${suite}.test.ts`)) ?? 'quick';
 
 /** The file itself, or one test for each row that `NAME.rows.ts` beside it exports. */
-export async function testsIn(root: string, file: string): Promise<string[]> {
+async function testsIn(root: string, file: string): Promise<string[]> {
   const path = join(root, file.replace(/test\.ts$/, 'rows.ts'));
   const { rows = [] }: { rows?: string[] } = existsSync(path) ? await import(pathToFileURL(path).href) : {};
   return rows.length === 0 ? [file] : rows.map((row) => `${file}#${row}`);
 }
 
-/** Enough to pay for loading a package, and little enough that the cores finish together. */
-const [jobFilesMax, jobSecondsMax] = [24, 120];
+export interface Choice {
+  readonly suites: readonly string[];
+  /** Parts of names. Without any, all tests of the suites are chosen. A whole path needs no suite. */
+  readonly parts: readonly string[];
+}
 
-/** Tests that share a process, longest first. Quick files of one package do; a slow file or a row has its own. */
+export async function chooseTests(root: string, files: readonly string[], choice: Choice): Promise<string[]> {
+  const { parts } = choice;
+  const named = files.filter(
+    (file) => choice.suites.includes(suiteOf(file)) || parts.map(fileOf).includes(file),
+  );
+  const tests = (await Promise.all(named.map((file) => testsIn(root, file)))).flat();
+  return tests.filter((test) => parts.length === 0 || parts.some((part) => test.includes(part)));
+}
+
+/** Enough to pay for loading a package, and little enough that the cores finish together. */
+const [jobFilesMax, jobSecondsMax] = [48, 120];
+
+/** Tests that share a process, longest first. The files of one package do; a release test or a row has its own. */
 export function jobsOf(tests: readonly string[], measured: (test: string) => number | undefined): string[][] {
-  const isAlone = (test: string): boolean => isSlow(test) || test !== fileOf(test);
+  const isAlone = (test: string): boolean => suiteOf(test) === 'release' || test !== fileOf(test);
+  const guessOf = (test: string): number =>
+    isAlone(test) ? jobSecondsMax : suiteOf(test) === 'slow' ? 4 : 1;
   const secondsOf = (job: readonly string[]): number =>
-    job.reduce((sum, test) => sum + (measured(test) ?? (isAlone(test) ? jobSecondsMax : 1)), 0);
+    job.reduce((sum, test) => sum + (measured(test) ?? guessOf(test)), 0);
   const jobs: string[][] = [];
   for (const group of Map.groupBy(tests, (test) =>
     isAlone(test) ? test : /^packages\/[^/]+|^test/.exec(test)?.[0],

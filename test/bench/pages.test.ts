@@ -6,7 +6,6 @@ import { barChart } from '../../scripts/bench/bar-chart.ts';
 import { fixed, spread, times } from '../../scripts/bench/cells.ts';
 import { generatedIn } from '../../scripts/bench/pages.ts';
 
-// @reads scripts/bench/*/{README.md,table.ts,results.*}
 const benchmarks = join(import.meta.dirname, '../../scripts/bench');
 
 test('every page and chart shows its recorded results', async () => {

@@ -1,7 +1,6 @@
 /** Faults in the private step of a language model. As a program, audits the one that its first argument names, in a folder. */
 import { breakBuild } from '../owners/mutants.ts';
 
-// @reads packages/training/src/private/**
 const [gradients, learner, cache, prefix] = [
   'sequence-gradients',
   'private-learner',

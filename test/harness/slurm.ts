@@ -7,7 +7,6 @@ import { unpackPackage } from '../../scripts/debian-package.ts';
 import { until } from '../until.ts';
 import { run } from './namespaces.ts';
 
-// @reads test/harness/slurm.sh
 const script = join(import.meta.dirname, 'slurm.sh');
 const packages = 'libhwloc15 liblua5.1-0 libmunge2 slurm-wlm-basic-plugins slurm-client slurmctld slurmd';
 

@@ -38,7 +38,6 @@ export interface Reader {
 const patternOf = (line: string): string => line.split('…').map(RegExp.escape).join('.*');
 
 function stepsOf(page: string): (Step | Look)[] {
-  // @reads docs/tutorials/*
   const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
   const steps: (Step | Look)[] = [];
   for (const [, fence, body = ''] of text.matchAll(/^```(.+?)\n(.*?)\n```$/gms)) {

@@ -58,7 +58,6 @@ export async function createUser(
 
 /** The `sh` blocks in a section of a page. */
 export function blocksIn(page: string, heading: string): string[] {
-  // @reads docs/install.md
   const sections = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8').split(/^## /m);
   const section = sections.find((each) => each.startsWith(`${heading}\n`));
   assert.ok(section, `${page} has no section ${heading}`);

@@ -16,7 +16,6 @@ export interface BrokenBuild {
 const { name: mutantName, points } = workerData as BrokenBuild;
 const modules = Map.groupBy(
   points,
-  // @reads packages/{protocol,session}/src/**
   ({ module }) => new URL(`../../packages/${module}`, import.meta.url).href,
 );
 const loaded = new Set<string>();

@@ -97,7 +97,6 @@ export const ownerMutants: readonly OwnerMutant[] = [
 export function editedSources({ name, edits }: Edited): ReadonlyMap<string, string> {
   const sources = new Map<string, string>();
   for (const [module, text, replacement] of edits) {
-    // @reads packages/{network,peer,protocol,run,session}/src/**
     const url = new URL(`../../packages/${module}`, import.meta.url);
     const source = sources.get(url.href) ?? readFileSync(url, 'utf8');
     if (source.split(text).length !== 2)

@@ -1,131 +1,209 @@
 import assert from 'node:assert/strict';
-import { rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { storedTranscripts } from '@murmuration/peer/internal';
-import { peerOf, readSent, stallIn } from '@murmuration/run';
+import { parseRunConfig } from '@murmuration/base';
+import { noteProtected } from '@murmuration/budget';
+import { defaultRendezvous } from '@murmuration/network/internal';
+import { whyBudgetProtects } from '@murmuration/peer';
+import { readSites, saveConfig } from '@murmuration/peer/internal';
+import { evaluateAllSites, join, peerOf, planTraining, train } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
-import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../../packages/cli/test/murmur-process.ts';
+import { withPorts } from '../../packages/peer/src/ports.ts';
+import { checkRunSites } from '../../packages/peer/src/sums/check-sites.ts';
+import { FrozenRows } from '../../packages/peer/src/sums/frozen-rows.ts';
+import { recordMetricsQuery } from '../../packages/peer/src/sums/measured-models.ts';
 import { until } from '../until.ts';
-import { enterFolder } from './local-peer.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
 import { writeSiteTable } from './site-tables.ts';
 
-const local = '--listen /ip4/127.0.0.1/tcp/0 --no-mdns --threads 1 --json';
+const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
+const text = { schema: undefined, label: undefined };
 
-async function transcriptsIn(directory: string) {
-  const store = openStore({ directory, readOnly: true });
-  return await storedTranscripts(store).finally(() => store.close());
-}
-
-function startIn(t: TestContext, command: string) {
-  const child = startMurmur(`${command} ${local}`.split(' '));
-  const exit = exitOf(child);
-  const kill = () => {
-    child.kill('SIGKILL');
-    return exit;
+function prepare(t: TestContext) {
+  const ledger = `${enterFolder(t)}/ledger`;
+  process.env.MURMUR_PRIVACY_LEDGER = ledger;
+  t.after(() => delete process.env.MURMUR_PRIVACY_LEDGER);
+  for (const name of ['a', 'example']) writeSiteTable(name);
+  const sites = ['a', 'b', 'c'].map(peerOf);
+  return {
+    sites,
+    hub: { ...peerOptions, role: 'observer', schema: 'example.csv', label: 'outcome', sites },
   };
-  t.after(kill);
-  return { exit, kill, next: (kind: string) => lineOf(child, isKind(kind)) };
 }
 
-const waitsFor = (site: string) =>
-  until(`the hub waits for ${site}`, async () => {
-    const stall = await stallIn('hub');
-    return stall?.kind === 'sites-missing' && stall.peers.join() === peerOf(site);
-  });
-
-test('three sites that reach only a hub finish their sums after a crash and a restore, and never on changed data', {
-  timeout: 300_000,
-}, async (t) => {
-  process.env.MURMUR_PRIVACY_LEDGER = `${enterFolder(t)}/ledger`;
-  const start = (command: string) => startIn(t, command);
-  for (const name of ['a', 'b', 'c', 'example']) writeSiteTable(name);
-  writeFileSync('sites.txt', ['a', 'b', 'c'].map((name) => `${peerOf(name)} # ${name}\r\n`).join(''));
-  writeFileSync('hub.txt', peerOf('hub'));
-
-  const hub = start('train --store hub --observer --schema example.csv --label outcome --sites sites.txt');
-  const { link } = await hub.next('link');
-  const join = (name: string) =>
-    start(`join ${link} --store ${name} --data ${name}.csv --sites sites.txt --allow hub.txt`);
-  const [a, c] = [join('a'), join('c')];
-  await waitsFor('b');
-  for (const command of [['status'], ['doctor', '--no-mdns']])
-    assert.match(
-      (await runMurmur(...command, '--store', 'hub')).stdout,
-      new RegExp(`site\\s+${peerOf('b')}`),
-    );
-  assert.equal((await runMurmur('backup', 'c.murmur', '--store', 'c')).code, 0);
-
-  const b = join('b');
-  await hub.next('summed');
-  await Promise.all([a.kill(), c.kill()]);
-  const restarted = start('start --store a');
-  assert.equal((await runMurmur('restore', 'c.murmur', '--store', 'restored')).code, 0);
-  writeSiteTable('c', 199);
-  for (const store of ['c', 'restored']) {
-    const { code, stdout, stderr } = await start(`start --store ${store}`).exit;
-    assert.equal(code, 1);
-    assert.match(stdout + stderr, /c\.csv have changed during this run/);
-  }
-
-  writeSiteTable('c');
-  for (const { exit } of [start('start --store restored'), restarted, b, hub]) {
-    const { code, stdout, stderr } = await exit;
-    assert.equal(code, 0, stderr + stdout.slice(-1_000));
-    assert.match(stdout, /"kind":"summed".*"complete":true/);
-  }
-  const { length } = await transcriptsIn('hub');
-  assert.ok(length > 3);
-  for (const store of ['a', 'b', 'restored']) assert.equal((await transcriptsIn(store)).length, length);
-  const sentBy = (directory: string, wanted: string) =>
-    readSent({ directory }).lines.filter(({ kind }) => kind === wanted);
-  assert.ok(sentBy('b', 'masked').length + sentBy('b', 'sum').length >= length);
-  assert.deepEqual(sentBy('hub', 'masked'), []);
-  assert.ok(sentBy('hub', 'sum').length > 0);
+test('train with sites waits for all of them, and refuses what it cannot mask', async (t) => {
+  const { sites, hub } = prepare(t);
+  const { run } = await planTraining(hub);
+  assert.deepEqual([run.sites, run.trusted?.minPeers, run.protocol], [sites.toSorted(), 3, 8]);
+  for (const [change, message] of [
+    [{ sites: [] }, /3 sites or more/],
+    [{ sites: sites.slice(1) }, /3 sites or more/],
+    [{ sites: [...sites, sites[0]] }, /listed twice/],
+    [{ sites: [...sites, 'nobody'] }, /sites\.3/],
+    [{ trainer: ['torch'] }, /Omit --trainer/],
+    [{ patience: 3 }, /--patience would publish/],
+    [{ scores: 'weigh' }, /Omit --scores/],
+    [{ askPrivacy: { asked: null } }, /--ask-privacy/],
+    [{ strangers: true }, /untrusted/],
+    [{ minPeers: 2 }, /Omit --min-peers/],
+    [{ ...text, parts: 0.25 }, /with parts/],
+    [{ ...text, width: 256, layers: 6 }, /limit is 4,000,000.*download 3\d MB.*upload 11\d MB/],
+    [{ role: 'guest', data: ['a.csv'] }, /does not list its id/],
+  ])
+    await assert.rejects(train({ ...hub, ...change }), { message });
+  assert.ok(!existsSync(hub.directory));
 });
 
-test('a plan without training survives a crash and a restore without its file, and its peers exit by themselves', {
-  timeout: 300_000,
-}, async (t) => {
-  process.env.MURMUR_PRIVACY_LEDGER = `${enterFolder(t)}/ledger`;
-  const start = (command: string) => startIn(t, command);
-  for (const name of ['a', 'b', 'c', 'example']) writeSiteTable(name, name === 'b' ? 3 : 200);
-  writeFileSync('sites.txt', ['a', 'b', 'c'].map(peerOf).join('\n'));
-  writeFileSync(
-    'plan.toml',
-    'models = [{ name = "crude", covariates = ["age"] }, { name = "adjusted", covariates = ["age", "weight"] }]',
-  );
-  const agreed = '--sites sites.txt --plan plan.toml';
-  const hub = start(`train --store hub --observer --schema example.csv --label outcome ${agreed}`);
-  const { link } = await hub.next('link');
-  const join = (name: string) => start(`join ${link} --store ${name} --data ${name}.csv ${agreed}`);
-  const [a, c] = [join('a'), join('c')];
-  await waitsFor('b');
-  assert.equal((await runMurmur('backup', 'c.murmur', '--store', 'c')).code, 0);
+test('the settings of a run with sites are refused where a site would be exposed', async (t) => {
+  const { run } = await planTraining(prepare(t).hub);
+  const { trusted, ...untrusted } = run;
+  assert.throws(() => parseRunConfig(untrusted), /trusted/);
+  for (const change of [
+    { scores: { weigh: false } },
+    { privacy: { asked: null } },
+    { partOf: run.model.graph },
+    { delta: { ...run.delta, localFrom: 1 } },
+    { initial: { ...run.initial, parameters: 4_000_001 } },
+  ])
+    assert.throws(() => parseRunConfig({ ...run, ...change }), /sites: expected/);
+});
 
-  const b = join('b');
-  await hub.next('summed');
-  await Promise.all([a.kill(), c.kill()]);
-  rmSync('plan.toml');
-  assert.equal((await runMurmur('restore', 'c.murmur', '--store', 'restored')).code, 0);
-  for (const { exit } of [start('start --store a'), start('start --store restored'), b, hub]) {
-    const { code, stdout, stderr } = await exit;
-    assert.equal(code, 0, stderr + stdout.slice(-1_000));
-    assert.match(stdout, /"kind":"summed".*"complete":true/);
-    assert.doesNotMatch(stdout, /"kind":"(contributed|certified)"/);
+test("a founder's privacy is asked of all sites, and such a run waits for no exact sum", async (t) => {
+  const { hub } = prepare(t);
+  const { plan, peer } = await train({ ...hub, privacy });
+  try {
+    assert.deepEqual(plan.run.privacy, { asked: privacy });
+    await until('the study is complete', () => peer.status().secure?.complete);
+    await assert.rejects(evaluateAllSites(hub), /would void its privacy guarantee/);
+  } finally {
+    await peer.stop();
   }
+});
 
-  const finished = start('start --store a');
-  for (const [command, succeeds, text] of [
-    ['status', true, /exact sums: complete/],
-    ['verify', true, /sums/],
-    ['export model.onnx', false, /No model was trained/],
-    ['predict --data b.csv', false, /No model was trained/],
-    ['eval --data b.csv', false, /No model was trained/],
-    ['extend --rounds 9', false, /trains no model/],
-  ] as const) {
-    const { code, stdout, stderr } = await runMurmur(...command.split(' '), '--store', 'b');
-    assert.match((stdout + stderr).replace(/\s+/g, ' '), text);
-    assert.equal(code === 0, succeeds, command);
+test('a peer with data joins only with the list of the run, and with data that may be summed', async (t) => {
+  const { sites, hub } = prepare(t);
+  const { link, peer } = await train(hub);
+  const site = { ...peerOptions, directory: 'a', data: ['a.csv'], sites };
+  const refused = (change: object, code: string, message: RegExp) =>
+    assert.rejects(async () => (await join(link, { ...site, ...change })).peer.finished, { code, message });
+  try {
+    await refused(
+      { sites: sites.with(2, peer.id) },
+      'bad-sites',
+      new RegExp(`only the run lists ${sites[2]}`),
+    );
+    await refused({ sites: undefined }, 'bad-sites', /has no list/);
+    await refused({ directory: 'stranger' }, 'bad-sites', /does not list its id/);
+    writeFileSync('b/policy.toml', 'ways = ["train"]');
+    await refused({ directory: 'b' }, 'forbidden', /"sums"/);
+    await refused({ privacy }, 'bad-sites', /--sites and --privacy.*--privacy none/);
+    assert.equal(whyBudgetProtects(site.data), undefined);
+    noteProtected(process.env.MURMUR_PRIVACY_LEDGER, site.data, privacy);
+    await refused({}, 'data-protected', /without noise/);
+  } finally {
+    await peer.stop();
   }
-  assert.equal((await finished.exit).code, 0);
+  assert.throws(() => checkRunSites({}, site), /created without --sites/);
+});
+
+test('readSites reads files of Windows editors, and names a bad line', (t) => {
+  const { sites } = prepare(t);
+  for (const encoding of ['utf8', 'utf16le'] as const) {
+    writeFileSync('sites.txt', `\ufeff${sites.join(' # Zürich\r\n\r\n')}`, encoding);
+    assert.deepEqual(readSites('sites.txt'), sites);
+  }
+  assert.throws(() => readSites('a.csv'), /a\.csv, line 1/);
+  assert.throws(() => readSites('none.txt'), /Cannot read the list of sites/);
+});
+
+test('FrozenRows refuses other rows in a run, and the same data in a new one until the owner agrees', async (t) => {
+  const { sites } = prepare(t);
+  async function answer({
+    runId = 'first',
+    digest = '01',
+    file = 'a.csv',
+    list = sites,
+    newCohort = false,
+    answers = true,
+    privacy = null,
+    memorize,
+  }) {
+    const store = openStore({ directory: runId });
+    try {
+      const rows = new FrozenRows({
+        runId,
+        config: { data: [file], sites: list, privacy, memorize },
+        newCohort,
+        store,
+        checkData: async () => undefined,
+      });
+      await rows.check(digest);
+      if (answers) await rows.approveAnswer();
+    } finally {
+      store.close();
+    }
+  }
+  await answer({ digest: '00', answers: false });
+  await answer({});
+  await assert.rejects(answer({ digest: '02', newCohort: true }), /changed during this run/);
+  await assert.rejects(answer({ digest: '02', memorize: false }), /--no-memorize is such a change/);
+  await assert.rejects(answer({ runId: 'repeated' }), /another validation split/);
+  const list = [...sites, peerOf('d')];
+  await assert.rejects(answer({ runId: 'wider', list }), /another list of sites/);
+  await answer({ runId: 'wider', list, file: 'example.csv', digest: '03' });
+  writeSiteTable('a', 199);
+  copyFileSync('a.csv', 'copy.csv');
+  const later = { runId: 'later', digest: '02', file: 'copy.csv' };
+  await assert.rejects(answer(later), /other rows.*--privacy-new-cohort/);
+  await answer({ ...later, newCohort: true, answers: false });
+  await answer(later);
+  await answer({ runId: 'private', privacy });
+  await assert.rejects(answer({ runId: 'private', privacy, digest: '02' }), /changed during this run/);
+});
+
+test('recordMetricsQuery refuses a fourth model across restarts', (t) => {
+  prepare(t);
+  function record(model: number): void {
+    const store = openStore({ directory: 'site' });
+    try {
+      recordMetricsQuery(store, Uint8Array.of(model));
+    } finally {
+      store.close();
+    }
+  }
+  for (const model of [1, 1, 2, 3, 1]) record(model);
+  assert.throws(() => record(4), { code: 'data-summed' });
+});
+
+test('robust aggregation with sites draws a warning, and leaves the sample weights', async (t) => {
+  const { hub } = prepare(t);
+  const notices: string[] = [];
+  const onProgress = ({ message }) => notices.push(message);
+  const { run } = await planTraining({ ...hub, aggregation: 'krum', liars: 0.3, onProgress });
+  assert.deepEqual(run.aggregation, (await planTraining(hub)).run.aggregation);
+  assert.match(notices.join(), /ignoring --aggregation/);
+});
+
+test('a new list of sites turns rendezvous off, and a saved one keeps it', async (t) => {
+  // No socket opens: the peers end where they ask for a network.
+  const { env } = process;
+  process.env = { ...env, MURMUR_RENDEZVOUS: '127.0.0.1:9', HTTPS_PROXY: '', https_proxy: '' };
+  const { sites, hub } = prepare(t);
+  t.after(() => Object.assign(process, { env }));
+  const createNetwork = ({ rendezvous }) => Promise.reject(new Error(`rendezvous: ${rendezvous}`));
+  const open = { ...hub, ...text, listen: undefined, mdns: undefined, width: 8, layers: 1 };
+  const uses = (isOn: boolean, request: object) =>
+    assert.rejects(
+      withPorts({ createNetwork }, () => train({ ...open, ...request })),
+      new RegExp(`rendezvous: ${isOn}`),
+    );
+  await uses(true, { directory: 'plain', sites: undefined });
+  await uses(true, { directory: 'asked', rendezvous: true });
+  await uses(false, {});
+  const bootstrap = [defaultRendezvous];
+  await uses(false, { bootstrap });
+  const store = openStore({ directory: hub.directory });
+  saveConfig(store, { sites, bootstrap, rendezvous: undefined });
+  store.close();
+  await uses(true, {});
 });

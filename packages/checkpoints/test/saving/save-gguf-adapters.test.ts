@@ -1,4 +1,4 @@
-/** `test/llama-cpp.slow.test.ts` applies such files in llama.cpp. */
+/** `test/llama-cpp.release.test.ts` applies such files in llama.cpp. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';

@@ -1,4 +1,4 @@
-/** `test/ollama.slow.test.ts` runs such files in Ollama. */
+/** `test/ollama.release.test.ts` runs such files in Ollama. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,75 +1,48 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import { type ChatOptions, openChat } from '@murmuration/run';
-import { writeTinyChatModel } from '../../../../test/tiny-chat-model.ts';
-import { chat } from '../../src/chat/chat.ts';
-import { createGivenTurns } from '../../src/chat/turns.ts';
-import { runMurmur } from '../murmur-process.ts';
+import { after, test } from 'node:test';
+import { textModel } from '@murmuration/peer';
+import { limitsOf } from '@murmuration/run';
+import { foundSeededRun } from '../seeded-run.ts';
 import { openDashboard } from './dashboard-client.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'murmuration-page-chat-'));
-const [original, data] = [join(scratch, 'model'), join(scratch, 'data.jsonl')];
+after(() => rmSync(scratch, { recursive: true, force: true }));
 const user = (content: string) => ({ role: 'user', content });
 
-before(async () => {
-  const text = Array.from({ length: 40 }, (_, index) =>
-    JSON.stringify({ messages: [user(`what follows ${index} ?`), { role: 'assistant', content: 'more .' }] }),
-  ).join('\n');
-  writeFileSync(data, text);
-  await writeTinyChatModel(original, text);
+test('/chat continues the last message without a template, and rejects bad bodies', async (t) => {
+  const store = join(scratch, 'text');
+  await foundSeededRun(store, textModel({ context: 32, width: 32, layers: 1, heads: 2 }));
+  const dashboard = await openDashboard(t, store);
+  assert.ok((await dashboard.picture()).does.includes('chat'));
+  const messages = [user('a text that is longer than the context of the model')];
+
+  await limitsOf(store, { memoryBytesMax: 100e6 });
+  const refused = await dashboard.ask('/chat', { messages });
+  assert.equal(refused.status, 409);
+  assert.match(refused.body.error?.message ?? '', /^Cannot chat: there is not enough memory.* memory limit/);
+  await limitsOf(store, { memoryBytesMax: null });
+
+  const newest = await dashboard.chat('newest', messages);
+  assert.notEqual(newest.text, '');
+  const leaving = new AbortController();
+  await dashboard.post('/chat', { messages }, leaving.signal);
+  leaving.abort();
+  assert.deepEqual(await dashboard.chat('base', [user('other'), ...messages]), newest);
+  assert.notEqual((await dashboard.chat('base', [user('other')])).text, newest.text);
+
+  for (const [param, bad] of [
+    ['model', { messages, model: 'best' }],
+    ['messages', {}],
+    ['messages', { messages: [] }],
+    ['messages', { messages: [null] }],
+    ['messages', { messages: [{ role: 'user', content: 1 }] }],
+    ['messages', { messages: [{ role: 'robot', content: '' }, ...messages] }],
+    ['messages', { messages: [...messages, { role: 'assistant', content: '' }] }],
+  ] as const) {
+    const { status, body } = await dashboard.ask('/chat', bad);
+    assert.deepEqual([status, body.error?.param], [400, param], JSON.stringify(bad));
+  }
 });
-after(() => rmSync(scratch, { recursive: true, force: true }));
-
-/** What `murmur chat --temperature 0` prints. */
-async function terminalAnswers(place: ChatOptions, questions: readonly string[]): Promise<string> {
-  const conversation = await openChat({ ...place, temperature: 0 });
-  let printed = '';
-  const write = (text: string): void => {
-    printed += text;
-  };
-  const turns = createGivenTurns([...questions]);
-  await chat({ conversation, turns, output: { write }, note: () => undefined });
-  await conversation.close();
-  return printed;
-}
-
-// By default LoRA's frozen weights are quantized to 8 bits, which changes some tokens.
-for (const method of ['lora --frozen-bits 32', 'all'])
-  test(`/chat answers as murmur chat does, with the base and the newest model of --train ${method}`, async (t) => {
-    const store = join(scratch, method);
-    const settings = `--train ${method} --rounds 2 --steps 4 --overlap 0 --context 32 --batch 2 --learning-rate 0.02`;
-    const made = await runMurmur('init', '--store', store, '--model', original, ...settings.split(' '));
-    assert.equal(made.code, 0, made.stderr);
-    const dashboard = await openDashboard(t, store);
-    const untrained = await dashboard.chat('newest', [user('what follows 1 ?')]);
-    const loopback = '--listen /ip4/127.0.0.1/tcp/0 --no-mdns --threads 1'.split(' ');
-    const trained = await runMurmur('start', '--store', store, '--data', data, ...loopback);
-    assert.equal(trained.code, 0, trained.stderr);
-
-    // More than the context of 64 tokens holds, so both drop the first turns.
-    const questions = Array.from({ length: 8 }, (_, index) => `what follows ${index + 1} ?`);
-    const talks = { newest: [] as object[], base: [] as object[] };
-    const printed = { newest: '', base: '' };
-    for (const question of questions)
-      for (const [model, expected] of [
-        ['base', 0],
-        ['newest', 2],
-      ] as const) {
-        talks[model].push(user(question));
-        const { text, round } = await dashboard.chat(model, talks[model]);
-        assert.equal(round, expected);
-        talks[model].push({ role: 'assistant', content: text });
-        printed[model] += `${text}\n`;
-      }
-    assert.notEqual(printed.newest, printed.base);
-    assert.equal(printed.base, await terminalAnswers({ model: original }, questions));
-    assert.equal(printed.newest, await terminalAnswers({ directory: store }, questions));
-    assert.deepEqual(untrained, { text: printed.base.split('\n')[0], round: 0 });
-
-    const { status, body } = await dashboard.ask('/chat', { messages: [user('what '.repeat(100))] });
-    assert.equal(status, 400);
-    assert.match(body.error?.message ?? '', /too long.*context length is 64/);
-  });

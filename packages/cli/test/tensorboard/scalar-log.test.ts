@@ -1,4 +1,4 @@
-/** `test/tensorboard.slow.test.ts` reads such files with TensorBoard. */
+/** `test/tensorboard.release.test.ts` reads such files with TensorBoard. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

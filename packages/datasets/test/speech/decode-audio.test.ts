@@ -7,7 +7,6 @@ import { toneOf, wavOf } from '../../../../test/tones.ts';
 import { decodeAudio } from '../../src/speech/decode-audio.ts';
 import { createResampler } from '../../src/speech/resample.ts';
 
-// @reads packages/datasets/test/speech/fixtures/*
 const fixture = (name) => join(import.meta.dirname, 'fixtures', name);
 const joined = (pieces) => Float32Array.from(pieces.flatMap((piece) => [...piece]));
 const decoded = async (path) => joined(await Array.fromAsync(decodeAudio(path)));

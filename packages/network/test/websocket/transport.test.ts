@@ -1,4 +1,4 @@
-/** On loopback. test/firewall.slow.test.ts has real proxies. */
+/** On loopback. test/firewall.release.test.ts has real proxies. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,6 +1,6 @@
 /**
  * Everything that leaves a peer, field by field, and what makes it safe for the people in its data when the peer trains
- * with `--privacy`. The folder's book (`murmur sent`) names what left by these kinds. `test/what-leaves.test.ts` takes
+ * with `--privacy`. The folder's book (`murmur sent`) names what left by these kinds. `test/what-leaves.slow.test.ts` takes
  * the messages of real peers apart: a field that is not here breaks it.
  *
  * Fields of lists have the list's name before them, and statements inside of others are kinds of their own.

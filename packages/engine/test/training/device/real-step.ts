@@ -1,5 +1,5 @@
 /**
- * One LoRA step of a real model with replay, in a process of its own: see real-model.slow.test.ts.
+ * One LoRA step of a real model with replay, in a process of its own: see real-model.release.test.ts.
  * Its arguments are the model's folder, a folder for its results, and the device.
  */
 import assert from 'node:assert/strict';

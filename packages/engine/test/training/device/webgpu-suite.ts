@@ -1,4 +1,4 @@
-/** Runs in a process of its own, which has a driver for WebGPU: see webgpu.test.ts. */
+/** Runs in a process of its own, which has a driver for WebGPU: see webgpu.slow.test.ts. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { frozenOf, prepareTraining, storeWeights } from '@murmuration/autodiff';
