@@ -19,7 +19,7 @@ const model = join(scratch, 'model');
 const [install = '', withoutInstalling = '', ...build] = commandsIn('docs/install.md', 'Install');
 const [cuda = ''] = commandsIn('docs/guides/gpus-and-clusters.md', 'CUDA');
 const tarball = basename(install.split(' ').at(-1) ?? '');
-const version = /\d+\.\d+\.\d+/.exec(tarball)?.[0];
+const version = /\d+\.\d+\.\d+(-dev)?/.exec(tarball)?.[0];
 
 /** npm 11 runs install scripts by default, and npm 12 blocks them. */
 const policies: Readonly<Record<string, Readonly<Record<string, NodeJS.ProcessEnv>>>> = {

@@ -389,7 +389,7 @@ test('every protocol that a peer speaks is listed, and what it says of itself an
     (name) => !ownProtocols[name] && !libraryKinds.some(([part]) => name.includes(part)),
   );
   assert.deepEqual(unlisted, []);
-  assert.match(agentVersion, /^murmuration\/[\d.]+ format\/\d+ start\/[0-9a-f-]+$/);
+  assert.match(agentVersion, /^murmuration\/[\d.]+(-dev)? format\/\d+ start\/[0-9a-f-]+$/);
 
   const fields: Fields = new Map();
   for (const { protocol, bytes } of [first, second, copy].flatMap(({ sent }) => sent))

@@ -12,7 +12,7 @@ export interface Release {
 }
 
 /** This program; `version` is that of the root's `package.json`. */
-export const thisRelease: Release = { version: '0.8.0', runFormat: 9 };
+export const thisRelease: Release = { version: '0.10.0-dev', runFormat: 9 };
 
 /** The format of a peer's folder: ledger, records, settings, blobs, snapshots, the engine's checkpoints. */
 export const storeFormat = 1;
