@@ -1,19 +1,28 @@
-/** The Python that `scripts/python.ts` prepares, for tests that need PyTorch. */
+/** The Python environments that `scripts/python.ts` prepares, for tests that need PyTorch or onnxruntime. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const folder = fileURLToPath(new URL('../node_modules/.cache/murmuration/python/bin', import.meta.url));
-/** It comes with PyTorch. */
-const launcher = join(folder, 'torchrun');
-
-export const torchPython: {
+interface Python {
   readonly path: string;
-  readonly torchrun: string;
   /** For `node:test`: why tests are skipped, or `false`. */
   readonly skip: string | false;
-} = {
-  path: join(folder, 'python3'),
-  torchrun: launcher,
-  skip: existsSync(launcher) ? false : 'no PyTorch here: node scripts/python.ts installs it',
+}
+
+const cached = (path: string): string =>
+  fileURLToPath(new URL(`../node_modules/.cache/murmuration/${path}`, import.meta.url));
+
+/** `program` comes with the library. */
+const environment = (folder: string, library: string, program: string): Python => ({
+  path: cached(`${folder}/bin/python3`),
+  skip:
+    !existsSync(cached(`${folder}/bin/${program}`)) &&
+    `no ${library} here: node scripts/python.ts installs it`,
+});
+
+export const torchPython: Python & { readonly torchrun: string } = {
+  ...environment('python', 'PyTorch', 'torchrun'),
+  torchrun: cached('python/bin/torchrun'),
 };
+
+/** With numpy, pandas and pillow, and without PyTorch. */
+export const onnxPython: Python = environment('onnx-python', 'onnxruntime', 'onnxruntime_test');
