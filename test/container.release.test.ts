@@ -17,7 +17,7 @@ test('the Containerfile builds a murmur that trains as a user without rights', {
 }, async () => {
   chmodSync(scratch, 0o755);
   const { workdir, env } = buildIn(scratch, outsideEnvironment());
-  const asUser = { cwd: workdir, env: { ...env, HOME: workdir }, uid: 1000, gid: 1000 };
+  const asUser = { cwd: workdir, env: { ...env, HOME: workdir, NODE_OPTIONS: '' }, uid: 1000, gid: 1000 };
   const run = (words: readonly string[]) =>
     spawnSync(words[0] as string, words.slice(1), { ...asUser, encoding: 'utf8' });
   const sizes = ['--context', '32', '--width', '32', '--layers', '1', '--heads', '2', '--batch', '2'];

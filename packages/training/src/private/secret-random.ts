@@ -10,6 +10,11 @@ import type { CoordinateRange } from '@murmuration/parameters';
 const words = new Uint32Array(16_384);
 let next = words.length;
 
+/** Discards the words that were drawn ahead, so that a test does not begin with those of the test before. */
+export function discardDrawnWords(): void {
+  next = words.length;
+}
+
 /** Makes sure that there are so many words, and gives where they begin. */
 function take(count: number): number {
   if (next + count > words.length) {

@@ -80,6 +80,31 @@ test('runFiles gives each file the original environment and its own state direct
   assert.notEqual(first[1], second[1]);
 });
 
+test('keys, run ids and noise repeat in each run of a file, whatever ran before it, and differ between its processes', async () => {
+  const module = (path) => JSON.stringify(new URL(`../packages/${path}.ts`, import.meta.url));
+  writeFileSync(
+    join(folder, 'draw.mjs'),
+    `import { noisyCount } from ${module('budget/src/noisy-count')};
+    import { freshNonce } from ${module('peer/src/create-run')};
+    import { newKeyText } from ${module('store/src/identity')};
+    import { secretUniform } from ${module('training/src/private/secret-random')};
+    const { count } = noisyCount(1e6, { epsilon: 0.05, delta: 1e-6, unit: 'row' }, '');
+    console.log(JSON.stringify([count, freshNonce(), newKeyText(), secretUniform()]));`,
+  );
+  const drawing = `await import('./draw.mjs?last');
+    const { execFileSync } = await import('node:child_process');
+    const words = ['--conditions=murmuration-source', import.meta.dirname + '/draw.mjs'];
+    test('draws', () => void console.log(String(execFileSync(process.execPath, words)).trim()));`;
+  const drawsAfter = async (first) =>
+    (await resultsOf([first, drawing]))
+      .flatMap(({ printed }) => printed.match(/^\[.*/gm) ?? [])
+      .slice(-2)
+      .map((line) => JSON.parse(line));
+  const [own, child] = await drawsAfter(good);
+  assert.deepEqual(await drawsAfter(`await import('./draw.mjs'); ${good}`), [own, child]);
+  for (const [index, value] of own.entries()) assert.notEqual(child[index], value);
+});
+
 test('runJob ends the processes that a file leaves behind', {
   skip: process.platform !== 'linux',
 }, async () => {
