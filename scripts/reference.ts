@@ -9,7 +9,7 @@ import { errorsPage } from './reference/errors-page.ts';
 import { eventsPage } from './reference/events-page.ts';
 import { exportsPage } from './reference/exports-page.ts';
 import { metricsPage } from './reference/metrics-page.ts';
-import { openSources } from './surface/sources.ts';
+import { openSources } from './reference/sources.ts';
 
 const root = join(import.meta.dirname, '..');
 const { values } = parseArgs({ options: { check: { type: 'boolean' } } });

@@ -1,8 +1,8 @@
 /** docs/reference/errors.md, from the doc comments on the subclasses of `FactError` and on their codes. */
 import { type ClassDeclaration, isClassDeclaration } from 'typescript/ast';
-import type { Sources } from '../surface/sources.ts';
 import { descriptionOf, unionMembers } from './doc-comments.ts';
 import { code, linkTo, list } from './markdown.ts';
+import type { Sources } from './sources.ts';
 
 const introduction = `# Error codes
 

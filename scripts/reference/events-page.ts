@@ -1,11 +1,11 @@
 /** docs/reference/events.md, from the doc comments on the variants of `PeerEvent` and where the command prints its own. */
 import { isBlock, isTypeAliasDeclaration, type Node } from 'typescript/ast';
 import type { Type } from 'typescript/sync';
-import { printedBy } from '../surface/command-outputs.ts';
-import type { Sources } from '../surface/sources.ts';
 import { descriptionOf, unionMembers } from './doc-comments.ts';
 import { JsonTypes, kindsOf } from './json-types.ts';
 import { code, list } from './markdown.ts';
+import { printedBy } from './printed-json.ts';
+import type { Sources } from './sources.ts';
 
 const introduction = `# JSON events
 

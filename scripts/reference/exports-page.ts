@@ -1,4 +1,5 @@
 /** docs/reference/exports.md, from the declarations and doc comments of what the npm package exports. */
+import { basename, join } from 'node:path';
 import {
   isArrowFunction,
   isClassDeclaration,
@@ -11,8 +12,8 @@ import {
 } from 'typescript/ast';
 import { type Checker, type Symbol as Declared, SymbolFlags, type Type } from 'typescript/sync';
 import { type Setting, settingTable } from '../../packages/run/src/create/setting-table.ts';
-import type { Sources } from '../surface/sources.ts';
 import { code, linkTo, list, plain } from './markdown.ts';
+import type { Sources } from './sources.ts';
 
 const introduction = `# Library exports
 
@@ -118,10 +119,11 @@ function signatureOf(checker: Checker, name: string, symbol: Declared, names: Re
   return [`${head}${heritage} {`, ...constructors, ...members, '}'].join('\n');
 }
 
-function exportsOf({ checker, entryPoints, file }: Sources, module: string): [string, Declared][] {
+function exportsOf({ checker, file }: Sources, module: string): [string, Declared][] {
+  const index = file(join(import.meta.dirname, '../../packages', basename(module), 'src/index.ts'));
   const all = new Map(
     checker
-      .getExportsOfModule(checker.getSymbolAtLocation(file(entryPoints.get(module) as string)) as Declared)
+      .getExportsOfModule(checker.getSymbolAtLocation(index) as Declared)
       .map((one) => [one.name, targetOf(checker, one)]),
   );
   const first = everyday[module]?.split(' ') ?? [];

@@ -1,7 +1,7 @@
 /** Types as Markdown, in the form that `JSON.stringify` gives their values. */
 import { type Checker, SymbolFlags, type Type, TypeFlags } from 'typescript/sync';
-import { isOwn } from '../surface/sources.ts';
 import { code, linkTo } from './markdown.ts';
+import { isOwn } from './sources.ts';
 
 const isUndefined = ({ flags }: Type): boolean => (flags & TypeFlags.Undefined) !== 0;
 

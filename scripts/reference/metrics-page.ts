@@ -1,16 +1,27 @@
 /** docs/reference/metrics.md, from what `/metrics` serves. */
+
+import type { RunPicture } from '@murmuration/run';
 import { isTypeAliasDeclaration } from 'typescript/ast';
 import type { Type } from 'typescript/sync';
-import { allMetricsText } from '../surface/metrics.ts';
-import type { Sources } from '../surface/sources.ts';
+import { metricsText } from '../../packages/page/src/metrics.ts';
 import { kindsOf } from './json-types.ts';
 import { code, plain, table } from './markdown.ts';
+import type { Sources } from './sources.ts';
 
 const introduction = `# Prometheus metrics
 
 The dashboard serves these metrics at \`/metrics\`. See [monitoring](../guides/monitoring.md) for the scrape configuration.
 
 Every sample has the labels \`run\` (the run's name) and \`peer\` (the peer ID). A metric is absent until its value is known.`;
+
+/** A real peer has only some metrics at a time. This value has every member and one item in every list, and each is 1. */
+const everything: unknown = new Proxy(() => undefined, {
+  apply: () => everything,
+  get(_, key) {
+    if (key === Symbol.toPrimitive) return () => 1;
+    return key === 'map' ? (each: (item: unknown) => unknown) => [each(everything)] : everything;
+  },
+});
 
 /** A label whose value comes from the peer has the value 1 in these samples. */
 function labelsIn(samples: string): string {
@@ -32,7 +43,8 @@ const findingKinds = ({ checker, filesWith }: Sources): string[] =>
     .flatMap(({ type }) => kindsOf(checker, checker.getTypeAtLocation(type) as Type));
 
 export function metricsPage(sources: Sources): string[] {
-  const rows = [...allMetricsText().matchAll(/^# HELP (\S+) (.*)\n# TYPE \S+ (\w+)\n([^#]*)/gm)].map(
+  const text = metricsText(everything as RunPicture);
+  const rows = [...text.matchAll(/^# HELP (\S+) (.*)\n# TYPE \S+ (\w+)\n([^#]*)/gm)].map(
     ([, name = '', help = '', type = '', samples = '']) => [code(name), type, labelsIn(samples), plain(help)],
   );
   return [

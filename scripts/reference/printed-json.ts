@@ -1,5 +1,5 @@
 /**
- * What each command can print as JSON and exit with. Real runs would miss rare events and optional keys, so this follows the
+ * What each command can print as JSON. Real runs would miss rare events and optional keys, so this follows the
  * calls from each `.action(…)`, and takes the type of every value that is printed through `JSON.stringify`.
  */
 import {
@@ -22,7 +22,6 @@ import {
 import { type Checker, SignatureKind, type Type, TypeFlags } from 'typescript/sync';
 import { createReach } from './reach.ts';
 import { descendants, type Sources } from './sources.ts';
-import { TypeLines } from './type-lines.ts';
 
 const calls = (nodes: readonly Node[], callee: RegExp): CallExpression[] =>
   nodes
@@ -66,7 +65,7 @@ function isPrinted({ parent }: Node): boolean {
   return isArrowFunction(parent);
 }
 
-export interface Printed {
+interface Printed {
   readonly value: Node;
   readonly type: Type;
   /** Of `{ kind: 'link', … }`, whose type only has `string` there. */
@@ -100,57 +99,16 @@ function typesOf(checker: Checker, value: Node, reached: readonly Node[]): Print
   });
 }
 
-function jsonLines(sources: Sources, command: string, { type, kind, value }: Printed): string[] {
-  const lines = new TypeLines(sources, 'json').of('$', type);
-  if (lines.includes('$: string')) return [];
-  if (!lines.includes('$: {…}'))
-    throw new Error(`${command} prints JSON of a type that has no keys: ${value.getText()} is ${lines}`);
-  return lines.map((line) => `${command} $${kind ? `{kind=${kind}}` : ''}${line.slice(1)}`);
-}
-
-/** A key that two outputs of a command share gets two lines, or one output would hide that the other has lost it. */
-function numbered(line: string, known: ReadonlySet<string>): string {
-  let [unique, count] = [line, 1];
-  while (known.has(unique)) unique = `${line} (in ${++count} outputs)`;
-  return unique;
-}
-
-interface Action {
-  readonly command: string;
-  /** The nodes of all code that it can run. */
-  reach(): Node[];
-}
-
-function actionsOf({ checker, filesWith }: Sources): Action[] {
+/** The values that these commands can print as JSON. */
+export function printedBy({ checker, filesWith }: Sources, commands: readonly string[]): Printed[] {
   const files = filesWith(/\.action\(|^(?!\s*\*).*(console\.log|stdout\.write)\(/m);
   const reach = createReach(checker, files);
-  return calls(files.flatMap(descendants), /\.action$/).map((action) => ({
-    command: ['murmur', ...commandOf(checker, action)].join(' '),
-    reach: () => reach(action.arguments[0] as Node),
-  }));
-}
-
-const printedIn = (checker: Checker, reached: readonly Node[]): Printed[] =>
-  calls(reached, /^JSON\.stringify$/)
-    .filter(isPrinted)
-    .flatMap((call) => typesOf(checker, call.arguments[0] as Node, reached));
-
-/** The values that these commands can print as JSON. */
-export const printedBy = (sources: Sources, commands: readonly string[]): Printed[] =>
-  actionsOf(sources)
-    .filter(({ command }) => commands.includes(command))
-    .flatMap(({ reach }) => printedIn(sources.checker, reach()));
-
-export function commandOutputs(sources: Sources): Record<'json' | 'exitCodes', string[]> {
-  const { checker } = sources;
-  const [json, exitCodes] = [new Set<string>(), new Set<string>()];
-  for (const { command, reach } of actionsOf(sources)) {
-    const reached = reach();
-    for (const printed of printedIn(checker, reached))
-      for (const line of new Set(jsonLines(sources, command, printed))) json.add(numbered(line, json));
-    for (const node of reached.filter(isPropertyAccessExpression))
-      if (isIdentifier(node.expression) && node.expression.text === 'exitCodes')
-        exitCodes.add(`${command} sets ${checker.typeToString(checker.getTypeAtLocation(node) as Type)}`);
-  }
-  return { json: [...json], exitCodes: [...exitCodes] };
+  return calls(files.flatMap(descendants), /\.action$/)
+    .filter((action) => commands.includes(['murmur', ...commandOf(checker, action)].join(' ')))
+    .map((action) => reach(action.arguments[0] as Node))
+    .flatMap((reached) =>
+      calls(reached, /^JSON\.stringify$/)
+        .filter(isPrinted)
+        .flatMap((call) => typesOf(checker, call.arguments[0] as Node, reached)),
+    );
 }

@@ -1,4 +1,4 @@
-/** The code that a command or a route can run. */
+/** The code that a command can run. */
 import { isIdentifier, type Node, type SourceFile, SyntaxKind } from 'typescript/ast';
 import type { Checker } from 'typescript/sync';
 import { descendants } from './sources.ts';
