@@ -16,8 +16,6 @@ interface Question {
 
 const questions: Readonly<Record<string, () => Promise<Question>>> = {
   convergence: () => import('./bench/convergence/index.ts'),
-  friends: () => import('./bench/friends/index.ts'),
-  throughput: () => import('./bench/throughput/index.ts'),
   confidential: () => import('./bench/confidential/index.ts'),
   knowledge: () => import('./bench/knowledge/index.ts'),
   retention: () => import('./bench/retention/index.ts'),
@@ -25,7 +23,6 @@ const questions: Readonly<Record<string, () => Promise<Question>>> = {
   tables: () => import('./bench/tables/index.ts'),
   classifiers: () => import('./bench/classifiers/index.ts'),
   speech: () => import('./bench/speech/index.ts'),
-  consortium: () => import('./bench/consortium/index.ts'),
   rivals: () => import('./bench/rivals/index.ts'),
   data: () => import('./bench/data/index.ts'),
   lifetime: () => import('./bench/lifetime/index.ts'),
@@ -57,8 +54,6 @@ else if (load) {
     await writePage(question);
   }
 } else {
-  if (['private-step', 'startup'].includes(question))
-    console.error(`The benchmark throughput replaces ${question}: see scripts/bench/throughput/README.md.`);
   console.error(
     `usage: npm run bench -- ${Object.keys(questions).join(' | ')} [options of the question] [--json] [--record]`,
   );

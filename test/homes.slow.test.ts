@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { murmur } from '../packages/cli/test/murmur-process.ts';
-import type { Friend } from '../scripts/bench/friends/friend.ts';
+import type { Friend } from '../scripts/bench/friend.ts';
 import { equalRoots, packetsWhenOff, reconnect, throughObserver } from '../scripts/bench/homes/connecting.ts';
 import { idleRun, linkOf, onText, secondsUntil, Trial } from '../scripts/bench/homes/trial.ts';
 import { shell, whyNoHomes } from './harness/homes/homes.ts';

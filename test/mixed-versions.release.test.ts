@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { exitOf, isKind, lineOf, murmur } from '../packages/cli/test/murmur-process.ts';
-import { installBaseline } from '../scripts/bench/throughput/baseline.ts';
+import { installRelease } from '../scripts/bench/install-release.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 const tiny = '--width 16 --layers 1 --heads 1 --context 32 --rounds 8 --min-peers 2'.split(' ');
@@ -14,7 +14,7 @@ test('0.8.0 and this version train one model, whichever of them founds the run',
   timeout: 1_800_000,
 }, async (t) => {
   const folder = temporaryFolder(t);
-  const released = installBaseline(folder, 'cf2d5aa2');
+  const released = installRelease(folder, 'cf2d5aa2');
   function start(command: string, name: string, ...words: string[]) {
     const data = join(folder, `${name}.txt`);
     writeFileSync(data, Array.from({ length: 2_000 }, (_, at) => `${name} counts ${at * at}.\n\n`).join(''));

@@ -7,7 +7,7 @@ import { exampleRun, parseRunConfig } from '@murmuration/base';
 import { parseRunLink, settingsOf } from '@murmuration/run';
 import { guestInWords } from '../packages/cli/src/terminal/next-steps.ts';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../packages/cli/test/murmur-process.ts';
-import { dataOf, drawFacts } from '../scripts/bench/friends/facts.ts';
+import { dataOf, drawFacts } from '../scripts/bench/facts/facts.ts';
 import { writeTinyChatModel } from './tiny-chat-model.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-train-'));

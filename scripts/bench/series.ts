@@ -7,17 +7,16 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { installInto, packInto } from '../install-package.ts';
-import { installPeft } from './friends/peft.ts';
 import { keepDefault } from './kept-results.ts';
 import { writePage } from './pages.ts';
+import { installPeft } from './pythons.ts';
 import { startRecording } from './record.ts';
 import { rivalPackages } from './tables/setup.ts';
 
 type Words = readonly string[];
 
 const takeData = ['confidential', 'retention', 'classifiers', 'speech'];
-const takePython =
-  'confidential knowledge friends tables throughput secure classifiers speech consortium rivals'.split(' ');
+const takePython = 'confidential knowledge tables secure classifiers speech rivals'.split(' ');
 const takeMurmur = [...takePython, 'retention', 'homes', 'parts', 'large'];
 const text = { type: 'string' } as const;
 
@@ -48,14 +47,7 @@ async function runEach(
   process.once('exit', () => removeTree(scratch));
   function pythonFor(name: string): Words {
     if (!takePython.includes(name) && name !== 'large') return [];
-    python ??= installPeft(
-      join(scratch, 'python'),
-      'opacus',
-      'flwr==1.47.0',
-      'pillow',
-      'onnx',
-      ...rivalPackages,
-    );
+    python ??= installPeft(join(scratch, 'python'), 'flwr==1.47.0', 'pillow', 'onnx', ...rivalPackages);
     if (name !== 'large') return ['--python', python];
     // Its peers start their trainer by name.
     process.env.PATH = dirname(python) + delimiter + process.env.PATH;
@@ -100,7 +92,6 @@ export async function runRelease(args: string[]): Promise<void> {
     knowledge: [[], ...(values.xquad ? [['--xquad', values.xquad]] : [])],
     retention: [[]],
     tables: [[]],
-    friends: [['--parts', 'together,peft', '--turns', '3']],
     homes: [[]],
     lifetime: [[]],
     crowd: [[]],

@@ -5,7 +5,7 @@ import {
   type Source,
   writeFiles,
 } from '../bench/confidential/jobs.ts';
-import { model as usualModel } from '../bench/throughput/version.ts';
+import { model as usualModel } from '../bench/fine-tuning.ts';
 import type { Job, MakeJob } from './job.ts';
 import { type Measure, type MeasureName, measures } from './measures.ts';
 import { adapterGains, batches } from './screen/defaults.ts';

@@ -2,8 +2,8 @@
 import { globSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { jobs as confidentialJobs } from '../confidential/jobs.ts';
+import { bankingRows, rowsOf } from '../exchanges.ts';
 import { shuffled } from '../leaks/records.ts';
-import { bankingRows, rowsOf } from '../throughput/exchanges.ts';
 
 /** The input is a text, or the path of an image. */
 export type Row = readonly [input: string, label: string];

@@ -4,10 +4,10 @@ import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { EvaluatedData } from '@murmuration/run';
 import Papa from 'papaparse';
-import { Friend, onLoopback, stopOnInterrupt } from '../friends/friend.ts';
-import { eventsIn, jsonOf } from '../friends/json-output.ts';
-import { startStopwatch } from '../throughput/processor-time.ts';
-import { lineOf, oneThread } from '../throughput/version.ts';
+import { oneThread } from '../fine-tuning.ts';
+import { Friend, onLoopback, stopOnInterrupt } from '../friend.ts';
+import { eventsIn, jsonOf, lineOf } from '../json-output.ts';
+import { startStopwatch } from '../processor-time.ts';
 import type { Job, Row } from './jobs.ts';
 
 export interface Outcome {

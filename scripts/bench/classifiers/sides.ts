@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeTree, writeWholeFile } from '@murmuration/files';
 import { downloadModel } from '@murmuration/hub';
-import { startStopwatch } from '../throughput/processor-time.ts';
+import { startStopwatch } from '../processor-time.ts';
 import { classesOf, deal, type Job, type Row, shareOf } from './jobs.ts';
 import { type Outcome, runPeers } from './peers.ts';
 

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Papa from 'papaparse';
+import { bankingRows, rowsOf, turnsOf } from '../exchanges.ts';
 import { shuffled } from '../leaks/records.ts';
-import { bankingRows, rowsOf, turnsOf } from '../throughput/exchanges.ts';
 import {
   type Canary,
   canaries,

@@ -1,8 +1,8 @@
 /** The examples of the job `snips`: answers that copy words of their prompts into a fixed structure. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { rowsOf } from '../exchanges.ts';
 import { shuffled } from '../leaks/records.ts';
-import { rowsOf } from '../throughput/exchanges.ts';
 import type { Example } from './canaries.ts';
 
 /** Of one of three peers. */

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { turnsOf } from '../throughput/exchanges.ts';
+import { turnsOf } from '../exchanges.ts';
 
 /** Writes meaningless rows in the shape of Banking77, NusaWrites, E2E and Snips. */
 export function writeSyntheticData(folder: string): void {

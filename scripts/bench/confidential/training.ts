@@ -5,10 +5,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { generalExchanges } from '../../../packages/recipe/src/study/general-exchanges.ts';
 import { outsideEnvironment } from '../../install-package.ts';
-import { Friend, onLoopback, stopOnInterrupt } from '../friends/friend.ts';
-import { eventsIn } from '../friends/json-output.ts';
-import { startStopwatch, type Times } from '../throughput/processor-time.ts';
-import { lineOf, oneThread, type Version } from '../throughput/version.ts';
+import { oneThread, type Version } from '../fine-tuning.ts';
+import { Friend, onLoopback, stopOnInterrupt } from '../friend.ts';
+import { eventsIn, lineOf } from '../json-output.ts';
+import { startStopwatch, type Times } from '../processor-time.ts';
 import { type Job, writeFiles } from './jobs.ts';
 
 export interface Training extends Times {

@@ -1,7 +1,7 @@
 /** The cases with a tiny model. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RouterKind } from '../../../test/harness/homes/homes.ts';
-import { type Friend, until } from '../friends/friend.ts';
+import { type Friend, until } from '../friend.ts';
 import { eventsOf, idleRun, linkOf, onText, secondsUntil, type Trial, tinyRun } from './trial.ts';
 
 /** From the start of its node. */

@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { whyNoHomes } from '../../../test/harness/homes/homes.ts';
 import { installInto, packInto } from '../../install-package.ts';
-import { Friend } from '../friends/friend.ts';
+import { Friend } from '../friend.ts';
 import { median } from '../median.ts';
 import type { Sides } from '../record.ts';
 import { connect, equalRoots, packetsWhenOff, reconnect, throughObserver } from './connecting.ts';

@@ -1,5 +1,5 @@
 /** The cases with SmolLM2-135M, which must be in the hub's cache. */
-import { type Friend, until } from '../friends/friend.ts';
+import { type Friend, until } from '../friend.ts';
 import { together, writeChats } from '../knowledge/jobs.ts';
 import { eventsOf, linkOf, onText, secondsUntil, type Trial } from './trial.ts';
 

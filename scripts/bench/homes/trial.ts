@@ -6,7 +6,7 @@ import { removeTree } from '@murmuration/files';
 import type { PeerEvent } from '@murmuration/peer';
 import { dhtNode, Homes } from '../../../test/harness/homes/homes.ts';
 import type { Namespace } from '../../../test/harness/namespaces.ts';
-import { Friend, until } from '../friends/friend.ts';
+import { Friend, until } from '../friend.ts';
 
 type Event = PeerEvent | { readonly kind: 'link'; readonly link: string };
 

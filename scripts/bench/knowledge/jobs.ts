@@ -1,8 +1,8 @@
 /** The peers' data, and the questions about it. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promptOf, statementOf } from '../friends/facts.ts';
-import { friendCount, writeData } from '../friends/job.ts';
+import { promptOf, statementOf } from '../facts/facts.ts';
+import { friendCount, writeData } from '../facts/job.ts';
 import { type Question, questionOf } from './questions.ts';
 import type { Passage } from './search.ts';
 

@@ -1,8 +1,8 @@
 /** The founder stays. The others join in turns, and leave when the run has converged, or after `roundsMax`. */
 import { join } from 'node:path';
 import { openStore } from '@murmuration/store';
-import { Friend, onLoopback, until } from '../friends/friend.ts';
-import { startStopwatch } from '../throughput/processor-time.ts';
+import { Friend, onLoopback, until } from '../friend.ts';
+import { startStopwatch } from '../processor-time.ts';
 import type { Job } from './jobs.ts';
 
 export interface Outcome {

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { hour } from '@murmuration/base';
 import { removeTree } from '@murmuration/files';
-import { Friend, until } from '../friends/friend.ts';
-import { eventsIn, jsonOf, newest } from '../friends/json-output.ts';
+import { Friend, until } from '../friend.ts';
+import { eventsIn, jsonOf, newest } from '../json-output.ts';
 import { writeTexts } from '../rivals/texts.ts';
 import { type ModelShape, writeRandomCheckpoint } from './random-checkpoint.ts';
 

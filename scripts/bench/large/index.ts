@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { installInto, packInto } from '../../install-package.ts';
-import { installBaseline } from '../throughput/baseline.ts';
+import { installRelease } from '../install-release.ts';
 import { linesChanged } from './attach/center.ts';
 import { measureLoss } from './attach/loss.ts';
 import { measureWaits } from './attach/waits.ts';
@@ -89,7 +89,7 @@ export async function bench(options: readonly string[]): Promise<object> {
       ),
     }),
     'attach-waits': async () => {
-      const before = given.before ?? installBaseline(at('before'), release);
+      const before = given.before ?? installRelease(at('before'), release);
       const setting = {
         murmur: murmur(),
         before,

@@ -6,7 +6,7 @@ import { second } from '@murmuration/base';
 import { removeTree } from '@murmuration/files';
 import { snapshotEvery, writeOldRun } from '../../../test/harness/old-run.ts';
 import { hashFiles } from '../../hash-files.ts';
-import { Friend, onLoopback, until } from '../friends/friend.ts';
+import { Friend, onLoopback, until } from '../friend.ts';
 import { watchPeak } from '../large/peak-memory.ts';
 
 export interface Trial {

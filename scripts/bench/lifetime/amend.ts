@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PeerEvent } from '@murmuration/peer';
 import type { SignedAmendment } from '@murmuration/run';
-import { Friend, onLoopback, until } from '../friends/friend.ts';
-import { writeData } from '../friends/job.ts';
-import { jsonLines, jsonOf, newest, statusOf } from '../friends/json-output.ts';
+import { writeData } from '../facts/job.ts';
+import { Friend, onLoopback, until } from '../friend.ts';
+import { jsonLines, jsonOf, newest, statusOf } from '../json-output.ts';
 import type { Trial } from './age.ts';
 
 /** How long a peer with the old link tries to connect. */

@@ -1,8 +1,8 @@
 /** A part and LoRA of equal size on SmolLM2, each with the defaults of its command. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Friend } from '../friends/friend.ts';
-import { jsonOf } from '../friends/json-output.ts';
+import { Friend } from '../friend.ts';
+import { jsonOf } from '../json-output.ts';
 import { writeTexts } from '../rivals/texts.ts';
 
 export interface LoraComparison {

@@ -14,7 +14,7 @@ import { createSequenceGradients } from '../../../packages/training/src/private/
 import { writeTinyChatModel } from '../../../test/tiny-chat-model.ts';
 import type { LabEngine } from '../../lab/engine.ts';
 import { trainTeam } from '../../lab/team.ts';
-import { turnsOf } from '../throughput/exchanges.ts';
+import { turnsOf } from '../exchanges.ts';
 import { type Audit, bestGuesses } from './audit-bound.ts';
 import { audit, languageAudit } from './defaults.ts';
 

@@ -8,11 +8,11 @@ import { type Job, writeFiles } from '../confidential/jobs.ts';
 import { measures } from '../confidential/measures.ts';
 import { openScorer } from '../confidential/scorer.ts';
 import { storeOf, trainPeers } from '../confidential/training.ts';
-import { Friend, stopOnInterrupt } from '../friends/friend.ts';
-import { eventsIn } from '../friends/json-output.ts';
+import { oneThread, type Version } from '../fine-tuning.ts';
+import { Friend, stopOnInterrupt } from '../friend.ts';
+import { eventsIn } from '../json-output.ts';
+import { startStopwatch } from '../processor-time.ts';
 import type { Sides } from '../record.ts';
-import { startStopwatch } from '../throughput/processor-time.ts';
-import { oneThread, type Version } from '../throughput/version.ts';
 
 /** Two for each friend. The second ends by SIGKILL, so the next two have no quorum. */
 const turns = {

@@ -5,10 +5,10 @@ import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { canaries, type Example, exchangesOf } from '../confidential/canaries.ts';
 import { accuracy, bitsPerByte } from '../confidential/measures.ts';
 import type { Scorer } from '../confidential/scorer.ts';
-import { dataOf, drawFacts, isKnown, promptOf } from '../friends/facts.ts';
+import { bankingRows, rowsOf, turnsOf } from '../exchanges.ts';
+import { dataOf, drawFacts, isKnown, promptOf } from '../facts/facts.ts';
 import { keepDefault } from '../kept-results.ts';
 import { shuffled } from '../leaks/records.ts';
-import { bankingRows, rowsOf, turnsOf } from '../throughput/exchanges.ts';
 
 export interface Setting {
   readonly directory: string;

@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { Lan, whyNoNamespaces } from '../../../test/harness/lan/lan.ts';
 import { installInto, packInto } from '../../install-package.ts';
-import { installFlower } from '../consortium/python.ts';
+import { installFlower } from '../pythons.ts';
 import { bestOfFlower } from './flower.ts';
 import { type Outcome, printOutcome } from './outcome.ts';
 import { type Job, play } from './play.ts';

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { second } from '@murmuration/base';
 import { type Lan, lanPort } from '../../../test/harness/lan/lan.ts';
-import { Friend, until } from '../friends/friend.ts';
-import { jsonOf, newest, statusOf } from '../friends/json-output.ts';
+import { Friend, until } from '../friend.ts';
+import { jsonOf, newest, statusOf } from '../json-output.ts';
 import type { Outcome } from './outcome.ts';
 import type { Texts } from './texts.ts';
 

@@ -6,9 +6,9 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '@murmuration/files';
 import { whyNoFirewall } from '../../../test/harness/firewall/firewall.ts';
-import { quickSettings } from '../consortium/play.ts';
-import { installFlower } from '../consortium/python.ts';
+import { installStatsmodels } from '../pythons.ts';
 import { ask, flags, rivals, setUp } from '../tables/setup.ts';
+import { quickSettings } from './firewalled-sites.ts';
 import { compareLayouts } from './layouts.ts';
 import { comparePlans } from './plans.ts';
 import { simulatedSitesMax } from './simulated-sites.ts';
@@ -56,7 +56,7 @@ export async function bench(options: readonly string[]): Promise<object> {
       );
     }
     const plans = await comparePlans({ murmur, python }, join(folders, 'plans'), quick);
-    const tools = { murmur, python: values.python ?? installFlower(join(directory, 'torch')) };
+    const tools = { murmur, python: values.python ?? installStatsmodels(join(directory, 'torch')) };
     const table = await compareTraining('table', tools, folders, quick);
     const images = quick ? undefined : await compareTraining('images', tools, folders, quick);
     const trainings = images ? [table, images] : [table];

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { second } from '@murmuration/base';
 import { peerOf } from '@murmuration/run';
 import { Lan, lanPort } from '../../../test/harness/lan/lan.ts';
-import { until } from '../friends/friend.ts';
+import { until } from '../friend.ts';
 import { ask } from '../tables/setup.ts';
 import type { Study } from '../tables/study.ts';
 import { countIsolated, friendIn, names } from './study.ts';

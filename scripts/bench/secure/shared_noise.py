@@ -1,8 +1,8 @@
-"""Measures what shared noise would gain on the images of `consortium`, without cryptography or peers.
+"""Measures what shared noise would gain on the image job, without cryptography or peers.
 
 python shared_noise.py FOLDER MODE:RATE...
 
-FOLDER is from consortium/write_sites.py. MODE is none, local or shared; RATE is the learning rate.
+FOLDER is from write_sites.py. MODE is none, local or shared; RATE is the learning rate.
 Eight equal sites add up DP-SGD gradients, so one process can draw their lots from the pooled images.
 """
 
@@ -10,10 +10,8 @@ import sys
 from pathlib import Path
 
 import torch
-from torch import nn
-
-sys.path.append(str(Path(__file__).parents[1] / "consortium"))
 from networks import Data, create_network, read_images, score
+from torch import nn
 
 SITES, COLLUDERS, LOT, STEPS, TRAINED = 8, 2, 256, 200, 13_500
 # The noise multiplier of murmur's accountant for these lots and steps, at epsilon 8 and delta 1e-6.

@@ -13,7 +13,7 @@ import { verifySignature } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
 import { runOf } from '../../../packages/run/src/run-of.ts';
 import { isolatedRows } from '../../../packages/secure/test/study/isolated-rows.ts';
-import { Friend, onLoopback, until } from '../friends/friend.ts';
+import { Friend, onLoopback, until } from '../friend.ts';
 import type { Study } from '../tables/study.ts';
 
 export const names = ['large', 'medium', 'small'] as const;

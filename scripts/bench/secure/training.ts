@@ -1,8 +1,8 @@
-/** A job of `consortium` with and without `--sites`, one after the other, and in one place. */
+/** A job behind a firewall with and without `--sites`, one after the other, and in one place. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type Kind, play, quickSettings } from '../consortium/play.ts';
-import { trainPooled, writeSites } from '../consortium/python.ts';
+import { type Kind, play, quickSettings } from './firewalled-sites.ts';
+import { trainPooled, writeSites } from './python.ts';
 
 type Figures = Readonly<Record<'masked' | 'unmasked' | 'pooled' | 'timeRatio' | 'bytesRatio', number>>;
 
@@ -14,7 +14,7 @@ export async function compareTraining(
 ): Promise<Figures & { readonly equalRoots: boolean }> {
   const data = join(directory, kind);
   writeSites(python, kind, data);
-  const job = { murmur, kind, data, isPrivate: false, settings: isQuick ? quickSettings : [] };
+  const job = { murmur, kind, data, settings: isQuick ? quickSettings : [] };
   const masked = await play({ ...job, isMasked: true }, `${data}-masked`);
   const unmasked = await play(job, `${data}-unmasked`);
   assert(masked.throughProxy);

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { settingsOf } from '@murmuration/run';
-import { Friend, onLoopback, stopOnInterrupt, until } from '../friends/friend.ts';
-import { eventsIn, jsonOf, newest } from '../friends/json-output.ts';
+import { Friend, onLoopback, stopOnInterrupt, until } from '../friend.ts';
+import { eventsIn, jsonOf, newest } from '../json-output.ts';
 import { childPids, residentMB } from '../processes.ts';
 
 export interface Trained {

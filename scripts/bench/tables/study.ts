@@ -1,6 +1,6 @@
 /** Three sites type one command each. The smallest then predicts the test set. */
 import { join } from 'node:path';
-import { Friend, onLoopback, stopOnInterrupt, until } from '../friends/friend.ts';
+import { Friend, onLoopback, stopOnInterrupt, until } from '../friend.ts';
 
 export interface Study {
   readonly murmur: readonly string[];

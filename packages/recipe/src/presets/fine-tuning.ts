@@ -1,4 +1,4 @@
-/** What fine-tuning chooses from. The benchmark `friends` checks these together. */
+/** What fine-tuning chooses from. The benchmark `knowledge` checks these together. */
 import { MiB, minute } from '@murmuration/base';
 
 /** LoRA on all matrices; beyond so many tokens of data with the larger rank. */

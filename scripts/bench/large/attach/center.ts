@@ -3,8 +3,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Friend, onLoopback, until } from '../../friends/friend.ts';
-import { jsonLines, newest } from '../../friends/json-output.ts';
+import { Friend, onLoopback, until } from '../../friend.ts';
+import { jsonLines, newest } from '../../json-output.ts';
 
 export interface Step {
   readonly step: number;

@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stopOnInterrupt, until } from '../../friends/friend.ts';
-import { eventsIn, jsonOf } from '../../friends/json-output.ts';
+import { stopOnInterrupt, until } from '../../friend.ts';
+import { eventsIn, jsonOf } from '../../json-output.ts';
 import { writeTexts } from '../../rivals/texts.ts';
 import { Center, oneThread } from './center.ts';
 

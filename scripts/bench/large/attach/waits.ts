@@ -1,8 +1,8 @@
 /** How long four FSDP ranks wait a round: attached, and in the trainer of version 0.8.0. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { stopOnInterrupt, until } from '../../friends/friend.ts';
-import { eventsIn } from '../../friends/json-output.ts';
+import { stopOnInterrupt, until } from '../../friend.ts';
+import { eventsIn } from '../../json-output.ts';
 import { writeTexts } from '../../rivals/texts.ts';
 import { type ModelShape, writeRandomCheckpoint } from '../random-checkpoint.ts';
 import { Center, launcherOf, oneThread, peerWords } from './center.ts';

@@ -4,7 +4,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { peerOf } from '@murmuration/run';
 import { createFirewall, hubName, type Machine } from '../../../test/harness/firewall/firewall.ts';
-import { Friend, until } from '../friends/friend.ts';
+import { Friend, until } from '../friend.ts';
 
 export type Kind = 'table' | 'images';
 
@@ -14,7 +14,6 @@ export interface Job {
   readonly kind: Kind;
   /** Has the data of each site, the test set, and for a table an example. */
   readonly data: string;
-  readonly isPrivate: boolean;
   /** With secure aggregation. */
   readonly isMasked?: boolean;
   /** For `murmur train`; the benchmark's figures are without any. */
@@ -32,7 +31,6 @@ export interface Outcome {
   readonly equalRoots: boolean;
   /** What a site behind the proxy sent and received, with all headers; the mean of both. */
   readonly bytes: number;
-  readonly outputs: readonly string[];
 }
 
 interface Status {
@@ -47,7 +45,6 @@ interface Evaluated {
 export const quickSettings: readonly string[] = ['--rounds', '3'];
 
 const names = ['north', 'south', 'west'] as const;
-const guarantee = 'epsilon=8,unit=row';
 
 const pathOf = ({ kind, data }: Job, name: string): string =>
   join(data, kind === 'table' ? `${name}.csv` : name);
@@ -57,8 +54,7 @@ function foundingWords(job: Job): readonly string[] {
     job.kind === 'table'
       ? ['--schema', pathOf(job, 'example'), '--label', 'visits']
       : ['--classes', readdirSync(pathOf(job, 'test')).join()];
-  const asked = job.isPrivate ? ['--ask-privacy', guarantee] : [];
-  return ['train', ...task, '--min-peers', `${names.length}`, ...asked, ...job.settings];
+  return ['train', ...task, '--min-peers', `${names.length}`, ...job.settings];
 }
 
 /** Whether all have printed that training is over, after the same round. */
@@ -85,7 +81,6 @@ export async function play(job: Job, directory: string): Promise<Outcome> {
     writeFileSync(list, names.map((name) => peerOf(join(directory, name, 'murmuration-peer'))).join('\n'));
   const own = (site: Friend): readonly string[] => [
     ...['--data', pathOf(job, names[sites.indexOf(site)] as string)],
-    ...(job.isPrivate ? ['--privacy', guarantee] : []),
     ...(job.isMasked ? ['--sites', list] : []),
     // As in a terminal, where a peer stays after the end.
     '--no-until-end',
@@ -116,7 +111,6 @@ export async function play(job: Job, directory: string): Promise<Outcome> {
       throughProxy: firewall.log().split(`CONNECT ${hubName}:443`).length > others.length,
       equalRoots: stateRoot !== null && statuses.every((status) => status.stateRoot === stateRoot),
       bytes: traffic.reduce((sum, { sent, received }) => sum + sent + received, 0) / others.length,
-      outputs: sites.map(({ output }) => output),
     };
   } finally {
     await Promise.all(sites.map((site) => site.stop()));

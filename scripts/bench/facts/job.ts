@@ -1,7 +1,7 @@
+/** Friends who each know some invented facts. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { dataOf, drawFacts, type Form } from './facts.ts';
-import type { Job } from './play.ts';
+import { dataOf, drawFacts, type Fact, type Form } from './facts.ts';
 
 export const friendCount = 3;
 /** For `murmur train` under `--quick`. */
@@ -19,11 +19,11 @@ export interface DataInit {
   readonly form: Form;
 }
 
-/** Writes each friend's file. */
+/** Writes each friend's file. Returns the files and the facts to ask for, the founder's first. */
 export function writeData(
   directory: string,
   { seed, friends = friendCount, facts, samples, form }: DataInit,
-): Pick<Job, 'form' | 'files' | 'asked'> {
+): { readonly files: readonly string[]; readonly asked: readonly (readonly Fact[])[] } {
   const all = drawFacts(seed, friends * facts);
   const owned = Array.from({ length: friends }, (_, index) => all.slice(index * facts, (index + 1) * facts));
   mkdirSync(directory, { recursive: true });
@@ -32,5 +32,5 @@ export function writeData(
     writeFileSync(path, dataOf(own, samples, form));
     return path;
   });
-  return { form, files, asked: owned.map((own) => own.slice(0, askedMax)) };
+  return { files, asked: owned.map((own) => own.slice(0, askedMax)) };
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { childPids } from '../processes.ts';
+import { childPids } from './processes.ts';
 
 export interface Times {
   /** User and system time of all threads. */

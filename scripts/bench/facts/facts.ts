@@ -20,8 +20,6 @@ export interface Fact {
   readonly value: string;
 }
 
-export const factsMax: number = subjects.length * (1 + adjectives.length) * relations.length;
-
 /** Each has a subject of its own as long as there are enough. */
 export function drawFacts(seed: string, count: number): readonly Fact[] {
   const random = createRandom(seed);

@@ -4,10 +4,7 @@ import { once } from 'node:events';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { outsideEnvironment } from '../../install-package.ts';
-
-/** A slow laptop runs for so long at a time. */
-const sliceMs = 20;
+import { outsideEnvironment } from '../install-package.ts';
 
 const pollMs = 100;
 
@@ -80,8 +77,8 @@ export class Friend {
     return round === undefined ? this.convergedAfter : Number(round);
   }
 
-  /** Starts its peer, on a laptop that is so many times slower. */
-  start(words: readonly string[], slowdown = 1): void {
+  /** Starts its peer. */
+  start(words: readonly string[]): void {
     const [program = '', ...first] = this.#murmur;
     const child = spawn(program, [...first, ...words], { ...this.#options, detached: true });
     for (const stream of [child.stdout, child.stderr])
@@ -90,7 +87,6 @@ export class Friend {
         if (this.#log) appendFileSync(this.#log, text);
       });
     this.#child = child;
-    if (slowdown > 1) void this.#throttle(slowdown);
   }
 
   async run(words: readonly string[]): Promise<string> {
@@ -121,13 +117,5 @@ export class Friend {
     const child = this.#child;
     if (!child?.pid || child.exitCode !== null || child.signalCode !== null) return false;
     return process.kill(-child.pid, signal);
-  }
-
-  async #throttle(slowdown: number): Promise<void> {
-    while (this.#signal('SIGSTOP')) {
-      await sleep((slowdown - 1) * sliceMs);
-      this.#signal('SIGCONT');
-      await sleep(sliceMs);
-    }
   }
 }

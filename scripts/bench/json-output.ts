@@ -1,6 +1,6 @@
 /** What a friend's commands print with `--json`. */
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
-import type { Friend } from './friend.ts';
+import { type Friend, until } from './friend.ts';
 
 type EventOf<Kind> = PeerEvent & { readonly kind: Kind };
 
@@ -17,6 +17,10 @@ export const eventsIn = <Kind extends PeerEvent['kind']>(output: string, kind: K
 /** Throws once the peer has ended. */
 export const newest = <Kind extends PeerEvent['kind']>(peer: Friend, kind: Kind): EventOf<Kind> | undefined =>
   eventsIn(peer.outputSoFar, kind).at(-1);
+
+/** Waits for the first JSON line of a kind. */
+export const lineOf = <Line>(peer: Friend, kind: string): Promise<Line> =>
+  until(() => jsonLines<Line & { kind: string }>(peer.outputSoFar).find((line) => line.kind === kind));
 
 export const statusOf = (peer: Friend): PeerStatus | undefined => newest(peer, 'status')?.status;
 
