@@ -5,10 +5,11 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { stopPeer } from '@murmuration/run';
-import axe from 'axe-core';
 import { chromium } from 'playwright-core';
+import { violationsOf } from '../harness/accessibility.ts';
 import { findBrowser } from '../harness/find-browser.ts';
 import type { Namespace } from '../harness/namespaces.ts';
+import { seed } from '../seed.ts';
 
 /** Stands in for systemd, which containers lack: it runs the unit's command, and ends it. */
 const systemctl = `#!/bin/bash
@@ -17,9 +18,30 @@ case $2 in
   stop) kill $(cat ~/.pid); rm ~/.pid ;;
 esac`;
 
-export async function openDesktop(home: string, outside: NodeJS.ProcessEnv, { prefix }: Namespace) {
+/** The form has no seed. This preload adds settings to it when the peer of a new run receives it. */
+const withSettings = (settings: object) =>
+  `--import=data:text/javascript,${encodeURIComponent(`
+    const { emit } = process;
+    process.emit = function (name, ...values) {
+      const { kind, form } = (name === 'message' && values[0]) || {};
+      if (kind === 'peer' && form?.model) form.reading = { ...form.reading, ...${JSON.stringify(settings)} };
+      return emit.call(this, name, ...values);
+    };`)}`;
+
+export async function openDesktop(
+  home: string,
+  outside: NodeJS.ProcessEnv,
+  { prefix }: Namespace,
+  settings: object = { seed },
+) {
   const state = join(home, '.local/state');
-  const env = { ...outside, HOME: home, XDG_STATE_HOME: state, PATH: `${home}/.bin:${outside.PATH}` };
+  const env = {
+    ...outside,
+    HOME: home,
+    XDG_STATE_HOME: state,
+    PATH: `${home}/.bin:${outside.PATH}`,
+    NODE_OPTIONS: `${outside.NODE_OPTIONS ?? ''} ${withSettings(settings)}`,
+  };
   function write(files: Record<string, string>, mode = 0o644) {
     for (const [name, text] of Object.entries(files)) {
       mkdirSync(dirname(join(home, name)), { recursive: true });
@@ -90,12 +112,7 @@ export async function openDesktop(home: string, outside: NodeJS.ProcessEnv, { pr
         await page.locator(`html[lang=${language}]`).waitFor();
         await page.emulateMedia({ colorScheme });
         await page.setViewportSize({ width, height: 900 });
-        await page.evaluate(axe.source);
-        const { violations } = await page.evaluate<axe.AxeResults>('axe.run()');
-        assert.deepEqual(
-          violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),
-          [],
-        );
+        assert.deepEqual(await violationsOf(page), []);
         assert.equal(
           await page.evaluate('document.documentElement.scrollWidth'),
           width,

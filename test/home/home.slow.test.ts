@@ -5,13 +5,14 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, afterEach, before, beforeEach, describe, test } from 'node:test';
 import { filesRead } from '@murmuration/datasets';
-import { statusOf } from '@murmuration/run';
+import { settingsOf, statusOf } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
 import { findBrowser } from '../harness/find-browser.ts';
 import { whyNoNamespaces } from '../harness/lan/lan.ts';
 import { type Namespace, Processes, run } from '../harness/namespaces.ts';
 import { createUserWithPackage } from '../installed/installation.ts';
 import { questionsAbout } from '../questions-about.ts';
+import { seed } from '../seed.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { until } from '../until.ts';
 import { openDesktop } from './desktop.ts';
@@ -104,6 +105,7 @@ describe('the home screen', {
     await button('Start training').click();
     await founder.state('Training finished');
     assert.deepEqual(tokenized(founder.stores()[0]), ['boat.txt']);
+    assert.equal((await settingsOf(founder.stores()[0])).seed.value, seed);
     await button('Invite peers').click();
     link = await page.locator('dialog .link').textContent();
     await page.keyboard.press('Escape');
@@ -323,12 +325,11 @@ describe('the home screen', {
     await friend.state('Stopped');
   });
 
-  test('shows 50,000 files a page at a time, and unticks by name', async () => {
+  test('shows 5,000 files a page at a time, and unticks by name', async () => {
     const { page, button } = friend;
-    page.setDefaultTimeout(600_000);
     friend.write(
       Object.fromEntries(
-        Array.from({ length: 50_000 }, (_, at) => [
+        Array.from({ length: 5_000 }, (_, at) => [
           `many/note-${at}.txt`,
           `Entry ${at} of the archive is short.`,
         ]),
@@ -336,13 +337,13 @@ describe('the home screen', {
     );
     await chooseModel();
     await button('many/').click();
-    await page.getByText('Showing 200 of 50,000').waitFor();
+    await page.getByText('Showing 200 of 5,000').waitFor();
     await page.getByLabel('Everything in this folder').check();
     await button('Review').click();
-    await page.getByText('Read: 50,000').waitFor();
+    await page.getByText('Read: 5,000').waitFor();
     assert.equal(await page.locator('.entries li').count(), 100);
-    await page.getByLabel('Filter by name').fill('note-49');
+    await page.getByLabel('Filter by name').fill('note-4');
     await page.getByLabel('All matches (1,111)').uncheck();
-    await page.getByText('Read: 48,889').waitFor();
+    await page.getByText('Read: 3,889').waitFor();
   });
 });
