@@ -6,8 +6,10 @@ import os from 'node:os';
 import { basename } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { deserialize, serialize } from 'node:v8';
+import { murmur } from '../../packages/cli/test/murmur-process.ts';
 import { serveParent } from '../../packages/engine/src/child/serve-parent.ts';
 import { runtime } from '../../packages/training/src/runtime/load-runtime.ts';
+import { runCommand, simulateGlobals } from './command.ts';
 import type { Process } from './process.ts';
 import { systemError } from './socket.ts';
 import type { SystemCalls } from './system-calls.ts';
@@ -23,36 +25,55 @@ const sender =
     if (onSent) from.after(0, onSent);
   };
 
-function startChild(parent: Process, name: string, program: Program | undefined, env?: object): EventEmitter {
-  if (!program) throw new Error(`The program ${name} is not simulated.`);
+interface ChildInit {
+  readonly env?: object;
+  readonly cwd?: string;
+}
+
+/** `program` is a function, or the arguments of Node for `murmur`. */
+function startChild(
+  parent: Process,
+  program: Program | string[],
+  { env, cwd }: ChildInit = {},
+): EventEmitter {
   const child = parent.machine.spawn();
   const [inside, outside] = [new EventEmitter(), new EventEmitter()];
-  const kill = (end: number | string): void => child.kill(end);
-  Object.assign(child.env, env);
+  const streams = { stdout: new PassThrough(), stderr: new PassThrough() };
+  Object.assign(child.env, env ?? parent.env);
+  child.folder = cwd ?? parent.folder;
   Object.assign(inside, {
     connected: true,
     env: child.env,
     send: sender(child, parent, outside),
-    exit: kill,
+    exit: (code: number) => child.kill(code),
   });
   parent.resources.set(child, () => child.kill());
   child.resources.set(parent, () =>
     parent.deliver(1, () => {
       const end = typeof child.end === 'number' ? [child.end, null] : [null, child.end];
+      for (const stream of Object.values(streams)) stream.end();
       for (const event of ['exit', 'close']) outside.emit(event, ...end);
     }),
   );
-  child.deliver(0, () => program(inside as NodeJS.Process));
+  child.deliver(0, () => {
+    if (typeof program === 'function') program(inside as NodeJS.Process);
+    else
+      void runCommand(child, program, (name, chunk) => parent.deliver(0, () => streams[name].write(chunk)));
+  });
   parent.deliver(0, () => outside.emit('spawn'));
-  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
-  return Object.assign(outside, {
+  return Object.assign(outside, streams, {
     pid: child.pid,
     connected: true,
     send: sender(parent, child, inside),
-    kill,
-    stdout,
-    stderr,
+    kill(signal?: string) {
+      Object.assign(outside, { killed: true });
+      child.signal(signal);
+    },
   });
+}
+
+function notSimulated(name: string): never {
+  throw new Error(`The program ${name} is not simulated.`);
 }
 
 /** `gradientMs` is the only cost of computing: the time of one micro-batch. */
@@ -64,13 +85,14 @@ export function simulateChildren(
   calls.replace(
     childProcess,
     'fork',
-    (caller) => (path) => startChild(caller, path, basename(path) === 'child.ts' ? serveParent : undefined),
+    (caller) => (path) =>
+      startChild(caller, basename(path) === 'child.ts' ? serveParent : notSimulated(path)),
   );
-  calls.replace(
-    childProcess,
-    'spawn',
-    (caller) => (name, _, options) => startChild(caller, name, programs[name], options?.env),
-  );
+  calls.replace(childProcess, 'spawn', (caller) => (name, words, options) => {
+    const command = name === process.execPath && words.includes(murmur) && words.slice(words.indexOf(murmur));
+    return startChild(caller, command || (programs[name] ?? notSimulated(name)), options);
+  });
+  simulateGlobals(calls);
   calls.replace(runtime().InferenceSession, 'create', (caller, real) => async (...inputs) => {
     const session = await real(...inputs);
     const run = session.run.bind(session);
@@ -89,7 +111,7 @@ export function simulateChildren(
   calls.replace(process, 'kill', ({ machine }) => (pid, signal) => {
     const target = machine.processes.get(Math.abs(pid));
     if (!target) throw systemError('ESRCH');
-    if (signal !== 0) target.kill(signal);
+    if (signal !== 0) target.signal(signal);
     return true;
   });
   calls.replace(
@@ -113,8 +135,8 @@ export function simulateChildren(
   calls.replace(
     os,
     'homedir',
-    ({ machine }) =>
+    ({ env, machine }) =>
       () =>
-        machine.home,
+        env.HOME ?? machine.home,
   );
 }

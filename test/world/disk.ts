@@ -68,10 +68,11 @@ function simulateOrder(calls: SystemCalls): void {
     'opendir',
     (caller) => (path, options) => later(caller, 'readdir', path, { ...options, withFileTypes: true }),
   );
-  calls.replace(fs, 'read', (caller) => (...inputs) => {
-    const done = inputs.pop();
-    later(caller, 'read', ...inputs).then((count) => done(null, count, inputs[1]), done);
-  });
+  for (const name of ['open', 'read', 'close'])
+    calls.replace(fs, name, (caller) => (...inputs) => {
+      const done = inputs.pop();
+      later(caller, name, ...inputs).then((result) => done(null, result, inputs[1]), done);
+    });
   calls.replace(fs.promises, 'glob', () => fs.globSync);
 }
 

@@ -1,4 +1,5 @@
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
+import { EventEmitter } from 'node:events';
 import type { Machine } from './machine.ts';
 
 const running = new AsyncLocalStorage<Process>();
@@ -15,6 +16,9 @@ export class Process {
   readonly env: NodeJS.ProcessEnv;
   /** What the system closes at its end: files, databases, sockets, children. */
   readonly resources = new Map<unknown, () => void>();
+  readonly signals = new EventEmitter();
+  /** Its working directory. Without one, it has that of the process that ran last. */
+  folder: string | undefined;
   /** An exit code or a signal. */
   end: number | string | undefined;
 
@@ -30,6 +34,7 @@ export class Process {
     const attempt = (): void => {
       if (this.end !== undefined) return;
       try {
+        if (this.folder && this.folder !== process.cwd()) process.chdir(this.folder);
         if (this.machine.isAsleep) this.machine.onWake(attempt);
         else running.run(this, work);
       } catch (error) {
@@ -56,6 +61,12 @@ export class Process {
     return new Promise<Result>((resolve) => this.deliver(0, () => resolve((async () => work())()))).finally(
       () => this.machine.world.wait(0),
     );
+  }
+
+  /** Kills it, unless it handles the signal. */
+  signal(name = 'SIGTERM'): void {
+    if (this.signals.listenerCount(name) === 0) this.kill(name);
+    else this.deliver(0, () => this.signals.emit(name, name));
   }
 
   kill(end: number | string = 'SIGKILL'): void {

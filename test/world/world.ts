@@ -1,6 +1,7 @@
 /**
  * An operating system for production code, in one thread and in virtual time. A world has machines, and a machine has
  * processes. Inside a process, Node's timers, randomness, sockets and child processes are simulated. Files are real.
+ * Spawning `murmur`, as `runMurmur` does, starts the command in the world.
  */
 import { existsSync, mkdtempSync, rmSync, statfsSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -14,6 +15,7 @@ import { outsideProcesses } from './process.ts';
 import { simulateRandomness } from './randomness.ts';
 import { SystemCalls } from './system-calls.ts';
 import { simulateTcp } from './tcp.ts';
+import { simulateThreadPool } from './thread-pool.ts';
 import { Timeline } from './timeline.ts';
 import { simulateTimers } from './timers.ts';
 
@@ -71,12 +73,14 @@ async function runWorld<Result>(story: (world: World) => Promise<Result>, init: 
       outcome ??= { error };
     },
   };
+  const folderBefore = process.cwd();
   process.on('unhandledRejection', world.fail).on('uncaughtException', world.fail);
   try {
     simulateChildren(calls, programs, gradientMs);
     simulateTimers(calls);
     simulateDisk(calls);
     simulateTcp(calls);
+    simulateThreadPool(calls);
     const discardOldNumbers = simulateRandomness(calls, seed);
     syncBuiltinESMExports();
     timeline.after(timeoutMs, () =>
@@ -95,6 +99,7 @@ async function runWorld<Result>(story: (world: World) => Promise<Result>, init: 
     for (const machine of machines.values()) machine.crash();
     timeline.clear();
     calls.restore();
+    process.chdir(folderBefore);
     process.off('unhandledRejection', world.fail).off('uncaughtException', world.fail);
     rmSync(world.folder, { recursive: true, force: true });
   }
