@@ -1,7 +1,6 @@
 /** From the sites' files to what a founder without data sees and verifies. The test carries the messages. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { test } from 'node:test';
 import { createRandom, runDigest } from '@murmuration/base';
 import { createEngine } from '@murmuration/engine';
 import { genesisBlockId } from '@murmuration/protocol';
@@ -13,6 +12,7 @@ import { engineInitOf } from '../packages/peer/src/engine-init.ts';
 import { storeTranscript } from '../packages/peer/src/sums/stored-transcripts.ts';
 import { runOf } from '../packages/run/src/run-of.ts';
 import { enterFolder, peerOptions } from './train/local-peer.ts';
+import { virtualTest } from './virtual-test.ts';
 
 const { directory } = peerOptions;
 
@@ -69,7 +69,7 @@ for (const [name, task, family] of [
   ['three classes', { label: 'grade' }],
   ['survival', { label: 'died', duration: 'days' }],
 ])
-  test(`a founder without data sees and verifies all sites' results: ${name}`, async (t) => {
+  virtualTest(`a founder without data sees and verifies all sites' results: ${name}`, async (t) => {
     enterFolder(t);
     writeVisits();
     const stores = ['a', 'b', 'c'].map((site) => openStore({ directory: site }));

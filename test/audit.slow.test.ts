@@ -22,6 +22,7 @@ import { forgeEntry } from '../packages/protocol/test/ledgers.ts';
 import { formatRunLink } from '../packages/run/src/index.ts';
 import { hashBytes, openStore, verifySignature } from '../packages/store/src/index.ts';
 import { sampleOf } from './thorough.ts';
+import { virtualTest } from './virtual-test.ts';
 
 const bounded = { timeout: 240_000 };
 const rounds = 14;
@@ -124,7 +125,7 @@ describe('the ledger of a run of three real peers, one of them invited on the wa
     assert.match(stdout, new RegExp(`all ${rounds} blocks are valid; state root ${stateRoot}`));
   });
 
-  test('shows murmur verify the height of a changed byte', bounded, async () => {
+  virtualTest('shows murmur verify the height of a changed byte', async () => {
     const height = 5;
     for (const part of sampleOf([0.5, 0.1, 0.9], 3)) {
       const directory = tampered((database) => {
@@ -137,7 +138,7 @@ describe('the ledger of a run of three real peers, one of them invited on the wa
     }
   });
 
-  test('shows murmur verify the height of a missing block', bounded, async () => {
+  virtualTest('shows murmur verify the height of a missing block', async () => {
     const directory = tampered((database) => database.exec('DELETE FROM entries WHERE height = 9'));
     assert.deepEqual(await faultOf(directory), {
       height: 9,
@@ -150,7 +151,7 @@ describe('the ledger of a run of three real peers, one of them invited on the wa
     });
   });
 
-  test('shows murmur verify the height of a block that somebody forged and signed', bounded, async () => {
+  virtualTest('shows murmur verify the height of a block that somebody forged and signed', async () => {
     let forged = 0;
     const directory = tampered((database) => {
       const { walk, entry, height } = beforeCertified(database, 6);
@@ -168,9 +169,8 @@ describe('the ledger of a run of three real peers, one of them invited on the wa
     assert.equal(fault?.height, forged);
   });
 
-  test(
+  virtualTest(
     'shows murmur verify a block that a quorum signed and whose parameters its deltas do not give',
-    bounded,
     async () => {
       const directory = tampered((database) => {
         const { walk, entry } = beforeCertified(database, rounds);
@@ -203,7 +203,7 @@ describe('the ledger of a run of three real peers, one of them invited on the wa
     }
   }
 
-  test('is told by murmur log, round by round and peer by peer', bounded, async () => {
+  virtualTest('is told by murmur log, round by round and peer by peer', async () => {
     const { stdout } = await runMurmur('log', '--store', tiny.store(0), '--json', '--from', '3', '--to', '6');
     const told = stdout
       .trim()
@@ -234,7 +234,7 @@ describe('the ledger of a run of three real peers, one of them invited on the wa
     assert.ok(!own.stdout.includes(`…${(keys[1] as Key).peer.slice(-8)}  `), 'another peer is in it');
   });
 
-  test('gives murmur prove a file that a third party checks alone', bounded, async () => {
+  virtualTest('gives murmur prove a file that a third party checks alone', async () => {
     const newcomer = (keys[2] as Key).peer;
     const file = join(tiny.directory, 'share.proof');
     const proved = await jsonOf<Share>('prove', '--store', tiny.store(0), '--peer', newcomer, '--out', file);

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
 import { createPeer, textModel } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { exportModel, found, openCommonModel } from '@murmuration/run';
@@ -10,8 +9,9 @@ import { runMurmur } from '../packages/cli/test/murmur-process.ts';
 import { putMeasured } from '../packages/peer/src/measured-rounds.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { until } from './until.ts';
+import { virtualTest } from './virtual-test.ts';
 
-test('--best replays a best round that was not saved, and warns where it cannot', async (t) => {
+virtualTest('--best replays a best round that was not saved, and warns where it cannot', async (t) => {
   const folder = temporaryFolder(t);
   const [directory, text, file] = ['peer', 'text.txt', 'model.onnx'].map((name) => join(folder, name));
   writeFileSync(text, Array.from({ length: 400 }, (_, line) => `line ${line} of a text`).join('\n'));

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { textModel } from '@murmuration/peer';
 import { exclude } from '@murmuration/run';
 import { volunteerParts } from '../packages/cli/src/words/pool-in-words.ts';
 import { PoolHost } from '../packages/session/src/pool/host.ts';
@@ -8,7 +9,8 @@ import { virtualTest } from './virtual-test.ts';
 
 virtualTest('an eviction is logged and explained, expires, and can be lifted for good', async (t) => {
   const served = t.mock.method(PoolHost.prototype, 'serve');
-  const { start } = await amendableRun(t, { pools: { roundMs: 500 }, rounds: 1000 });
+  const model = textModel({ context: 8, width: 8, layers: 1, heads: 1 });
+  const { start } = await amendableRun(t, { pools: { roundMs: 500 }, rounds: 1000, steps: 1, model });
   const host = await start(0, {}, { pool: 1 });
   const { peer } = await start(1, host.link);
   const own = () => peer.status().volunteer;

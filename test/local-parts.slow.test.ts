@@ -1,14 +1,14 @@
-/** Real peers train one trunk, each beside a part of its own. */
+/** Peers train one trunk, each beside a part of its own. */
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
 import { createPeer, pathModel } from '@murmuration/peer';
 import { evaluate, openCommonModel } from '@murmuration/run';
 import { collectEvents, createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
 import { seed } from './seed.ts';
+import { virtualTest } from './virtual-test.ts';
 
-test('deltas carry the trunk alone, and each peer uses it with its own part', async (t) => {
+virtualTest('deltas carry the trunk alone, and each peer uses it with its own part', async (t) => {
   const model = pathModel({ context: 32, width: 32, layers: 1, heads: 2, partShare: 0.6, seed: 'test' });
   const tiny = await createTinyRun({ founders: 2, model, rounds: 4, steps: 4, seed });
   t.after(tiny.remove);

@@ -12,6 +12,7 @@ import { LedgerIndexer } from '../packages/peer/src/ledger/ledger-indexer.ts';
 import { pruneLedger } from '../packages/peer/src/pruning/prune-ledger.ts';
 import { collectEvents, loopback } from '../packages/peer/test/tiny-run.ts';
 import { writeOldRun } from './harness/old-run.ts';
+import { virtualTest } from './virtual-test.ts';
 
 const bounded = { timeout: 240_000 };
 
@@ -34,7 +35,15 @@ async function oldRun(t: TestContext, rounds: number, validRounds: number) {
   const at = (name: string): string => join(root, name);
   const directory = at('founder');
   writeFileSync(at('text.txt'), Array.from({ length: 400 }, (_, line) => `line ${line} of many`).join('\n'));
-  const named = await writeOldRun({ directory, rounds, validRounds, epochRounds: 32, voters: 3, authors: 1 });
+  const named = await writeOldRun({
+    directory,
+    rounds,
+    validRounds,
+    epochRounds: 32,
+    voters: 3,
+    authors: 1,
+    steps: 2,
+  });
   /** Resolves once a delta of the peer is certified. */
   async function train(name: string, host?: Peer, init = {}): Promise<Peer> {
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -71,7 +80,7 @@ async function oldRun(t: TestContext, rounds: number, validRounds: number) {
   return { ...named, at, directory, train, prune };
 }
 
-test('R367, R327: a restart and a newcomer read no old entry', bounded, async (t) => {
+virtualTest('R367, R327: a restart and a newcomer read no old entry', async (t) => {
   const { at, train } = await oldRun(t, 6_400, 256);
   await (await train('founder')).stop();
   const newcomer = await train('newcomer', await train('founder'));
@@ -83,7 +92,7 @@ test('R367, R327: a restart and a newcomer read no old entry', bounded, async (t
   assert.ok(checkShareProof(proof, { hash: hashBytes, verify: verifySignature }).tokens > 0);
 });
 
-test('R328: a pruned ledger is verified, logged, proven from and recovered', bounded, async (t) => {
+virtualTest('R328: a pruned ledger is verified, logged, proven from and recovered', async (t) => {
   const { directory, run, runId, prune } = await oldRun(t, 512, 512);
   const proving = { directory, peer: run.founders[2] };
   const whole = await proveShare(proving);
@@ -113,30 +122,25 @@ test('R328: the backup of a pruned ledger proves the same shares, and trains on'
   assert.ok((await train('restored')).status().round > 512);
 });
 
-test(
-  'R327: a pruned peer serves an auditor, an expired link and a peer that was away',
-  bounded,
-  async (t) => {
-    const { at, directory, runId, train, prune } = await oldRun(t, 512, 512);
-    const early = withStore(directory, (store) => store.entries(1, 64));
-    withStore(at('away'), (store) => store.atomically(() => early.slice(0, 40).map(store.putEntry)));
-    prune();
-    const founder = await train('founder');
-    const checkpoint = { height: 64, block: readLedgerEntry(early[63].bytes, runId).id };
-    await Promise.all([train('away', founder), train('expired', founder, { checkpoint })]);
-    const audit = await verify({
-      link: { runId, peers: founder.addresses() },
-      parameters: false,
-      mdns: false,
-    });
-    assert.equal(audit.fault, undefined);
-    assert.ok(audit.provenEpochs >= 15);
-  },
-);
+virtualTest('R327: a pruned peer serves an auditor, an expired link and a peer that was away', async (t) => {
+  const { at, directory, runId, train, prune } = await oldRun(t, 512, 512);
+  const early = withStore(directory, (store) => store.entries(1, 64));
+  withStore(at('away'), (store) => store.atomically(() => early.slice(0, 40).map(store.putEntry)));
+  prune();
+  const founder = await train('founder');
+  const checkpoint = { height: 64, block: readLedgerEntry(early[63].bytes, runId).id };
+  await Promise.all([train('away', founder), train('expired', founder, { checkpoint })]);
+  const audit = await verify({
+    link: { runId, peers: founder.addresses() },
+    parameters: false,
+    mdns: false,
+  });
+  assert.equal(audit.fault, undefined);
+  assert.ok(audit.provenEpochs >= 15);
+});
 
-test(
+virtualTest(
   'R327, R328: a peer with full retention neither prunes nor skips, and reports what it lacks',
-  bounded,
   async (t) => {
     const { at, directory, runId, train, prune } = await oldRun(t, 512, 512);
     const retain = (path: string, kind: string) => withStore(path, (store) => store.putRetention?.(kind));

@@ -13,7 +13,7 @@ import { chats, finish, writeTexts } from './train/controls.ts';
 import { enterFolder } from './train/local-peer.ts';
 
 const store = ['--store', 'peer'];
-/** The noise of --privacy has no seed. */
+/** Which one it is depends on the noise of --privacy. */
 const verdicts = /Joining paid off|did not pay off|too few to tell/;
 const personal = ['--personal', ...store];
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { noteProtected } from '@murmuration/budget';
 import { createPeer, pathModel } from '@murmuration/peer';
@@ -12,6 +12,7 @@ import { lineOf } from '../packages/datasets/test/texts.ts';
 import { privacyLedger } from '../packages/peer/src/privacy/ledger-folder.ts';
 import { collectEvents, createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
 import { temporaryFolder } from './temporary-folder.ts';
+import { virtualTest } from './virtual-test.ts';
 
 const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
 /** With this address a command that is not refused creates its run and ends. */
@@ -56,7 +57,7 @@ async function commandAfter(t: TestContext, data: string, config = {}): Promise<
   ];
 }
 
-test('a part trained without noise gets no guarantee, and a later one lists its steps', async (t) => {
+virtualTest('a part trained without noise gets no guarantee, and a later one lists its steps', async (t) => {
   const { data, store, refused } = notesOf(t);
   const found = await commandAfter(t, data);
   for (const flag of ['--privacy', '--ask-privacy'])
@@ -66,13 +67,13 @@ test('a part trained without noise gets no guarantee, and a later one lists its 
   assert.ok(steps >= 4, `${steps}`);
 });
 
-test('a part gets no stronger guarantee than it was trained with', async (t) => {
+virtualTest('a part gets no stronger guarantee than it was trained with', async (t) => {
   const { data, refused } = notesOf(t);
   const found = await commandAfter(t, data, { privacy });
   await refused(/trained with epsilon=8/, ...found, '--ask-privacy', 'epsilon=1');
 });
 
-test('a vocabulary is not trained on private text', async (t) => {
+virtualTest('a vocabulary is not trained on private text', async (t) => {
   const { folder, lines, data, refused } = notesOf(t);
   const copy = join(folder, 'copy.txt.gz');
   writeFileSync(copy, gzipSync(lines.slice(100).join('\n')));

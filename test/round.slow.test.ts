@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
-import { test } from 'node:test';
 import { createPeer } from '@murmuration/peer';
 import { evaluate, exportModel, openChat, saveModel, statusOf } from '@murmuration/run';
 import { collectEvents, createTinyRun, loopback } from '../packages/peer/test/tiny-run.ts';
+import { virtualTest } from './virtual-test.ts';
 
-test('`round` chooses the model of an export, an evaluation and a chat', { timeout: 400_000 }, async (t) => {
+virtualTest('`round` chooses the model of an export, an evaluation and a chat', async (t) => {
   const tiny = await createTinyRun({ rounds: 6, snapshotEvery: 4 });
   t.after(tiny.remove);
   const directory = tiny.store(0);

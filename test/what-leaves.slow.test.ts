@@ -276,104 +276,113 @@ virtualTest('a pool sends only listed fields, and the book has each delta of a v
   assert.equal((await openSent(placed.directory, delta.name)).delta?.author, placed.peer.id);
 });
 
-test('with --privacy a peer says what was spent, and its tokens and loss are the same whatever it reads', async (t) => {
-  const tiny = await createTinyRun({
-    rounds: 1_000,
-    batch: 8,
-    privacy: { asked: null },
-    scores: { weigh: true },
-  });
-  const before = process.env.MURMUR_PRIVACY_LEDGER;
-  process.env.MURMUR_PRIVACY_LEDGER = join(tiny.directory, 'budget');
-  const texts = join(tiny.directory, 'texts');
-  mkdirSync(texts);
-  for (let number = 0; number < 300; number++)
-    writeFileSync(join(texts, `${number}.txt`), `document ${number} says `.repeat(20 + (number % 7)));
-  const privacy = { epsilon: 8, delta: 1e-4, unit: 'document' };
-  const fields: Fields = new Map();
-  const said: Record<string, unknown>[] = [];
-  const peers: Peer[] = [];
-  t.after(async () => {
-    await Promise.all(peers.map((peer) => peer.stop()));
-    if (before === undefined) delete process.env.MURMUR_PRIVACY_LEDGER;
-    else process.env.MURMUR_PRIVACY_LEDGER = before;
-    tiny.remove();
-  });
-  const onSend = ({ protocol, bytes }: Outgoing): void => {
-    if (protocol !== 'gossip') return;
-    gossiped(bytes, fields);
-    for (const statement of decodeCbor(bytes) as Uint8Array[]) {
-      const { kind, body } = decodeCbor(statement) as { kind: string; body: Record<string, unknown> };
-      if (kind === 'contribution') said.push(body);
+virtualTest(
+  'with --privacy a peer says what was spent, and its tokens and loss are the same whatever it reads',
+  async (t) => {
+    const tiny = await createTinyRun({
+      rounds: 1_000,
+      batch: 8,
+      privacy: { asked: null },
+      scores: { weigh: true },
+    });
+    const before = process.env.MURMUR_PRIVACY_LEDGER;
+    process.env.MURMUR_PRIVACY_LEDGER = join(tiny.directory, 'budget');
+    const texts = join(tiny.directory, 'texts');
+    mkdirSync(texts);
+    for (let number = 0; number < 300; number++)
+      writeFileSync(join(texts, `${number}.txt`), `document ${number} says `.repeat(20 + (number % 7)));
+    const privacy = { epsilon: 8, delta: 1e-4, unit: 'document' };
+    const fields: Fields = new Map();
+    const said: Record<string, unknown>[] = [];
+    const peers: Peer[] = [];
+    t.after(async () => {
+      await Promise.all(peers.map((peer) => peer.stop()));
+      if (before === undefined) delete process.env.MURMUR_PRIVACY_LEDGER;
+      else process.env.MURMUR_PRIVACY_LEDGER = before;
+      tiny.remove();
+    });
+    const onSend = ({ protocol, bytes }: Outgoing): void => {
+      if (protocol !== 'gossip') return;
+      gossiped(bytes, fields);
+      for (const statement of decodeCbor(bytes) as Uint8Array[]) {
+        const { kind, body } = decodeCbor(statement) as { kind: string; body: Record<string, unknown> };
+        if (kind === 'contribution') said.push(body);
+      }
+    };
+    const config = { directory: tiny.store(0), data: [texts], ...loopback, privacy };
+    const founder = await createPeer({ runId: tiny.runId, config }, { onSend });
+    peers.push(founder);
+    const observer = {
+      directory: tiny.store(1),
+      ...loopback,
+      role: 'observer',
+      bootstrap: founder.addresses(),
+    } as const;
+    peers.push(await createPeer({ runId: tiny.runId, config: observer }));
+    await until('it has announced some deltas', () => new Set(said.map(({ blob }) => blob)).size >= 4);
+    for (const { loss, tokens, steps, claim, testimony } of said) {
+      assert.deepEqual([loss, Number(tokens) / Number(steps)], [0, 8 * 32]);
+      assert.deepEqual(claim, { ...privacy, mechanism: 'gaussian' });
+      const { scores, results } = testimony as Testimony;
+      assert.deepEqual([scores, results], [null, null]);
     }
-  };
-  const config = { directory: tiny.store(0), data: [texts], ...loopback, privacy };
-  const founder = await createPeer({ runId: tiny.runId, config }, { onSend });
-  peers.push(founder);
-  const observer = {
-    directory: tiny.store(1),
-    ...loopback,
-    role: 'observer',
-    bootstrap: founder.addresses(),
-  } as const;
-  peers.push(await createPeer({ runId: tiny.runId, config: observer }));
-  await until('it has announced some deltas', () => new Set(said.map(({ blob }) => blob)).size >= 4);
-  for (const { loss, tokens, steps, claim, testimony } of said) {
-    assert.deepEqual([loss, Number(tokens) / Number(steps)], [0, 8 * 32]);
-    assert.deepEqual(claim, { ...privacy, mechanism: 'gaussian' });
-    const { scores, results } = testimony as Testimony;
-    assert.deepEqual([scores, results], [null, null]);
-  }
-  assertListed(fields);
-  const seen = [...(fields.get('contribution') ?? [])];
-  const unseen = [...listed('contribution')].filter(
-    (name) => !seen.some((one) => `${name}.`.startsWith(`${one}.`)),
-  );
-  assert.deepEqual(unseen, ['body.testimony.improving'], 'all but what a private peer never sends');
-  const spent = readSent({ directory: tiny.store(0) }).lines.flatMap((line) =>
-    line.kind === 'contribution' ? (line.spent ?? Number.NaN) : [],
-  );
-  assert.ok(spent.length >= 4 && spent.every((value, index) => value > (spent[index - 1] ?? 0)), `${spent}`);
-});
+    assertListed(fields);
+    const seen = [...(fields.get('contribution') ?? [])];
+    const unseen = [...listed('contribution')].filter(
+      (name) => !seen.some((one) => `${name}.`.startsWith(`${one}.`)),
+    );
+    assert.deepEqual(unseen, ['body.testimony.improving'], 'all but what a private peer never sends');
+    const spent = readSent({ directory: tiny.store(0) }).lines.flatMap((line) =>
+      line.kind === 'contribution' ? (line.spent ?? Number.NaN) : [],
+    );
+    assert.ok(
+      spent.length >= 4 && spent.every((value, index) => value > (spent[index - 1] ?? 0)),
+      `${spent}`,
+    );
+  },
+);
 
-test('every field of secure aggregation is listed, and the book has each masked statement', async (t) => {
-  const peers: Peer[] = [];
-  t.after(() => Promise.all(peers.map((peer) => peer.stop())));
-  enterFolder(t);
-  const sites = ['a', 'b', 'c'].map(peerOf);
-  function site(directory: string) {
-    writeSiteTable(directory);
-    return { ...peerOptions, directory, data: [`${directory}.csv`], sites };
-  }
-  const sent: Outgoing[] = [];
-  const { link, peer } = await train({
-    ...site('a'),
-    label: 'outcome',
-    rounds: 3,
-    onSend: (message) => sent.push(message),
-  });
-  peers.push(peer);
-  for (const name of ['b', 'c']) peers.push((await joinRun(link, site(name))).peer);
-  await until('all sums are made', () => peers.every((each) => each.status().secure?.complete));
-  const { lines } = readSent({ directory: 'a' });
-  const fields: Fields = new Map();
-  for (const { protocol, bytes, request } of sent) {
-    if (ownProtocols[protocol] === 'notice') takeApart(decodeCbor(bytes), 'notice', '', fields);
-    if (ownProtocols[protocol] === 'masked') {
-      const message = decodeCbor(bytes);
-      takeApart(message, request ? 'masked' : 'question', '', fields);
-      const isLogged = lines.some(({ kind, name }) => kind === 'masked' && name === cidOf(bytes, 'raw'));
-      assert.equal(isLogged, message.site === peer.id);
+virtualTest(
+  'every field of secure aggregation is listed, and the book has each masked statement',
+  async (t) => {
+    const peers: Peer[] = [];
+    t.after(() => Promise.all(peers.map((peer) => peer.stop())));
+    enterFolder(t);
+    const sites = ['a', 'b', 'c'].map(peerOf);
+    function site(directory: string) {
+      writeSiteTable(directory);
+      return { ...peerOptions, directory, data: [`${directory}.csv`], sites };
     }
-    const blob = ownProtocols[protocol] === 'relay' && request && partsIn(bytes.subarray(1));
-    if (blob?.site !== peer.id) continue;
-    takeApart({ ...blob, answer: blob.answer && { ...blob.answer, query: null } }, 'masked', '', fields);
-    assert.ok(lines.some(({ kind, name }) => kind === 'masked' && name === blobAskedFor(request)));
-  }
-  assertListed(fields);
-  assert.ok(fields.get('question')?.has('site'));
-  assert.ok(fields.get('masked')?.has('answer.masked') && fields.get('notice')?.has('notices.transcripts'));
-});
+    const sent: Outgoing[] = [];
+    const { link, peer } = await train({
+      ...site('a'),
+      label: 'outcome',
+      rounds: 3,
+      onSend: (message) => sent.push(message),
+    });
+    peers.push(peer);
+    for (const name of ['b', 'c']) peers.push((await joinRun(link, site(name))).peer);
+    await until('all sums are made', () => peers.every((each) => each.status().secure?.complete));
+    const { lines } = readSent({ directory: 'a' });
+    const fields: Fields = new Map();
+    for (const { protocol, bytes, request } of sent) {
+      if (ownProtocols[protocol] === 'notice') takeApart(decodeCbor(bytes), 'notice', '', fields);
+      if (ownProtocols[protocol] === 'masked') {
+        const message = decodeCbor(bytes);
+        takeApart(message, request ? 'masked' : 'question', '', fields);
+        const isLogged = lines.some(({ kind, name }) => kind === 'masked' && name === cidOf(bytes, 'raw'));
+        assert.equal(isLogged, message.site === peer.id);
+      }
+      const blob = ownProtocols[protocol] === 'relay' && request && partsIn(bytes.subarray(1));
+      if (blob?.site !== peer.id) continue;
+      takeApart({ ...blob, answer: blob.answer && { ...blob.answer, query: null } }, 'masked', '', fields);
+      assert.ok(lines.some(({ kind, name }) => kind === 'masked' && name === blobAskedFor(request)));
+    }
+    assertListed(fields);
+    assert.ok(fields.get('question')?.has('site'));
+    assert.ok(fields.get('masked')?.has('answer.masked') && fields.get('notice')?.has('notices.transcripts'));
+  },
+);
 
 test('every protocol that a peer speaks is listed, and what it says of itself and of its copies', async (t) => {
   const [first, second] = (await startPeers(t, 2)) as [TestPeer, TestPeer];

@@ -102,7 +102,7 @@ async function assertRefuses(next: ReturnType<typeof reader>): Promise<void> {
   await next('opened');
 }
 
-test('protected data that arrive while a peer waits for consent are refused', bounded, async (t) => {
+virtualTest('protected data that arrive while a peer waits for consent are refused', async (t) => {
   const { start, data, protect, arrive } = await setUp(t);
   protect();
   const founder = await start(0);
@@ -117,7 +117,7 @@ test('protected data that arrive while a peer waits for consent are refused', bo
   await assertRefuses(next);
 });
 
-test('data that become protected while a peer waits for its run are refused', bounded, async (t) => {
+virtualTest('data that become protected while a peer waits for its run are refused', async (t) => {
   const { run, data, protect, arrive } = await setUp(t);
   arrive();
   const events: PeerEvent[] = [];
@@ -138,7 +138,7 @@ test('data that become protected while an engine reads them are refused', bounde
   assert.ok(!events.some(({ kind }) => kind === 'documents'));
 });
 
-test('an open engine gives up data that become protected, until they are removed', bounded, async (t) => {
+virtualTest('an open engine gives up data that become protected, until they are removed', async (t) => {
   const { start, data, copy, protect, arrive } = await setUp(t);
   arrive();
   const { peer, events } = await start(0, {}, { data });

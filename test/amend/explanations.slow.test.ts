@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { test } from 'node:test';
 import { currentLink, invite, parseRunLink, stallIn, statusOf } from '@murmuration/run';
 import { stallInWords } from '../../packages/cli/src/words/stall-in-words.ts';
-import { murmur } from '../../packages/cli/test/murmur-process.ts';
+import { murmur, runMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { until } from '../until.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { amendableRun } from './amended-run.ts';
 
 const pools = { roundMs: 500 };
 
-test('a member that is missing since an amendment gets a remedy that works', async (t) => {
+virtualTest('a member that is missing since an amendment gets a remedy that works', async (t) => {
   const { start } = await amendableRun(t, { pools, quorum: 'byzantine' });
   const founder = await start(0);
   const { peer } = await start(1, founder.link);
@@ -31,7 +31,7 @@ test('a member that is missing since an amendment gets a remedy that works', asy
   await again.follows(await again.amend({ without: [peer.id] }));
 });
 
-test('a peer does not pass its link off as current after a new secret', async (t) => {
+virtualTest('a peer does not pass its link off as current after a new secret', async (t) => {
   const { start } = await amendableRun(t, { pools });
   const host = await start(0, {}, { pool: 2 });
   await host.follows(await host.amend({ newSecret: true }));
@@ -62,6 +62,6 @@ test('a peer does not pass its link off as current after a new secret', async (t
   const log = await logUntil(/handshake failed/, /to open the dashboard/);
   assert.doesNotMatch(log, /murmur1/);
   assert.match(log, /ask a founder for the current link/);
-  const { stderr } = spawnSync(process.execPath, [murmur, 'link', '--store', awake.directory]);
-  assert.match(`${stderr}`, /This link is outdated/);
+  const { stderr } = await runMurmur('link', '--store', awake.directory);
+  assert.match(stderr, /This link is outdated/);
 });

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
 import { encodeCbor, nameVector, runIdOf } from '@murmuration/base';
 import { openOffline, openStoredLedger } from '@murmuration/peer';
 import { recordedRound } from '@murmuration/peer/internal';
@@ -14,6 +13,7 @@ import { Updates } from '../../packages/page/src/updates.ts';
 import { verifyAmendments } from '../../packages/run/src/audit/verify-amendments.ts';
 import { readAlone } from '../../packages/run/src/monitor/baseline/alone-file.ts';
 import { until } from '../until.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { amendableRun, inStore } from './amended-run.ts';
 
 const nameOf = ({ parameters }) => nameVector(parameters, hashBytes).cid;
@@ -33,7 +33,7 @@ async function offlineRound(directory: string, choice = {}) {
   return round;
 }
 
-test('readers follow a chain of amendments', { timeout: 480_000 }, async (t) => {
+virtualTest('readers follow a chain of amendments', async (t) => {
   const { run, start } = await amendableRun(t, { trusted: { earlyStopping: false }, snapshotEvery: 4 });
   let founder = await start(0);
   const { directory } = founder;

@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { test } from 'node:test';
 import { exclude, invite, parseRunLink } from '@murmuration/run';
 import { readVolunteers } from '@murmuration/run/internal';
 import { openStore } from '@murmuration/store';
-import { murmur } from '../../packages/cli/test/murmur-process.ts';
+import { runMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { hostPortsOf } from '../../packages/peer/src/pool/pool-ports.ts';
 import { Register } from '../../packages/session/src/pool/register.ts';
 import { until } from '../until.ts';
@@ -90,7 +88,7 @@ virtualTest('a roll-back excludes a volunteer that its host lists, and any other
   assert.deepEqual([await listed(), host.peer.status().pool.volunteers], [before, 0]);
 });
 
-test('a host that starts again refuses an evicted volunteer, and lists it', async (t) => {
+virtualTest('a host that starts again refuses an evicted volunteer, and lists it', async (t) => {
   const { start } = await amendableRun(t, { pools });
   const host = await start(0, {}, { pool: 1 });
   const { peer } = await start(1, host.link);
@@ -102,7 +100,7 @@ test('a host that starts again refuses an evicted volunteer, and lists it', asyn
     reason: 'harmful',
   });
   store.close();
-  const text = `${execFileSync(process.execPath, [murmur, 'log', '--volunteers', '--store', host.directory])}`;
+  const { stdout: text } = await runMurmur('log', '--volunteers', '--store', host.directory);
   assert.match(text, new RegExp(`${peer.id} +\\d+–\\d+ +\\d[^]*${peer.id} +9–137 +harmful`));
   assert.doesNotMatch(text, /.{80}/);
   const { events } = await start(1, (await start(0, {}, { pool: 1 })).link);

@@ -46,6 +46,8 @@ export interface OldRunInit {
   readonly epochRounds: number;
   readonly voters: number;
   readonly authors: number;
+  /** Of a round. Default: 50. */
+  readonly steps?: number;
 }
 
 export const snapshotEvery = 64;
@@ -194,7 +196,7 @@ export async function writeOldRun(init: OldRunInit): Promise<NamedRun> {
       nonce: freshNonce(),
       founders: keys.map(({ peer }) => peer),
       rounds: init.rounds + 100_000,
-      steps: 50,
+      steps: init.steps ?? 50,
       batch: 2,
       model: textModel({ context: 32, width: 32, layers: 1, heads: 2 }),
       snapshotEvery,
