@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { runTask } from '@murmuration/simulator';
 import { mutantTable } from '../../scripts/simulate/tables.ts';
 import { isThorough } from '../thorough.ts';
-import { catchMutant } from './catch-mutant.ts';
+import { catchMutant, catchMutants } from './catch-mutant.ts';
 import { mutants } from './mutants.ts';
 import { protocolMutants } from './protocol-mutants.ts';
 import { seeds } from './seeds.ts';
@@ -33,24 +32,18 @@ test('MUTANTS.md lists every broken build with its seed', () => {
   assert.equal(listed, mutantTable(seeds), 'npm run simulator-tables writes it anew');
 });
 
-/** `npm test` takes those that the calm scenario notices, and the first that is a changed replica. */
+/** The sample has those that the calm scenario notices, and the first that is a changed replica. */
 const chosen = mutants.filter((one) => isThorough || one.plan === 'calm' || one === protocolMutants[0]);
 
-const soundPlans = new Map<string, readonly string[]>();
-/** What the unbroken build does with the same seed: several mutants share it. */
-function problemsOfSound(name: string, seed: number): readonly string[] {
-  const key = `${name} ${seed}`;
-  const problems = soundPlans.get(key) ?? runTask({ kind: 'seed', name, seed }).problems;
-  soundPlans.set(key, problems);
-  return problems;
-}
-
-for (const mutant of chosen)
-  test(`simulate catches a broken build by ${mutant.breaks}: ${mutant.name}`, async () => {
-    const seed = await catchMutant(mutant);
-    assert.equal(seed, seeds[mutant.name], 'npm run simulator-tables finds the seeds anew');
-    assert.deepEqual(problemsOfSound(mutant.plan, seed as number), []);
-  });
+test('simulate catches broken builds, and passes the unbroken one with the same seeds', async (t) => {
+  for (const [index, verdict] of (await catchMutants(chosen)).entries()) {
+    const { breaks, name } = chosen[index];
+    await t.test(`${breaks}: ${name}`, () => {
+      assert.equal(verdict.seed, seeds[name], 'npm run simulator-tables finds the seeds anew');
+      assert.deepEqual(verdict.problemsOfSound, []);
+    });
+  }
+});
 
 test('a worker with a broken build fails when a module of it is loaded by nobody', async () => {
   const [first] = mutants;

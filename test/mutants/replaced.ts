@@ -7,8 +7,10 @@ const replacements = new Map<string, Replacement['replace']>();
 const made = new Map<string, Function>();
 const keyOf = ({ module, name }: Point): string => `${module} ${name}`;
 
-/** From here on these functions do something else, in this thread. */
+/** From here on these functions do something else in this thread, and all others what they should. */
 export function breakBuild(all: readonly Replacement[]): void {
+  replacements.clear();
+  made.clear();
   for (const replacement of all) replacements.set(keyOf(replacement), replacement.replace);
 }
 

@@ -1,5 +1,5 @@
 /**
- * A worker in which one build is broken. `workerData` names the mutant and its points. Whoever imports a module of a
+ * A worker in which builds are broken in turn. `workerData` names the mutants and their points. Whoever imports a module of a
  * point gets another one, which exports all that it does, and of the point a function that calls the replacement. It is
  * a declared function, so that modules which import each other in a circle find it before either has run.
  */
@@ -8,14 +8,14 @@ import { parentPort, workerData } from 'node:worker_threads';
 import type { Point } from './replacement.ts';
 
 /** What the worker is told. */
-export interface BrokenBuild {
-  readonly name: string;
+export interface BrokenBuilds {
+  readonly names: readonly string[];
   readonly points: readonly Point[];
 }
 
-const { name: mutantName, points } = workerData as BrokenBuild;
+const { names, points } = workerData as BrokenBuilds;
 const modules = Map.groupBy(
-  points,
+  new Map(points.map((point) => [`${point.module} ${point.name}`, point])).values(),
   ({ module }) => new URL(`../../packages/${module}`, import.meta.url).href,
 );
 const loaded = new Set<string>();
@@ -46,4 +46,4 @@ registerHooks({
 const { runMutant } = await import('./run-mutant.ts');
 for (const [url, [point]] of modules)
   if (!loaded.has(url)) throw new Error(`${point?.module}: expected it to be loaded by the simulator`);
-parentPort?.postMessage(runMutant(mutantName));
+parentPort?.postMessage(names.map(runMutant));
