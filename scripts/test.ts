@@ -24,7 +24,7 @@ import { cpuSeconds, descendantsSeconds } from './test/processor-time.ts';
 import type { FileResult } from './test/run-files.ts';
 import { runJob } from './test/run-job.ts';
 import { idleCores, schedule } from './test/schedule.ts';
-import { chooseTests, findTests, jobsOf, suites } from './test/test-files.ts';
+import { chooseTests, findTests, jobsOf, suiteOf, suites } from './test/test-files.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const cache = join(root, 'node_modules/.cache/murmuration');
@@ -100,9 +100,12 @@ process.once('exit', () => {
   for (const folder of [shared, command]) rmSync(folder, { recursive: true, force: true });
 });
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
-await bundleCode(command);
-writeFileSync(join(command, 'package.json'), '{ "type": "module" }');
-process.env.MURMURATION_TEST_COMMAND = join(command, 'murmur.js');
+// The quick tests of other packages never start the command, and bundling takes longer than they do.
+if (chosen.some((test) => suiteOf(test) !== 'quick' || /^(test|packages\/cli)\//.test(test))) {
+  await bundleCode(command);
+  writeFileSync(join(command, 'package.json'), '{ "type": "module" }');
+  process.env.MURMURATION_TEST_COMMAND = join(command, 'murmur.js');
+}
 
 const durations = readDurations();
 const jobs = jobsOf(chosen, (test) => durations.get(test)?.seconds);
