@@ -5,14 +5,16 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { runIdOf } from '@murmuration/base';
 import { createRun } from '@murmuration/peer';
-import { pythonFolder } from '@murmuration/trainer';
 import { startEngineHere } from '../packages/engine/test/setting.ts';
 import { prepare } from '../packages/engine/test/training/replayed-steps.ts';
 import { classifierFromEncoder } from '../packages/run/src/prepare/classifier-from-encoder.ts';
 import { genesis, peer } from './run-setting.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { encoderFolder, tinyEncoders } from './tiny-encoders.ts';
+import { torchForks } from './torch-forks.ts';
 import { torchPython } from './torch-python.ts';
+
+const python = torchForks();
 
 function writer(t: TestContext): (name: string, content: string | Uint8Array) => string {
   const folder = temporaryFolder(t);
@@ -83,10 +85,7 @@ for (const [name, create, imported, width] of [
   }, async (t) => {
     const { setting, ...files } = await create(t);
     const code = writer(t)('logged.py', logging(imported));
-    const trainer = {
-      command: [torchPython.path, '-m', 'murmuration_trainer', `--model=${code}`],
-      environment: { PYTHONPATH: pythonFolder, OMP_NUM_THREADS: '1' },
-    };
+    const trainer = { command: [...python(), '-m', 'murmuration_trainer', `--model=${code}`] };
     async function trained(changes: object) {
       const engine = await startEngineHere(t, setting, { ...files, ...changes });
       try {

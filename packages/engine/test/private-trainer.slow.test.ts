@@ -10,12 +10,13 @@ import { createLayout, createRandom, exampleRun, nameBlob } from '@murmuration/b
 import { graphOf } from '@murmuration/checkpoints';
 import { parametersOf, writeModel } from '@murmuration/onnx';
 import { parseGuarantee } from '@murmuration/privacy';
-import { pythonFolder, type RunMessage } from '@murmuration/trainer';
+import type { RunMessage } from '@murmuration/trainer';
 import type { PrivateRandomness, TrainingTrouble } from '@murmuration/training';
 import { bytesOf } from '../../../test/npy-files.ts';
 import { genesis, settingOf } from '../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { readFixture, wideLlama } from '../../../test/tiny-checkpoints.ts';
+import { torchForks } from '../../../test/torch-forks.ts';
 import { torchPython } from '../../../test/torch-python.ts';
 import type { EngineInit } from '../src/engine.ts';
 import { type DataKind, dataKinds, visitsOf } from './neighbours.ts';
@@ -24,10 +25,7 @@ import { startEngineHere } from './setting.ts';
 const bounded = { timeout: 240_000 };
 const from = { base: genesis, baseHeight: 0 };
 
-const torch = {
-  command: [torchPython.path, '-m', 'murmuration_trainer'],
-  environment: { PYTHONPATH: pythonFolder, OMP_NUM_THREADS: '1' },
-};
+const torch = [...torchForks()(), '-m', 'murmuration_trainer'];
 const program = fileURLToPath(new URL('../../trainer/test/classifier-trainer.ts', import.meta.url));
 const loops = (...words: string[]) => ({ command: [process.execPath, program, '--clips', ...words] });
 
@@ -157,7 +155,7 @@ for (const [name, kind, model, options] of compared)
       ...model,
       checkpointActivations: model.trains?.kind === 'lora',
     });
-    const other = await openPrivate(t, kind, { ...torch, command: [...torch.command, ...options] }, model);
+    const other = await openPrivate(t, kind, { command: [...torch, ...options] }, model);
     await own.engine.train({ steps: 5, round: 0 });
     await other.engine.train({ steps: 5, round: 0 });
     t.diagnostic(`largest relative error: ${assertSameSums(other.sums, own.sums)}`);

@@ -3,9 +3,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parseGuarantee } from '@murmuration/privacy';
-import { pythonFolder } from '@murmuration/trainer';
 import { genesis, type Setting, settingOf } from '../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { torchForks } from '../../../test/torch-forks.ts';
 import { torchPython } from '../../../test/torch-python.ts';
 import { until } from '../../../test/until.ts';
 import type { EngineInit } from '../src/engine.ts';
@@ -14,6 +14,7 @@ import { startEngineHere } from './setting.ts';
 import { prepare } from './training/replayed-steps.ts';
 
 const options = { skip: torchPython.skip, timeout: 400_000 };
+const python = torchForks();
 
 /** The PyTorch trainer, with a log of its messages. It exits in place of the message `diesAt`. */
 const logging = (log: string, diesAt: string): string => `
@@ -42,10 +43,7 @@ async function openTorch(t: TestContext, run: Run, { ranks = 1, words = [] as st
   const folder = temporaryFolder(t);
   const [script, log] = [join(folder, 'logged.py'), join(folder, 'log')];
   writeFileSync(script, logging(log, diesAt));
-  const launch =
-    ranks > 1 ? [torchPython.torchrun, '--standalone', `--nproc-per-node=${ranks}`] : [torchPython.path];
-  const environment = { PYTHONPATH: pythonFolder, OMP_NUM_THREADS: '1' };
-  const engine = await open(t, { ...run, trainer: { command: [...launch, script, ...words], environment } });
+  const engine = await open(t, { ...run, trainer: { command: [...python(ranks), script, ...words] } });
   const count = (kind: string): number => readFileSync(log, 'utf8').split(kind).length - 1;
   return { engine, count };
 }

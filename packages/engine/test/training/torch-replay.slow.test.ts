@@ -3,23 +3,19 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
-import { pythonFolder } from '@murmuration/trainer';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { torchForks } from '../../../../test/torch-forks.ts';
 import { torchPython } from '../../../../test/torch-python.ts';
 import { distanceOf, replayedSteps } from './replayed-steps.ts';
 
 const options = { skip: torchPython.skip, timeout: 240_000 };
 const lora = { kind: 'lora', rank: 2 } as const;
 
-function torch(ranks: number, ...words: string[]) {
-  const launch =
-    ranks > 1 ? [torchPython.torchrun, '--standalone', `--nproc-per-node=${ranks}`] : [torchPython.path];
-  return {
-    command: [...launch, '-m', 'murmuration_trainer', ...words],
-    environment: { PYTHONPATH: pythonFolder, OMP_NUM_THREADS: '1' },
-    limits: { patientMs: options.timeout },
-  };
-}
+const python = torchForks();
+const torch = (ranks: number, ...words: string[]) => ({
+  command: [...python(ranks), '-m', 'murmuration_trainer', ...words],
+  limits: { patientMs: options.timeout },
+});
 
 const cases = [
   ['LoRA', { trains: lora }, torch(1)],
