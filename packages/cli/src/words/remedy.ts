@@ -116,7 +116,7 @@ const installations: readonly (readonly [RegExp, string])[] = [
     /No module named '?torch\b|cannot start \S*torchrun/i,
     'Install PyTorch: python3 -m pip install torch numpy onnx transformers',
   ],
-  [/cannot start \S*python3/i, 'PyTorch needs Python 3.14 or newer.'],
+  [/cannot start \S*python3/i, 'PyTorch needs Python 3.12 or newer.'],
 ];
 
 const elsewhere = 'Run the command as the owner of that path, or choose another path.';

@@ -60,7 +60,7 @@ test('withRemedy says what a trainer lacks, or how to do without it', () => {
       failed(lacks),
       withSentence(lacks, 'Install PyTorch: python3 -m pip install torch numpy onnx transformers'),
     );
-  assert.match(failed('cannot start python3: it is not there'), /\nPyTorch needs Python 3\.14 or newer\.$/);
+  assert.match(failed('cannot start python3: it is not there'), /\nPyTorch needs Python 3\.12 or newer\.$/);
   assert.match(
     failed('the trainer ended (exit code 3)'),
     /3\)\. Pass --no-trainer to train with the built-in engine\.$/,

@@ -6,8 +6,8 @@ In your own training loop: `attach`. As a program that the peer starts: `python 
 import sys
 from typing import TYPE_CHECKING
 
-if sys.version_info < (3, 14):  # noqa: UP036 (an older Python cannot parse the other modules)
-    sys.exit(f"murmuration_trainer: Python 3.14 or newer is required, found {sys.version.split()[0]}")
+if sys.version_info < (3, 12):  # noqa: UP036 (a peer runs this folder without pip)
+    sys.exit(f"murmuration_trainer: Python 3.12 or newer is required, found {sys.version.split()[0]}")
 
 if TYPE_CHECKING:
     from .attached.job import attach

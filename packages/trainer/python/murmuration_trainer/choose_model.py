@@ -101,7 +101,7 @@ def _trial_losses(
             for at in range(len(next(iter(samples.values())))):
                 inputs = {key: values[at : at + 1].to(ranks.device) for key, values in samples.items()}
                 losses.append(float(loss(inputs)))
-        except torch.OutOfMemoryError, torch.distributed.DistError:
+        except (torch.OutOfMemoryError, torch.distributed.DistError):
             raise
         except tolerated as error:
             problem = summary_of(error)

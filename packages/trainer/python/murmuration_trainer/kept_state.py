@@ -160,7 +160,7 @@ class KeptState:
         try:
             kept = json.loads(self._position_file.read_bytes())
             return Position(str(kept["seed"]), int(kept["windows"]))
-        except OSError, ValueError, KeyError, TypeError:
+        except (OSError, ValueError, KeyError, TypeError):
             return None
 
     def _create(self, facts: Mapping[str, object], length: int) -> str | None:

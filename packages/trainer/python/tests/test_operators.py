@@ -101,7 +101,7 @@ def is_computed(cases: Cases, case: dict[str, Any]) -> bool:
     inputs = {each["name"]: torch.from_numpy(cases.array(each)) for each in case["inputs"]}
     try:
         found = outputs_of(model, inputs, numbers, [each["name"] for each in case["outputs"]])
-    except KeyError, TrainerError:
+    except (KeyError, TrainerError):
         return False
     relative, absolute = max(1e-3, case["tolerance"][0]), max(1e-5, case["tolerance"][1])
     expected = [torch.from_numpy(cases.array(each)) for each in case["outputs"]]
@@ -113,7 +113,6 @@ def is_computed(cases: Cases, case: dict[str, Any]) -> bool:
 
 
 def test_operators_compute_what_onnx_says() -> None:
-    torch.manual_seed(1)
     cases = Cases()
     missing = Counter(case["operator"] for case in cases.all if not is_computed(cases, case))
     assert len(cases.all) > 500

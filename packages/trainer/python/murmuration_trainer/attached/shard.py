@@ -10,6 +10,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
+from inspect import signature
 from itertools import product
 from math import prod
 from pathlib import Path
@@ -35,8 +36,9 @@ Span = tuple[int, int, int]
 
 @cache
 def _spans(shape: tuple[int, ...], mesh: DeviceMesh, placements: tuple[Placement, ...]) -> list[Span]:
-    """PyTorch deals out the indices themselves, without communication, so this holds for any placement."""
-    dealt = distribute_tensor(torch.arange(prod(shape)).view(shape), mesh, placements, src_data_rank=None)
+    """PyTorch deals out the indices themselves, so this holds for any placement. Only 2.6 communicates for it."""
+    locally = {"src_data_rank": None} if "src_data_rank" in signature(distribute_tensor).parameters else {}
+    dealt = distribute_tensor(torch.arange(prod(shape)).view(shape), mesh, placements, **locally)
     indices = dealt.to_local().flatten().tolist()
     cuts = [at for at, index in enumerate(indices) if at == 0 or index != indices[at - 1] + 1]
     return [(indices[at], at, end - at) for at, end in zip(cuts, [*cuts[1:], len(indices)], strict=False)]
