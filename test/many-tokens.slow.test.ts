@@ -1,13 +1,11 @@
 /** Data directories in which 0.8.0 signed contributions of 10¹¹ tokens, and which it could not open again. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { createPeer, type Peer, type PeerEvent } from '@murmuration/peer';
 import { recover, statusOf, verify } from '@murmuration/run';
 import { loopback } from '../packages/peer/test/tiny-run.ts';
 import { unpack } from './releases/unpack.ts';
 import { until } from './until.ts';
-
-const bounded = { timeout: 240_000 };
+import { virtualTest } from './virtual-test.ts';
 
 /** Runs these peers with the built-in engine until a condition holds; by default, until `peer` is in three more rounds. */
 async function run(at: (name: string) => string, names: readonly string[], isDone?: (peer: Peer) => boolean) {
@@ -30,7 +28,7 @@ async function run(at: (name: string) => string, names: readonly string[], isDon
   return verify({ directory: at('peer'), parameters: true });
 }
 
-test('R10 a ledger with such contributions verifies, and its founder trains again', bounded, async (t) => {
+virtualTest('R10 a ledger with such contributions verifies, and its founder trains again', async (t) => {
   const at = unpack(t, 'cf2d5aa2/tokens-certified');
   const before = await verify({ directory: at('peer'), parameters: true });
   const stateRoot = 'a73aaea0d37ada79fdad379d8e7c960fcb667be2b42d97be27c2921b9b87d446';
@@ -39,7 +37,7 @@ test('R10 a ledger with such contributions verifies, and its founder trains agai
   assert.deepEqual([fault, tokens > before.tokens], [undefined, true]);
 });
 
-test('R10 one that waits for a quorum expires, and its author trains again', bounded, async (t) => {
+virtualTest('R10 one that waits for a quorum expires, and its author trains again', async (t) => {
   const at = unpack(t, 'cf2d5aa2/tokens-announced');
   // Unpacked directories are copies with new vote keys, so the founders meet, and then recover the run.
   await run(at, ['peer', 'other'], (peer) => peer.status().wait?.uncounted !== undefined);

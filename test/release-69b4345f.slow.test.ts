@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { test } from 'node:test';
 import { createPeer, type Peer } from '@murmuration/peer';
 import { checkShareProof } from '@murmuration/protocol';
 import { currentLink, evaluateAllSites, parseRunLink, verify } from '@murmuration/run';
@@ -11,8 +10,7 @@ import { assertOpensAndExports, assertReplaysBeyond } from './releases/assertion
 import { resume } from './releases/resume.ts';
 import { unpack } from './releases/unpack.ts';
 import { until } from './until.ts';
-
-const bounded = { timeout: 240_000 };
+import { virtualTest } from './virtual-test.ts';
 
 /** As the release reported them. */
 const stores = [
@@ -26,13 +24,13 @@ const stores = [
 ] as const;
 
 for (const [archive, names, round, stateRoot] of stores) {
-  test(`${archive} (${names}) opens at its round and state root, and exports it`, bounded, async (t) => {
+  virtualTest(`${archive} (${names}) opens at its round and state root, and exports it`, async (t) => {
     for (const directory of names.map(unpack(t, `69b4345f/${archive}`)))
       await assertOpensAndExports(directory, round, stateRoot);
   });
 
   if (names[0] === 'peer')
-    test(`${archive} resumes training, and its rounds replay`, bounded, async (t) => {
+    virtualTest(`${archive} resumes training, and its rounds replay`, async (t) => {
       const at = unpack(t, `69b4345f/${archive}`);
       await resume(at);
       await assertReplaysBeyond(at('peer'), round);
@@ -57,7 +55,7 @@ async function resumeAll(at: (name: string) => string, names: string[], isDone: 
   }
 }
 
-test('the amended run has its amendments, its new secret and a valid share proof', bounded, async (t) => {
+virtualTest('the amended run has its amendments, its new secret and a valid share proof', async (t) => {
   const at = unpack(t, '69b4345f/amended');
   const { amendments } = await verify({ directory: at('peer') });
   assert.deepEqual(
@@ -73,20 +71,20 @@ test('the amended run has its amendments, its new secret and a valid share proof
   assert.equal(checkShareProof(proof, { hash: hashBytes, verify: verifySignature }).tokens, 7_296);
 });
 
-test('the sums of the sites verify, and give their cohort', bounded, async (t) => {
+virtualTest('the sums of the sites verify, and give their cohort', async (t) => {
   const directory = unpack(t, '69b4345f/sites')('a');
   assert.deepEqual((await verify({ directory })).sums, { valid: 7, pending: ['metrics'] });
   const { cohort } = await evaluateAllSites({ directory });
   assert.deepEqual([cohort.rows, cohort.columns[0].categories[0]], [1_500, { name: 'sick', count: 545 }]);
 });
 
-test('the sites resume training together', bounded, async (t) => {
+virtualTest('the sites resume training together', async (t) => {
   const at = unpack(t, '69b4345f/sites');
   await resumeAll(at, ['a', 'b', 'c'], (peers) => peers.every((peer) => peer.status().round > 14));
   await assertReplaysBeyond(at('b'), 14);
 });
 
-test("the volunteer's receipts verify", bounded, async (t) => {
+virtualTest("the volunteer's receipts verify", async (t) => {
   const at = unpack(t, '69b4345f/pool');
   const link = readFileSync(at('link.txt'), 'utf8').trim();
   const { code, stdout, stderr } = await runMurmur('verify', '--proof', at('receipts.proof'), '--from', link);
@@ -94,7 +92,7 @@ test("the volunteer's receipts verify", bounded, async (t) => {
   assert.match(stdout, /1920 tokens in 5 deltas/);
 });
 
-test('the volunteer resumes, and adds to its receipts', bounded, async (t) => {
+virtualTest('the volunteer resumes, and adds to its receipts', async (t) => {
   const at = unpack(t, '69b4345f/pool');
   const counts = new Set<number>();
   await resumeAll(at, ['host', 'volunteer'], ([, peer]) => {

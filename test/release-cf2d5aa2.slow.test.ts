@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { readFileSync, renameSync } from 'node:fs';
-import { test } from 'node:test';
 import { saveConfig } from '@murmuration/peer/internal';
 import { describeTexts, verify } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
@@ -8,8 +7,8 @@ import { runMurmur } from '../packages/cli/test/murmur-process.ts';
 import { assertOpensAndExports, assertReplaysBeyond } from './releases/assertions.ts';
 import { resume } from './releases/resume.ts';
 import { unpack } from './releases/unpack.ts';
+import { virtualTest } from './virtual-test.ts';
 
-const bounded = { timeout: 240_000 };
 const home = 'state/murmuration/runs/club-1';
 
 /** As the release reported them, and how each resumes. */
@@ -28,19 +27,19 @@ const stores = [
 ] as const;
 
 for (const [archive, store, round, stateRoot, resuming] of stores) {
-  test(`${archive} (${store}) opens at its round and state root, and exports it`, bounded, (t) =>
+  virtualTest(`${archive} (${store}) opens at its round and state root, and exports it`, (t) =>
     assertOpensAndExports(unpack(t, `cf2d5aa2/${archive}`)(store), round, stateRoot),
   );
 
   if (resuming)
-    test(`${archive} resumes training, and its rounds replay`, bounded, async (t) => {
+    virtualTest(`${archive} resumes training, and its rounds replay`, async (t) => {
       const at = unpack(t, `cf2d5aa2/${archive}`);
       await resume(at, { store, ...resuming });
       await assertReplaysBeyond(at(store), round);
     });
 }
 
-test('the founder replays the peer that has left', bounded, async (t) => {
+virtualTest('the founder replays the peer that has left', async (t) => {
   const events = await resume(unpack(t, 'cf2d5aa2/replay'), {
     store: 'a',
     data: 'data-a',
@@ -49,27 +48,26 @@ test('the founder replays the peer that has left', bounded, async (t) => {
   assert.equal(events.find(({ kind }) => kind === 'generative-replay').count, 1);
 });
 
-test('named columns apply to the moved data', bounded, async (t) => {
+virtualTest('named columns apply to the moved data', async (t) => {
   const at = unpack(t, 'cf2d5aa2/replay');
   assert.match((await describeTexts({ directory: at('b'), paths: [at('data-b')] })).beginning, /»\w+«$/);
 });
 
-test('the killed private peer has its ε, and its copy must be told what is spent', bounded, async (t) => {
+virtualTest('the killed private peer has its ε, and its copy must be told what is spent', async (t) => {
   const at = unpack(t, 'cf2d5aa2/private-killed');
   assert.match((await runMurmur('status', '--store', at('peer'))).stdout, /\b1\.57\b/);
   await assert.rejects(resume(at), { code: 'spending-unknown' });
 });
 
-test('the unticked file stays out of the moved folder', bounded, async (t) => {
+virtualTest('the unticked file stays out of the moved folder', async (t) => {
   const events = await resume(unpack(t, 'cf2d5aa2/home'), { store: home, until: 'opened' });
   const { left, training } = events.find(({ kind }) => kind === 'documents');
   assert.match(left.find(({ path }) => path.endsWith('unticked.md')).reason, /^excluded/);
   assert.doesNotMatch(training.studiedFiles.join(), /unticked/);
 });
 
-test(
+virtualTest(
   'the owner is asked if the unticked file was renamed, or the release had already lost it',
-  bounded,
   async (t) => {
     const [renamed, lost, inPlace] = [0, 1, 2].map(() => unpack(t, 'cf2d5aa2/home'));
     for (const at of [renamed, inPlace]) renameSync(at('data/unticked.md'), at('data/diary.md'));
@@ -83,7 +81,7 @@ test(
   },
 );
 
-test("the study's sums verify, and give its results", bounded, async (t) => {
+virtualTest("the study's sums verify, and give its results", async (t) => {
   const at = unpack(t, 'cf2d5aa2/plan');
   assert.equal((await verify({ directory: at('a') })).sums.valid, 11);
   const { stdout } = await runMurmur('eval', '--all-sites', '--json', '--store', at('a'));

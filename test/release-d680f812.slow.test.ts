@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { evaluate, statusOf, verify } from '@murmuration/run';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
 import { resume } from './releases/resume.ts';
 import { unpack } from './releases/unpack.ts';
-
-const bounded = { timeout: 240_000 };
+import { virtualTest } from './virtual-test.ts';
 
 /** As the release reported them. */
 const stores = [
@@ -17,14 +15,14 @@ const stores = [
 const [localBitsPerByte, epsilon] = [4.47753, 1.46];
 
 for (const [name, round, stateRoot] of stores) {
-  test(`${name} opens at its round and state root`, bounded, async (t) => {
+  virtualTest(`${name} opens at its round and state root`, async (t) => {
     const directory = unpack(t, `d680f812/${name}`)('peer');
     const [status, verdict] = [await statusOf(directory), await verify({ directory })];
     assert.deepEqual([status.round, status.stateRoot], [round, stateRoot]);
     assert.deepEqual([verdict.fault, verdict.height, verdict.stateRoot], [undefined, round, stateRoot]);
   });
 
-  test(`${name} resumes training, and its rounds replay`, bounded, async (t) => {
+  virtualTest(`${name} resumes training, and its rounds replay`, async (t) => {
     const at = unpack(t, `d680f812/${name}`);
     const isPrivate = name === 'private-table';
     if (isPrivate) await assert.rejects(resume(at), /--privacy-spent/);
@@ -40,14 +38,14 @@ async function bitsPerByteIn(at: (name: string) => string): Promise<number> {
   return result.bitsPerByte;
 }
 
-test('the local part is intact, also after a start that reads the data again', bounded, async (t) => {
+virtualTest('the local part is intact, also after a start that reads the data again', async (t) => {
   const at = unpack(t, 'd680f812/local-part');
   assert.ok(Math.abs((await bitsPerByteIn(at)) - localBitsPerByte) < 1e-3);
   await resume(at, { until: 'opened' });
   assert.ok((await bitsPerByteIn(at)) < localBitsPerByte + 0.01);
 });
 
-test('the edition verifies', bounded, async (t) => {
+virtualTest('the edition verifies', async (t) => {
   const { code, stdout, stderr } = await runMurmur(
     'verify',
     '--proof',

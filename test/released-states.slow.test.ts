@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
 import { type EvaluationSet, encodeSet, shippedSet } from '@murmuration/evaluations';
 import { evaluationsIn, type LogRound, readLog, release, saveModel } from '@murmuration/run';
 import { createStage, type StagedPeer } from '../packages/peer/test/stage.ts';
 import { until } from './until.ts';
+import { virtualTest } from './virtual-test.ts';
 
-const bounded = { timeout: 240_000 };
 const text = encodeSet({
   kind: 'text',
   items: [{ text: 'line 7 is followed by line 8\nline 8 is followed by line 9\n'.repeat(4) }],
@@ -15,9 +14,8 @@ const text = encodeSet({
 
 const roundOf = ({ peer }: StagedPeer): number => peer.status().round;
 
-test(
+virtualTest(
   'members agree on results, a limit holds the run, and founders release a state that they have looked at',
-  bounded,
   async (t) => {
     const { run, start } = await createStage(t, {
       rounds: 400,
@@ -90,7 +88,7 @@ test(
   },
 );
 
-test('founders release the last state of a run by what their own peers measured', bounded, async (t) => {
+virtualTest('founders release the last state of a run by what their own peers measured', async (t) => {
   const { run, start } = await createStage(t, {
     rounds: 3,
     founders: 2,

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { test } from 'node:test';
 import { cidOf, GiB } from '@murmuration/base';
 import { createPeer, type PeerConfigInput, savedConfig } from '@murmuration/peer';
 import { backUp, restore, settingsOf } from '@murmuration/run';
@@ -13,8 +12,8 @@ import { pruneEarlierRuns } from '../packages/peer/src/pruning/prune-ledger.ts';
 import { collectEvents, loopback } from '../packages/peer/test/tiny-run.ts';
 import { unpack } from './releases/unpack.ts';
 import { temporaryFolder } from './temporary-folder.ts';
+import { virtualTest } from './virtual-test.ts';
 
-const bounded = { timeout: 240_000 };
 const [blobs, rounds] = [33_000, 8_192];
 
 /** Adds old blobs and metrics, then a new one of each. Returns which kinds lost any, and removes the old ones. */
@@ -51,12 +50,12 @@ for (const [archive, name] of [
   ['2af499b/strangers-two', 'b'],
   ['d680f812/part', 'peer'],
 ])
-  test(`${archive} loses nothing with age`, async (t) =>
-    assert.deepEqual(await lostWithAge(unpack(t, archive)(name)), []));
+  virtualTest(`${archive} loses nothing with age`, async (t) =>
+    assert.deepEqual(await lostWithAge(unpack(t, archive)(name)), []),
+  );
 
-test(
+virtualTest(
   'a directory of 0.6.0 keeps its retention through a restore, until its owner chooses',
-  bounded,
   async (t) => {
     const at = unpack(t, 'd680f812/chat-lora');
     const directory = at('peer');
@@ -74,7 +73,7 @@ test(
   },
 );
 
-test('a directory of 0.7.0 stays bounded, and status names the limits', bounded, async (t) => {
+virtualTest('a directory of 0.7.0 stays bounded, and status names the limits', async (t) => {
   const directory = unpack(t, '69b4345f/table')('peer');
   await startAndStop(directory);
   assert.deepEqual(await lostWithAge(directory), ['blobs', 'metrics']);
@@ -86,7 +85,14 @@ test('a directory of 0.7.0 stays bounded, and status names the limits', bounded,
   assert.deepEqual(await lostWithAge(directory), []);
 });
 
-test('an amendment prunes earlier runs only under a bounded retention', async (t) => {
+for (const archive of ['cf2d5aa2/classifier', '001c173b/open'])
+  virtualTest(`${archive} stays bounded`, async (t) => {
+    const directory = unpack(t, archive)('peer');
+    await startAndStop(directory);
+    assert.deepEqual(await lostWithAge(directory), ['blobs', 'metrics']);
+  });
+
+virtualTest('an amendment prunes earlier runs only under a bounded retention', async (t) => {
   const directory = unpack(t, '69b4345f/amended')('peer');
   const [run, store] = [await settingsOf(directory), openStore({ directory })];
   const kept = ['full', 'bounded'].map((retention) => {
@@ -98,10 +104,11 @@ test('an amendment prunes earlier runs only under a bounded retention', async (t
   assert.deepEqual(kept, [true, false]);
 });
 
-test('an archive thins nothing', async (t) =>
-  assert.deepEqual(await lostWithAge(temporaryFolder(t), Number.POSITIVE_INFINITY), []));
+virtualTest('an archive thins nothing', async (t) =>
+  assert.deepEqual(await lostWithAge(temporaryFolder(t), Number.POSITIVE_INFINITY), []),
+);
 
-test('an archive that is stopped before it has entered its run stays one', bounded, async (t) => {
+virtualTest('an archive that is stopped before it has entered its run stays one', async (t) => {
   const directory = temporaryFolder(t);
   const config = { directory, ...loopback, role: 'observer', archive: true };
   const known = openStore({ directory: unpack(t, '69b4345f/table')('peer'), readOnly: true });

@@ -1,20 +1,17 @@
 /** A peer that ran before an upgrade runs after it, on data that a new peer is refused for. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { test } from 'node:test';
 import type { PeerEvent } from '@murmuration/peer';
 import { describeTexts, evaluate } from '@murmuration/run';
 import { jsonLinesOf } from '../packages/datasets/test/documents/setting.ts';
 import { resume } from './releases/resume.ts';
 import { unpack } from './releases/unpack.ts';
-
-const bounded = { timeout: 240_000 };
+import { virtualTest } from './virtual-test.ts';
 
 const readIn = (events: readonly PeerEvent[]) => events.find(({ kind }) => kind === 'documents');
 
-test(
+virtualTest(
   'a peer of 0.5.0 keeps its column of two and warns at every start, but guesses in no other file',
-  bounded,
   async (t) => {
     const at = unpack(t, '2af499b/two-columns');
     const warning = /keeps training on "english".*not trained on: "german".*--field/;
@@ -43,7 +40,7 @@ const recordsWith = (fields: object): string =>
     Array.from({ length: 60 }, (_, n) => ({ question: `Say ${n}`, answer: `It is ${n}.`, ...fields })),
   );
 
-test('a peer whose conversations all exceed the context trains on windows, and warns', bounded, async (t) => {
+virtualTest('a peer whose conversations all exceed the context trains on windows, and warns', async (t) => {
   const at = unpack(t, 'd680f812/chat-lora');
   for (const name of ['data/chats.jsonl', 'other.jsonl'])
     writeFileSync(at(name), recordsWith({ context: 'evening and wind '.repeat(200) }));
@@ -52,7 +49,7 @@ test('a peer whose conversations all exceed the context trains on windows, and w
   await assert.rejects(resume(at, { data: 'other.jsonl' }), /Nothing to train on/);
 });
 
-test('a peer whose files must all be skipped still follows the run, and warns', bounded, async (t) => {
+virtualTest('a peer whose files must all be skipped still follows the run, and warns', async (t) => {
   const at = unpack(t, 'd680f812/chat-lora');
   writeFileSync(at('data/chats.jsonl'), recordsWith({ label: false }));
   const events = await resume(at, { until: 'opened' });
