@@ -37,8 +37,15 @@ export interface Reader {
 
 const patternOf = (line: string): string => line.split('…').map(RegExp.escape).join('.*');
 
-function stepsOf(page: string): (Step | Look)[] {
-  const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
+/** What replaces a text of the page, wherever it occurs. */
+export type Edits = Readonly<Record<string, string>>;
+
+function stepsOf(page: string, edits: Edits): (Step | Look)[] {
+  let text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
+  for (const [before, after] of Object.entries(edits)) {
+    assert.ok(text.includes(before), `${page} does not contain ${before}`);
+    text = text.replaceAll(before, after);
+  }
   const steps: (Step | Look)[] = [];
   for (const [, fence, body = ''] of text.matchAll(/^```(.+?)\n(.*?)\n```$/gms)) {
     const patterns = body.split('\n').map(patternOf);
@@ -92,12 +99,12 @@ async function look(
   assert.match(terminal.output, prints);
 }
 
-export async function followTutorial(page: string, reader: Reader): Promise<void> {
+export async function followTutorial(page: string, reader: Reader, edits: Edits = {}): Promise<void> {
   const terminals: Terminal[] = [];
   const aborted = once(reader.signal, 'abort');
   const transcript = () => terminals.map(({ output }) => output).join('\n');
   try {
-    for (const step of stepsOf(page)) {
+    for (const step of stepsOf(page, edits)) {
       if ('terminal' in step) {
         await look(
           terminals.filter((each) => each.keepsRunning)[step.terminal - 1] as Terminal,
