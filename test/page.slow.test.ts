@@ -6,13 +6,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { watchRun } from '@murmuration/run';
-import axe from 'axe-core';
+import { limitsOf, peerOf, readSent, watchRun } from '@murmuration/run';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { PeerProcess } from '../packages/cli/src/demo/peer-process.ts';
 import { murmur as entryFile } from '../packages/cli/test/murmur-process.ts';
+import { violationsOf } from './harness/accessibility.ts';
 import { findBrowser } from './harness/find-browser.ts';
+import { until } from './until.ts';
 
 const browserFile = findBrowser();
 
@@ -66,7 +66,7 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
   };
 
   before(async () => {
-    const founders = names.slice(1).map((name) => murmur('id', '--store', storeOf(name)).peer ?? '');
+    const founders = names.slice(1).map((name) => peerOf(storeOf(name)));
     const { link } = murmur(
       ...['init', '--store', storeOf('first'), '--name', runName, '--rounds', '100000'],
       ...['--context', '32', '--width', '32', '--layers', '1', '--heads', '2'],
@@ -80,9 +80,9 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     const linked = `${link}?peer=${encodeURIComponent(reached ?? '')}`;
     await Promise.all(others.map(({ peer, options }) => peer.start(['join', linked, ...options])));
     // The page asks only once for what has left.
-    const sent = () =>
-      execFileSync(process.execPath, [entryFile, 'sent', '--store', storeOf('first'), '--json']);
-    while (!sent().includes('"kind":"delta"')) await sleep(1_000);
+    await until('a delta has left', () =>
+      readSent({ directory: storeOf('first') }).lines.some(({ kind }) => kind === 'delta'),
+    );
     server = spawn(process.execPath, [
       entryFile,
       ...['page', '--store', storeOf('first'), '--listen', '0', '--no-open'],
@@ -132,7 +132,7 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     const rows = page.locator('.participants li');
     for (const name of names) {
       const row = rows.filter({ has: page.locator('.nickname', { hasText: nicknames[name] ?? '' }) });
-      const id = murmur('id', '--store', storeOf(name)).peer ?? '';
+      const id = peerOf(storeOf(name));
       assert.ok((await row.locator('.id').textContent())?.includes(id.slice(-8)));
       assert.equal(await row.locator('.badge').count(), name === 'first' ? 1 : 0);
     }
@@ -147,7 +147,25 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     assert.equal(await page.evaluate(moving), 'travel');
   });
 
+  test('passes the accessibility rules in both themes, and fits a phone', async () => {
+    for (const [colorScheme, width] of [
+      ['dark', 360],
+      ['light', 1280],
+    ] as const) {
+      await page.emulateMedia({ colorScheme });
+      await page.setViewportSize({ width, height: 720 });
+      for (const part of ['now', 'peers']) {
+        await show(part);
+        await page.locator('.nickname').first().waitFor();
+        assert.deepEqual(await violationsOf(page), []);
+        assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width);
+      }
+    }
+  });
+
   test('shows what was learned, who takes part, and what this peer does', async () => {
+    // The remaining tests need no new rounds.
+    for (const name of names) await limitsOf(storeOf(name), {}, true);
     await show('learning');
     await page.locator('canvas').waitFor();
     await show('peers');
@@ -201,40 +219,19 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     await dialog.getByRole('button', { name: 'Overwrite' }).waitFor();
   });
 
-  test('passes the accessibility rules in both themes, and fits a phone', async () => {
-    for (const [colorScheme, width] of [
-      ['dark', 360],
-      ['light', 1280],
-    ] as const) {
-      await page.emulateMedia({ colorScheme });
-      await page.setViewportSize({ width, height: 720 });
-      for (const part of ['now', 'peers']) {
-        await show(part);
-        await page.locator('.nickname').first().waitFor();
-        await page.evaluate(axe.source);
-        const { violations } = await page.evaluate<axe.AxeResults>('axe.run()');
-        assert.deepEqual(
-          violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),
-          [],
-        );
-        assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width);
-      }
-    }
-  });
-
-  test('invites, and pauses this peer until it may go on', async () => {
+  test('invites, and resumes and pauses this peer', async () => {
     await show('do');
     await page.getByRole('button', { name: 'Invite peers' }).click();
     assert.match((await page.locator('.link').textContent()) ?? '', /^murmur1/);
     await page.locator('img.code').waitFor();
     await page.getByText('Rounds need a quorum of its members online.').waitFor();
     await page.keyboard.press('Escape');
-    await page.getByRole('button', { name: 'Pause training' }).press('Enter');
+    await page.getByRole('button', { name: 'Resume training' }).press('Enter');
     // The new state arrives before the answer, and until then the button ignores a key.
-    await page.getByRole('button', { name: 'Resume training', disabled: false }).waitFor();
+    await page.getByRole('button', { name: 'Pause training', disabled: false }).waitFor();
     // Whoever has no mouse is still there.
     await page.keyboard.press('Enter');
-    await page.getByRole('button', { name: 'Pause training' }).waitFor();
+    await page.getByRole('button', { name: 'Resume training' }).waitFor();
   });
 
   test('speaks other languages, from right to left where they are written so', async () => {
