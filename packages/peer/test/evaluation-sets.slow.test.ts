@@ -3,10 +3,9 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { openStore } from '@murmuration/store';
+import { virtualTest } from '../../../test/virtual-test.ts';
 import { evaluationSets, measuredCurve } from '../src/index.ts';
 import { createStage } from './stage.ts';
-
-const bounded = { timeout: 240_000 };
 
 test('evaluationSets names sets by the end of their paths, and tells those of one name apart', () => {
   const paths = ['/a/fr', '/b/fr/', '/b/hi.txt', 'C:\\texts\\ru', '/b/hi.txt', '/'];
@@ -16,9 +15,8 @@ test('evaluationSets names sets by the end of their paths, and tells those of on
   );
 });
 
-test(
+virtualTest(
   'a peer measures the common model on evaluation sets, and goes on without one that is gone',
-  bounded,
   async (t) => {
     const { run, start } = await createStage(t, { rounds: 40 });
     const [near, far] = ['near.txt', 'far.txt'].map((name) => join(run.store(0), '..', name)) as [
@@ -56,9 +54,8 @@ test(
   },
 );
 
-test(
+virtualTest(
   'a set that cannot be measured, or that the peer trains on, ends a start that names it',
-  bounded,
   async (t) => {
     const { run, start } = await createStage(t, { rounds: 400 });
     const path = (name: string): string => join(run.store(0), '..', name);

@@ -1,14 +1,18 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { writeFileSync } from 'node:fs';
+import { createRandom } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
+import { virtualTest } from '../../../test/virtual-test.ts';
 import { patienceRounds } from '../src/defaults.ts';
 import { writeWantedEnd } from '../src/index.ts';
 import { bestOf, measuredRounds } from '../src/measured-rounds.ts';
 import { createStage } from './stage.ts';
 
-test('a founder that sees no progress lets the run end, and may let it go on', async (t) => {
-  // A model that is trained on this has soon learned all there is.
-  const { run, start } = await createStage(t, { rounds: 100_000, steps: 1 });
+virtualTest('a founder that sees no progress lets the run end, and may let it go on', async (t) => {
+  const { run, start } = await createStage(t, { rounds: 100_000, steps: 6 });
+  // A model soon overfits so little random text.
+  const random = createRandom('patience');
+  writeFileSync(run.text, Array.from({ length: 100 }, () => random.uint32().toString(36)).join('\n'));
   const { peer, until, hasEndedAt } = await start({ patience: 20 });
   await until(() => peer.status().phase === 'ended');
   const { round, rounds } = peer.status();

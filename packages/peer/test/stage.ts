@@ -10,11 +10,11 @@ export interface StagedPeer {
   hasEndedAt(round: number): Promise<void>;
 }
 
-/** A tiny run for a test, whose peers are stopped after it. */
-export async function createStage(t: TestContext, options: Parameters<typeof createTinyRun>[0]) {
+/** A tiny run for a test, whose peers are stopped after it. A world cleans up by itself. */
+export async function createStage(t: TestContext | undefined, options: Parameters<typeof createTinyRun>[0]) {
   const run: TinyRun = await createTinyRun(options);
   const peers: Peer[] = [];
-  t.after(async () => {
+  t?.after(async () => {
     await Promise.all(peers.map((peer) => peer.stop()));
     run.remove();
   });

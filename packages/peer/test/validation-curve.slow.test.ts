@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
 import { openStore } from '@murmuration/store';
+import { virtualTest } from '../../../test/virtual-test.ts';
 import { measuredCurve, measuredRounds, writeWantedEnd } from '../src/index.ts';
 import { createStage } from './stage.ts';
-
-const bounded = { timeout: 240_000 };
 
 function curvesIn(directory: string, set?: string) {
   const store = openStore({ directory, readOnly: true });
@@ -27,9 +25,8 @@ function assertBeginsUntrained({ rounds }: ReturnType<typeof curvesIn>): void {
   assert.ok(Math.abs(first.loss - Math.log(256)) < 0.2 && first.loss !== last?.loss, JSON.stringify(rounds));
 }
 
-test(
+virtualTest(
   'nine rounds give curves of five points from round 0, and other data a round 0 of their own',
-  bounded,
   async (t) => {
     const { run, start } = await createStage(t, { rounds: 9, steps: 8 });
     const set = writeLines(join(run.store(0), '..', 'set.txt'), 'Every line has a number');
@@ -54,7 +51,7 @@ test(
   },
 );
 
-test('a peer that joins after some rounds measures the same round 0 as the founder', bounded, async (t) => {
+virtualTest('a peer that joins after some rounds measures the same round 0 as the founder', async (t) => {
   const { run, start } = await createStage(t, { rounds: 100_000 });
   const set = join(run.store(0), '..', 'set.txt');
   writeFileSync(set, 'One batch has room for this.');

@@ -1,20 +1,17 @@
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
 import { openStore } from '@murmuration/store';
+import { virtualTest } from '../../../test/virtual-test.ts';
 import { createPeer, type Peer, type PeerEvent } from '../src/index.ts';
 import { collectEvents, createTinyRun, loopback } from './tiny-run.ts';
 
-const bounded = { timeout: 240_000 };
-
-test(
+virtualTest(
   'createPeer renews the vote key of a copied folder before it votes, and goes on (G5, G8)',
-  bounded,
-  async () => {
+  async (t) => {
     const run = await createTinyRun({ rounds: 400 });
     const peers: Peer[] = [];
-    after(async () => {
+    t.after(async () => {
       await Promise.all(peers.map((peer) => peer.stop()));
       run.remove();
     });

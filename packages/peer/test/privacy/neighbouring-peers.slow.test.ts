@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
+import { virtualTest } from '../../../../test/virtual-test.ts';
 import { createStage } from '../stage.ts';
 
 const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
-const bounded = { timeout: 180_000 };
 const letters = Array.from({ length: 150 }, (_, person) => `Person ${person} has written this letter.`);
 
 /** A run, a file with these texts, and a privacy ledger of its own. */
@@ -24,43 +24,39 @@ async function stageWith(
   return { ...stage, data: [file] };
 }
 
-test(
-  'contributions are equal with and without some large units, but for their deltas',
-  bounded,
-  async (t) => {
-    async function contributionsOf(texts: readonly string[]) {
-      const { run, start, data } = await stageWith(t, texts, {
-        rounds: 3,
-        scores: { weigh: true },
-        privacy: { asked: null },
-      });
-      const { peer, hasEndedAt } = await start({ data, privacy, privacyUnits: 100 });
-      await hasEndedAt(3);
-      const status = peer.status().privacy;
-      await peer.stop();
-      const store = openStore({ directory: run.store(0), readOnly: true });
-      const all = store.entries(1, 3).flatMap(({ bytes }) => readLedgerEntry(bytes, run.runId).contributions);
-      store.close();
-      assert.ok(all.length === 3 && all.every(({ testimony }) => testimony?.text));
-      return [
-        status,
-        all.map(({ baseHeight, tokens, steps, loss, claim, testimony }) => ({
-          baseHeight,
-          tokens,
-          steps,
-          loss,
-          claim,
-          testimony,
-        })),
-      ];
-    }
-    // One might be held out.
-    const large = ['A', 'B', 'C'].map((name) => `${name} has written a very long letter. `.repeat(2_000));
-    assert.deepEqual(await contributionsOf([...letters, ...large]), await contributionsOf(letters));
-  },
-);
+virtualTest('contributions are equal with and without some large units, but for their deltas', async (t) => {
+  async function contributionsOf(texts: readonly string[]) {
+    const { run, start, data } = await stageWith(t, texts, {
+      rounds: 3,
+      scores: { weigh: true },
+      privacy: { asked: null },
+    });
+    const { peer, hasEndedAt } = await start({ data, privacy, privacyUnits: 100 });
+    await hasEndedAt(3);
+    const status = peer.status().privacy;
+    await peer.stop();
+    const store = openStore({ directory: run.store(0), readOnly: true });
+    const all = store.entries(1, 3).flatMap(({ bytes }) => readLedgerEntry(bytes, run.runId).contributions);
+    store.close();
+    assert.ok(all.length === 3 && all.every(({ testimony }) => testimony?.text));
+    return [
+      status,
+      all.map(({ baseHeight, tokens, steps, loss, claim, testimony }) => ({
+        baseHeight,
+        tokens,
+        steps,
+        loss,
+        claim,
+        testimony,
+      })),
+    ];
+  }
+  // One might be held out.
+  const large = ['A', 'B', 'C'].map((name) => `${name} has written a very long letter. `.repeat(2_000));
+  assert.deepEqual(await contributionsOf([...letters, ...large]), await contributionsOf(letters));
+});
 
-test('a site spends nothing before the run has a round, however often it restarts', bounded, async (t) => {
+virtualTest('a site spends nothing before the run has a round, however often it restarts', async (t) => {
   const { start, data } = await stageWith(t, letters, { rounds: 1_000 });
   const coordinator = await start({ role: 'observer', data: [] });
   const config = { data, privacy, bootstrap: coordinator.peer.addresses() };

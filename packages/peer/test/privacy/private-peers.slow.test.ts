@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
-import { bounded } from '../../../../test/bounded.ts';
 import { until } from '../../../../test/until.ts';
+import { virtualTest } from '../../../../test/virtual-test.ts';
 import { createPeer, type PeerEvent, savedConfig } from '../../src/index.ts';
 import { createStage } from '../stage.ts';
 import { createTinyRun, loopback } from '../tiny-run.ts';
@@ -18,7 +18,7 @@ function keepLedgerIn(t: TestContext, directory: string): string {
   return ledger;
 }
 
-test('a promise is kept in mind before anything is learned by it', async (t) => {
+virtualTest('a promise is kept in mind before anything is learned by it', async (t) => {
   const run = await createTinyRun();
   t.after(() => run.remove());
   keepLedgerIn(t, run.directory);
@@ -52,9 +52,8 @@ async function createPrivateStage(
   return { ...stage, data, ledger: keepLedgerIn(t, stage.run.directory) };
 }
 
-test(
+virtualTest(
   'a run that asks for privacy is trained by peers that promise it, and its ledger says so',
-  bounded,
   async (t) => {
     const privacy = { asked: { epsilon: 8, delta: 1e-4 } };
     const { run, start, data, ledger } = await createPrivateStage(t, { rounds: 3, privacy, documents: 150 });
@@ -95,9 +94,8 @@ test(
   },
 );
 
-test(
+virtualTest(
   'a peer whose data have no budget left rests, says so once, and follows the run to its end',
-  bounded,
   async (t) => {
     const privacy = { epsilon: 2, delta: 1e-4, unit: 'document' };
     const { start: startEarlier, data } = await createPrivateStage(t, { rounds: 4, documents: 150 });
@@ -119,7 +117,7 @@ test(
   },
 );
 
-test('a peer whose budget another has used up shows all that is spent', bounded, async (t) => {
+virtualTest('a peer whose budget another has used up shows all that is spent', async (t) => {
   const { start, run, data } = await createPrivateStage(t, { founders: 2, rounds: 4, documents: 150 });
   const config = { data: [data], privacy: { epsilon: 2, delta: 1e-4, unit: 'document' } };
   const waiting = await start(config);

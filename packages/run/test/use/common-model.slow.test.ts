@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { after } from 'node:test';
 import { continuingGraphOf } from '@murmuration/checkpoints';
 import { createPeer, textModel } from '@murmuration/peer';
+import { virtualTest } from '../../../../test/virtual-test.ts';
 import {
   bestRound,
   evaluate,
@@ -22,9 +23,7 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 /** Bytes that are no UTF-8 count as one each. */
 const sizeOf = (text: string): number => Buffer.byteLength(text.replaceAll('\ufffd', '?'));
 
-test('the model is read while its peer trains, as it was after a certified round', {
-  timeout: 240_000,
-}, async (context) => {
+virtualTest('the model is read while its peer trains, as it was after a certified round', async (context) => {
   const [directory, text] = [join(folder, 'peer'), join(folder, 'text.txt')];
   writeFileSync(text, Array.from({ length: 400 }, (_, line) => `line ${line} of a text`).join('\n'));
   const model = textModel({ context: 32, width: 32, layers: 1, heads: 2 });
