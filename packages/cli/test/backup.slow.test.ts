@@ -2,10 +2,9 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { after, before, describe } from 'node:test';
+import { virtualTest } from '../../../test/virtual-test.ts';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from './murmur-process.ts';
-
-const bounded = { timeout: 120_000 };
 
 describe('murmur backup and restore', () => {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-backup-'));
@@ -18,13 +17,13 @@ describe('murmur backup and restore', () => {
       Array.from({ length: 200 }, (_, line) => `line ${line} of a text`).join('\n'),
     );
     const sizes = ['--context', '32', '--width', '32', '--layers', '1', '--heads', '2'];
-    const rounds = ['--rounds', '100000', '--batch', '2'];
+    const rounds = ['--rounds', '100000', '--batch', '2', '--steps', '2'];
     const init = await runMurmur('init', '--store', place('peer'), ...rounds, ...sizes);
     assert.equal(init.code, 0, init.stderr);
   });
   after(() => rmSync(directory, { recursive: true, force: true }));
 
-  test('a peer that trains alone goes on from a backup that was made while it ran', bounded, async () => {
+  virtualTest('a peer that trains alone goes on from a backup that was made while it ran', async () => {
     const peer = startMurmur(['start', '--store', place('peer'), '--data', place('text'), ...loopback]);
     const exit = exitOf(peer);
     await lineOf(peer, (line) => isKind('certified')(line) && (line.round as number) >= 10);
@@ -48,7 +47,7 @@ describe('murmur backup and restore', () => {
     assert.equal((await end).code, 0);
   });
 
-  test('both say what is in the way, and what helps', bounded, async () => {
+  virtualTest('both say what is in the way, and what helps', async () => {
     const again = await runMurmur('backup', place('text'), '--store', place('peer'));
     assert.equal(again.code, 1);
     assert.match(again.stderr, /the file already exists\. Pass --replace to overwrite/);

@@ -2,18 +2,19 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { after, before, describe } from 'node:test';
 import { createPeer, type Peer, type PeerEvent } from '@murmuration/peer';
 import { parseRunLink } from '@murmuration/run';
 import { until } from '../../../test/until.ts';
+import { virtualTest } from '../../../test/virtual-test.ts';
+import { outsideWorld } from '../../../test/world/thread-pool.ts';
 import { type Exit, runMurmur } from './murmur-process.ts';
 
-const bounded = { timeout: 240_000 };
 const directory = mkdtempSync(join(tmpdir(), 'murmuration-lost-'));
 const at = (name: string): string => join(directory, name);
 const text = at('text.txt');
 const tiny = [
-  ...['--rounds', '5000', '--steps', '50', '--batch', '2', '--context', '32', '--width', '32'],
+  ...['--rounds', '5000', '--steps', '4', '--batch', '2', '--context', '32', '--width', '32'],
   ...['--layers', '1', '--heads', '2', '--grace', '1', '--view-timeout', '2'],
 ];
 
@@ -27,11 +28,7 @@ describe('a run of two institutions', () => {
   before(() =>
     writeFileSync(text, Array.from({ length: 400 }, (_, line) => `line ${line} of a text`).join('\n')),
   );
-  const running = new Set<Peer>();
-  after(async () => {
-    await Promise.all([...running].map((peer) => peer.stop()));
-    rmSync(directory, { recursive: true, force: true });
-  });
+  after(() => rmSync(directory, { recursive: true, force: true }));
 
   async function start(name: string, link: string, ...known: readonly Peer[]) {
     const { peers: _, ...run } = parseRunLink(link);
@@ -42,17 +39,11 @@ describe('a run of two institutions', () => {
       { ...run, config: { directory: at(name), data: [text], threads: 1, ...network } },
       { onEvent: (event) => events.push(event) },
     );
-    running.add(peer);
     return { peer, events };
   }
-  async function stop(peer: Peer): Promise<void> {
-    await peer.stop();
-    running.delete(peer);
-  }
 
-  test(
+  virtualTest(
     'survives the loss of one: the other goes on by a spare key, newcomers join, and who comes back is a guest',
-    bounded,
     async () => {
       const other = (await murmur('id', '--store', at('b'))).stdout.trim();
       const founding = ['--founder', other, ...tiny];
@@ -73,12 +64,14 @@ describe('a run of two institutions', () => {
       await until('both have certified two rounds', () =>
         [a, b].every(({ peer }) => peer.status().round >= 2),
       );
-      await stop(b.peer);
+      await b.peer.stop();
       cpSync(at('b'), at('old-b'), { recursive: true });
       rmSync(at('b'), { recursive: true });
-      await stop(a.peer);
+      await a.peer.stop();
 
-      const signed = await murmur('recover', '--store', at('a'), '--spare', at('drawer.key'), '--yes');
+      const signed = await outsideWorld(() =>
+        murmur('recover', '--store', at('a'), '--spare', at('drawer.key'), '--yes'),
+      );
       assert.match(signed.stderr, /complete\. Start this peer/);
       const [, round = ''] = /after round (\d+)/.exec(signed.stderr) ?? [];
       const left = await start('a', link);
@@ -122,9 +115,8 @@ describe('a run of two institutions', () => {
     },
   );
 
-  test(
+  virtualTest(
     'goes on as a new run from the common model where there is no spare key, by the commands of status',
-    bounded,
     async () => {
       const other = (await murmur('id', '--store', at('lost'))).stdout.trim();
       const founded = await murmur('init', '--store', at('left'), '--json', '--founder', other, ...tiny);
@@ -135,7 +127,7 @@ describe('a run of two institutions', () => {
       await until('both have certified two rounds', () =>
         [left, lost].every(({ peer }) => peer.status().round >= 2),
       );
-      await stop(lost.peer);
+      await lost.peer.stop();
       rmSync(at('lost'), { recursive: true });
       await until('the other founder is gone', () => left.peer.status().connected === 0);
       const status = () => murmur('status', '--store', at('left'));
@@ -148,7 +140,7 @@ describe('a run of two institutions', () => {
         told.stdout,
         new RegExp(`missing +member ${other} missing since .*no round can be certified`),
       );
-      await stop(left.peer);
+      await left.peer.stop();
       const model = at('our-model');
       const run = at('new-run');
       const commands = [...told.stdout.matchAll(/^ +murmur (.*)$/gm)].map(([, words = '']) =>

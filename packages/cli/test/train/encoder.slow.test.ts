@@ -1,4 +1,5 @@
 /** A text classifier from the command line to `transformers`: a coordinator without data, and a site that joins. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -7,6 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { encoderFolder, tinyEncoders } from '../../../../test/tiny-encoders.ts';
 import { torchPython } from '../../../../test/torch-python.ts';
+import { virtualTest } from '../../../../test/virtual-test.ts';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../murmur-process.ts';
 
 const local = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns', '--on-battery', '--json'];
@@ -82,9 +84,7 @@ test('a site fine-tunes the encoder of a coordinator, and transformers classifie
   }
 });
 
-test('an encoder trains with differential privacy, and only with declared classes', {
-  timeout,
-}, async (t) => {
+virtualTest('an encoder trains with differential privacy, and only with declared classes', async (t) => {
   const folder = temporaryFolder(t);
   const store = join(folder, 'store');
   const words = [

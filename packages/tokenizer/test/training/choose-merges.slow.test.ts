@@ -19,24 +19,25 @@ function chooseSlowly({ numbers, weights, occurrences }: WordList, rules: MergeR
   const words = [...numbers.keys()].map((word) => [...Buffer.from(word)]);
   const merges: Merge[] = [];
   for (;;) {
-    const pairs = new Map<string, { merge: Merge; weight: number; times: number }>();
+    const pairs = new Map<number, { merge: Merge; weight: number; times: number }>();
     for (const [number, tokens] of words.entries()) {
       for (let at = 0; at + 1 < tokens.length; at += 1) {
         const merge = [tokens[at]!, tokens[at + 1]!] as const;
-        const pair = pairs.get(merge.join()) ?? { merge, weight: 0, times: 0 };
+        const key = merge[0] * 2 ** 16 + merge[1];
+        const pair = pairs.get(key) ?? { merge, weight: 0, times: 0 };
         pair.weight += weights[number]!;
         pair.times += occurrences[number]!;
-        pairs.set(merge.join(), pair);
+        pairs.set(key, pair);
       }
     }
-    const [best] = [...pairs.values()]
-      .filter(({ merge: [left, right], times }) => {
+    const best = [...pairs.values()]
+      .sort((a, b) => b.weight - a.weight || a.merge[0] - b.merge[0] || a.merge[1] - b.merge[1])
+      .find(({ merge: [left, right], times }) => {
         const token = bytes[left]! + bytes[right]!;
         return (
           times >= rules.occurrencesMin && allowed.test(token) && lettersOf(token) <= rules.tokenLettersMax
         );
-      })
-      .sort((a, b) => b.weight - a.weight || a.merge[0] - b.merge[0] || a.merge[1] - b.merge[1]);
+      });
     if (best === undefined) return { merges, counts: words.map((tokens) => tokens.length) };
     const [left, right] = best.merge;
     for (const tokens of words) {
