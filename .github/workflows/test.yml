@@ -22,7 +22,7 @@ jobs:
       fail-fast: false
       matrix:
         # Every change gets the quick checks. The long suites run nightly, and on request.
-        suite: ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["quick"]' || '["all", "simulator", "explore"]') }}
+        suite: ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["quick"]' || '["all", "release", "simulator", "explore"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ matrix.suite == 'quick' && 45 || 360 }}
     # .ci/run installs Debian packages and makes network namespaces, so it needs Debian and root.
@@ -31,13 +31,13 @@ jobs:
       # Tests wait for orphaned processes to vanish, and trainers exchange parameters in /dev/shm.
       options: --privileged --init --shm-size 4g
     steps:
-      # A slow test builds an earlier release.
+      # A release test builds an earlier release.
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
       - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 nftables systemd
       - run: git config --global --add safe.directory "$PWD"
-      # The slow tests install llama.cpp, Ollama, TensorBoard and qemu from conda-forge.
+      # The release tests install Python 3.12, llama.cpp, Ollama, TensorBoard and qemu from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
@@ -45,7 +45,8 @@ jobs:
       # Debian's Python is too old.
       - run: |
           micromamba create --yes --prefix /opt/python --channel conda-forge "python=$(cat .python-version)" pip
-          echo /opt/python/bin >> "$GITHUB_PATH"
+          micromamba create --yes --prefix /opt/python3.15 --channel conda-forge python=3.15 pip
+          printf '%s\n' /opt/python/bin /opt/python3.15/bin >> "$GITHUB_PATH"
       - run: .ci/run ${{ matrix.suite }}
 
   # Some bundled packages are declared for development, so the audit omits nothing.
@@ -109,6 +110,4 @@ jobs:
       - if: ${{ !cancelled() && steps.install.outcome == 'success' }}
         run: npm test
       - if: ${{ !cancelled() && steps.install.outcome == 'success' }}
-        run: npm test -- --rest
-      - if: ${{ !cancelled() && steps.install.outcome == 'success' }}
-        run: npm test -- test/installed.slow.test.ts
+        run: npm run build && npm test -- --suite slow
