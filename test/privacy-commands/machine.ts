@@ -1,4 +1,4 @@
-/** A home folder with a privacy ledger, on which the real command runs. */
+/** A home folder with a privacy ledger, on which the command runs. */
 import { spawn } from 'node:child_process';
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';

@@ -9,6 +9,8 @@ import { join } from 'node:path';
 import { textModel } from '@murmuration/peer';
 import { type NoisySteps, pldEpsilonOf } from '@murmuration/privacy';
 import { backUp, found, restore, statusOf } from '@murmuration/run';
+import { seed } from '../seed.ts';
+import { inWorld } from '../world/world.ts';
 import type { Command, PeerName, Start } from './commands.ts';
 import { type Life, Machine } from './machine.ts';
 
@@ -102,7 +104,7 @@ class Owner {
     const directory = join(this.#machine.home, peer);
     if (this.#told.has(peer)) return directory;
     const model = textModel({ context: 16, width: 16, layers: 1, heads: 1 });
-    await found({ directory, name: peer, model, batch: 24, steps: 8, rounds: 10_000 });
+    await found({ directory, name: peer, model, batch: 24, steps: 8, rounds: 10_000, seed });
     this.#told.set(peer, {});
     return directory;
   }
@@ -225,3 +227,6 @@ export async function perform(commands: readonly Command[]): Promise<readonly st
     owner.remove();
   }
 }
+
+export const performInWorld = (commands: readonly Command[]): Promise<readonly string[]> =>
+  inWorld(() => perform(commands), { seed: `${seed}` });

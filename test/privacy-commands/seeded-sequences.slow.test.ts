@@ -1,9 +1,9 @@
 import { test } from 'node:test';
 import { seed as first } from '../seed.ts';
 import { sequenceOf } from './commands.ts';
-import { perform } from './owner.ts';
+import { performInWorld } from './owner.ts';
 
 for (let seed = first; seed < first + 8; seed++)
   test(`the sequence of seed ${seed} keeps the promise`, async (t) => {
-    t.diagnostic((await perform(await sequenceOf(seed, 10))).join());
+    t.diagnostic((await performInWorld(await sequenceOf(seed, 10))).join());
   });

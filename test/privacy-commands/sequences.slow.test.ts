@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Start } from './commands.ts';
 import { sequenceOf } from './commands.ts';
-import { perform } from './owner.ts';
+import { perform, performInWorld } from './owner.ts';
 
 const first = (start: Partial<Start> = {}): Start => ({ kind: 'start', peer: 'first', ...start });
 const second = (start: Partial<Start> = {}): Start => ({ kind: 'start', peer: 'second', ...start });
 
 test('only --privacy none for these very data leads to steps without noise', async () => {
-  const outcomes = await perform([
+  const outcomes = await performInWorld([
     first({ privacy: 8, isKilled: true }),
     second({ privacy: 'refused' }),
     second({ data: 'records' }),
@@ -21,7 +21,7 @@ test('only --privacy none for these very data leads to steps without noise', asy
   assert.equal(outcomes.join(), 'private,refused,refused,without noise,refused,without noise,without noise');
 });
 
-test('what a service spends counts for a new export, and not for a new cohort', async () => {
+test('what a service spends counts for a new export, and not for a new cohort, on real processes', async () => {
   const outcomes = await perform([
     first({ privacy: 8 }),
     { kind: 'service', peer: 'first' },
@@ -34,7 +34,7 @@ test('what a service spends counts for a new export, and not for a new cohort', 
 });
 
 test('a backup from before the first private start does not bring back the budget', async () => {
-  const outcomes = await perform([
+  const outcomes = await performInWorld([
     { kind: 'backup' },
     first({ privacy: 8, deltas: 3, isKilled: true }),
     { kind: 'restore' },
@@ -45,5 +45,5 @@ test('a backup from before the first private start does not bring back the budge
 });
 
 test('a seeded sequence keeps the promise', async () => {
-  await perform(await sequenceOf(0, 3));
+  await performInWorld(await sequenceOf(0, 3));
 });
