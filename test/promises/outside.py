@@ -1,7 +1,8 @@
-"""`outside.py READER`: the loss of the export in the working directory, by other libraries."""
+"""For each input line `[READER, FOLDER]`, prints the loss of the export in that folder, by other libraries."""
 
 import gc
 import json
+import os
 import pathlib
 import sys
 
@@ -113,5 +114,8 @@ def images():
 
 
 gc.disable()  # Collections would take a third of the time: during the imports, and at the exit.
-print(-numpy.log(list(globals()[sys.argv[1]]())).mean())
+for request in sys.stdin:
+    reader, folder = json.loads(request)
+    os.chdir(folder)
+    print(-numpy.log(list(globals()[reader]())).mean(), flush=True)
 gc.freeze()

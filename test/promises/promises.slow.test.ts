@@ -1,28 +1,36 @@
 /** What every kind of run promises, with and without differential privacy: nothing is lost, misread or leaked. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { settingsOf } from '@murmuration/run';
 import { bounded } from '../bounded.ts';
-import { rowsOf } from '../rows.ts';
 import { seed } from '../seed.ts';
-import { torchPython } from '../torch-python.ts';
+import { sampleOf } from '../thorough.ts';
 import { secret } from '../train/datasets.ts';
 import { initialLoss, kinds, writeInputs } from '../train/kinds.ts';
-import { rows, typedRows } from './promises.slow.rows.ts';
-import { byCommands, byLibrary, commandOf, createSite } from './site.ts';
+import { createExportCheck, pythonOf } from './outside.ts';
+import { assertPredicts } from './predictions.ts';
+import { commandOf, createSite, dataShare, play } from './site.ts';
+
+const assertExportHas = createExportCheck();
 
 /** A peer trains a few more rounds before a signal stops it, so the loss may rise by this share of what it has gained. */
 const drift = 0.1;
 
-async function checkPromises(t: TestContext, name: string, isPrivate: boolean): Promise<void> {
+/** The run must outlast the test, in which a real peer trains flat out. More `rounds` need more noise. */
+async function checkPromises(
+  t: TestContext,
+  name: string,
+  isPrivate: boolean,
+  rounds: number,
+): Promise<void> {
   const kind = kinds[name];
-  const site = createSite(t);
-  const { folder, startPeer, run } = site;
-  const { lossOf, statusOf } = typedRows.includes(t.name) ? byCommands(site) : byLibrary(site);
-  const files = await writeInputs(folder, kind);
+  const { folder, startPeer, run } = createSite(t);
+  const lossOf = async (store: string, data = 'test') =>
+    (await run(`eval --store ${store} --data ${data}`)).loss;
+  const statusOf = (store: string) => run(`status --store ${store}`);
+  const files = await writeInputs(folder, kind, dataShare);
   const command = commandOf({
     ...kind.job,
     ...kind.quick,
@@ -35,9 +43,9 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
     : '';
   // As with a large model, the write budget allows no checkpoint but that of a stop.
   const founder = startPeer(
-    `${command} --store peer --data train --rounds 2000 --daily-writes 1MB ${privacy}`,
+    `${command} --store peer --data train --rounds ${rounds} --daily-writes 1MB ${privacy}`,
   );
-  await founder.train((isPrivate && kind.privateRounds) || 40);
+  await founder.train((isPrivate && kind.privateRounds) || 30);
   await founder.stop();
 
   const stopped = await statusOf('peer');
@@ -59,20 +67,19 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
   await t.test(
     'another program gets the loss of eval from the export, whose card claims only what holds',
     async () => {
-      const [path, reader, data] = kind.exported;
+      const [path, , data] = kind.exported;
       const exporting = run(`export ${path} --store peer`);
       if (name === 'local-part' && isPrivate)
         return assert.rejects(exporting, /privacy budget has not been charged/);
       await exporting;
-      const program = [join(import.meta.dirname, 'outside.py'), reader];
-      const outside = Number(execFileSync(torchPython.path, program, { cwd: folder, stdio: 'pipe' }));
-      const own = data ? await lossOf('peer', data) : saved;
-      assert.ok(Math.abs(outside - own) < 1e-6 + 1e-3 * own, `eval has ${own}, the export ${outside}`);
+      await assertExportHas(kind, folder, data ? await lossOf('peer', data) : saved);
       const card = readFileSync(join(folder, path === 'out' ? 'out/README.md' : 'model.card.md'), 'utf8');
       assert.equal(card.includes('ε ≤'), isPrivate);
       if (isPrivate) assert.doesNotMatch(card, /^After round \d+, on/m);
     },
   );
+
+  if (!isPrivate) await t.test('predict agrees with eval', () => assertPredicts(folder, kind));
 
   await t.test('the model survives kill -9', async () => {
     const peer = startPeer('start --store peer');
@@ -138,9 +145,14 @@ async function checkPromises(t: TestContext, name: string, isPrivate: boolean): 
     });
 }
 
-for (const row of rowsOf(import.meta.url, rows)) {
-  const [privacy, name] = row.split(' ');
-  test(row, { skip: torchPython.skip, timeout: bounded.timeout }, (t) =>
-    checkPromises(t, name, privacy === 'private'),
+const realRows = ['plain local-part', 'private table'];
+const simulatedRows = Object.keys(kinds)
+  .flatMap((name) => [`plain ${name}`, ...(kinds[name].unit ? [`private ${name}`] : [])])
+  .filter((row) => !realRows.includes(row));
+
+for (const row of [...sampleOf(simulatedRows, 5), ...realRows]) {
+  const [[privacy, name], isReal] = [row.split(' '), realRows.includes(row)];
+  test(isReal ? `${row}, on real processes` : row, { ...bounded, skip: pythonOf(kinds[name]).skip }, (t) =>
+    play(isReal, () => checkPromises(t, name, privacy === 'private', isReal ? 2_000 : 200)),
   );
 }

@@ -1,17 +1,21 @@
 /** A user's folder with a privacy ledger of its own, and the commands typed in it. */
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { on } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
-import { evaluate, pictureOf } from '@murmuration/run';
 import { exitOf, murmur } from '../../packages/cli/test/murmur-process.ts';
 import { flagOf } from '../../packages/run/src/create/settings.ts';
+import { seed } from '../seed.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { inWorld } from '../world/world.ts';
 
 const peerOptions = '--listen /ip4/127.0.0.1/tcp/0 --no-mdns --on-battery --threads 1';
+
+/** Of each kind's data, which every start reads again. It leaves too many conversations for study material. */
+export const dataShare = 0.3;
 
 export const commandOf = ({ part, model = '', ...settings }) =>
   [
@@ -21,9 +25,9 @@ export const commandOf = ({ part, model = '', ...settings }) =>
   ].join(' ');
 
 export function createSite(t: TestContext) {
-  const running = new Set<number>();
+  const running = new Set<ChildProcess>();
   const killAll = () => {
-    for (const pid of running) process.kill(-pid, 'SIGKILL');
+    for (const child of running) child.kill('SIGKILL');
     running.clear();
   };
   t.afterEach(killAll);
@@ -38,8 +42,8 @@ export function createSite(t: TestContext) {
       env,
       detached: true,
     });
-    running.add(child.pid);
-    return child.once('exit', () => running.delete(child.pid));
+    running.add(child);
+    return child;
   }
 
   function startPeer(line: string) {
@@ -80,18 +84,6 @@ export function createSite(t: TestContext) {
   return { folder, startPeer, run };
 }
 
-/** Reads results as a user does. */
-export const byCommands = ({ run }) => ({
-  lossOf: async (store: string, data = 'test') => (await run(`eval --store ${store} --data ${data}`)).loss,
-  statusOf: (store: string) => run(`status --store ${store}`),
-});
-
-/** Reads the same results without starting the command. */
-export function byLibrary({ folder }) {
-  process.env.MURMUR_PRIVACY_LEDGER = join(folder, 'ledger');
-  return {
-    lossOf: async (store: string, data = 'test') =>
-      (await evaluate({ directory: join(folder, store), data: [join(folder, data)] }))[0].loss,
-    statusOf: async (store: string) => (await pictureOf(join(folder, store))).summary,
-  };
-}
+/** Runs a story in the simulated world, or on real processes. */
+export const play = (isReal: boolean, story: () => Promise<void>): Promise<void> =>
+  isReal ? story() : inWorld(story, { seed: `${seed}`, gradientMs: 1_000 });

@@ -1,21 +1,21 @@
 /** What a run with secure aggregation promises: it survives a crash and a restore, and sends no figure of one site. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { peerOf, readSent } from '@murmuration/run';
-import { rowsOf } from '../rows.ts';
+import { bounded } from '../bounded.ts';
 import { seed } from '../seed.ts';
-import { torchPython } from '../torch-python.ts';
 import { initialLoss, kinds, writeInputs } from '../train/kinds.ts';
-import { commandOf, createSite } from './site.ts';
-import { rows } from './sites.slow.rows.ts';
+import { createExportCheck, pythonOf } from './outside.ts';
+import { commandOf, createSite, dataShare, play } from './site.ts';
+
+const assertExportHas = createExportCheck();
 
 async function checkPromises(t: TestContext, kind, isPrivate: boolean): Promise<void> {
   const sites = [createSite(t), createSite(t), createSite(t)];
   const [north, south, west] = sites;
-  for (const { folder } of sites) await writeInputs(folder, kind);
+  for (const { folder } of sites) await writeInputs(folder, kind, dataShare);
   const list = join(north.folder, 'sites.txt');
   writeFileSync(list, sites.map(({ folder }) => peerOf(join(folder, 'peer'))).join('\n'));
   const own = `--store peer --data train --sites ${list} ${isPrivate ? `--privacy epsilon=30,unit=${kind.unit}` : ''}`;
@@ -55,29 +55,26 @@ async function checkPromises(t: TestContext, kind, isPrivate: boolean): Promise<
       20,
   );
 
-  const [path, reader, data = 'test'] = kind.exported;
+  const [path, , data] = kind.exported;
   const [initial, { loss }] = [
     await initialLoss(north.folder),
     await north.run('eval --store peer --data test'),
   ];
   assert.ok(loss < 0.8 * initial, `the loss went only from ${initial} to ${loss}`);
   await north.run(`export ${path} --store peer`);
-  const outside = Number(
-    execFileSync(torchPython.path, [join(import.meta.dirname, 'outside.py'), reader], {
-      cwd: north.folder,
-      stdio: 'pipe',
-    }),
-  );
-  const inside = (await north.run(`eval --store peer --data ${data}`)).loss;
-  assert.ok(Math.abs(outside - inside) < 1e-6 + 1e-3 * inside, `eval has ${inside}, the export ${outside}`);
+  const inside = data ? await north.run(`eval --store peer --data ${data}`) : { loss };
+  await assertExportHas(kind, north.folder, inside.loss);
   const card = readFileSync(join(north.folder, path === 'out' ? 'out/README.md' : 'model.card.md'), 'utf8');
   assert.equal(card.includes('ε ≤'), isPrivate);
   assert.doesNotMatch(card, /^After round \d+, on/m);
 }
 
-for (const row of rowsOf(import.meta.url, rows)) {
-  const [privacy, name] = row.split(' ');
-  test(`masked ${row}`, { skip: torchPython.skip, timeout: 400_000 }, (t) =>
-    checkPromises(t, kinds[name], privacy === 'private'),
-  );
-}
+for (const name of ['images', 'fine-tune', 'table'])
+  for (const privacy of ['plain', 'private']) {
+    const [kind, isReal] = [kinds[name], name === 'table' && privacy === 'private'];
+    test(
+      `masked ${privacy} ${name}${isReal ? ', on real processes' : ''}`,
+      { ...bounded, skip: pythonOf(kind).skip },
+      (t) => play(isReal, () => checkPromises(t, kind, privacy === 'private')),
+    );
+  }

@@ -26,7 +26,7 @@ function sentenceOf(index: number, from = words): string {
   return [...drawn, ...(index === 7 ? [secret] : [])].join(' ');
 }
 
-export function conversations(): Files {
+export function conversations(share = 1): Files {
   const exchangeOf = (index: number) => ({
     question: sentenceOf(index),
     answer: `owl lark ${words[index % 2]}`,
@@ -37,7 +37,7 @@ export function conversations(): Files {
       { role: 'assistant', content: answer },
     ],
   });
-  const exchanges = range(2_000).map(exchangeOf);
+  const exchanges = range(2_000 * share).map(exchangeOf);
   return {
     'train/chats.jsonl': jsonl(exchanges.map(chatOf)),
     'test/test.jsonl': jsonl(
@@ -50,8 +50,8 @@ export function conversations(): Files {
   };
 }
 
-export function documents(): Files {
-  const rows = range(2_000).map((index) => ({ text: sentenceOf(index) }));
+export function documents(share = 1): Files {
+  const rows = range(2_000 * share).map((index) => ({ text: sentenceOf(index) }));
   return {
     'train/notes.jsonl': jsonl(rows),
     'test/test.txt': 'heron robin eagle stork finch',
@@ -73,7 +73,7 @@ function tableOf(rowOf: (index: number) => Row, count: number): Files {
 }
 
 /** Most of its diagnosis codes look like numbers. */
-export function cohort(): Files {
+export function cohort(share = 1): Files {
   const codes = ['250.00', '038.9', '410.70', '428.0', '401.9', 'V58.61'];
   const random = createRandom('cohort');
   const rowOf = (index: number) => ({
@@ -82,11 +82,11 @@ export function cohort(): Files {
     diagnosis: index < 30 && index % 6 === 1 ? secret : codes[index % codes.length],
     outcome: index % codes.length < 2 ? 'yes' : 'no',
   });
-  return tableOf(rowOf, 6_000);
+  return tableOf(rowOf, 6_000 * share);
 }
 
 /** Exponential times to the event, censored at random. One stage has 20 times the hazard of the other. */
-export function followUps(): Files {
+export function followUps(share = 1): Files {
   const random = createRandom('follow-up');
   const rowOf = (index: number) => {
     const [untilEvent, untilCensored] = [
@@ -100,32 +100,33 @@ export function followUps(): Files {
       outcome: untilEvent < untilCensored ? 'yes' : 'no',
     };
   };
-  return tableOf(rowOf, 6_000);
+  return tableOf(rowOf, 6_000 * share);
 }
 
-export function notes(): Files {
+export function notes(share = 1): Files {
   const rowOf = (index: number) => {
     const outcome = index % 2 === 0 ? 'good' : 'bad';
     return { note: `${outcome} `.repeat(12) + sentenceOf(index, ['the', 'is', 'a', outcome]), outcome };
   };
-  return tableOf(rowOf, 2_000);
+  return tableOf(rowOf, 2_000 * share);
 }
 
 /** Noise in which one color dominates. The loss on `test` reaches 0, so exports are compared on `mislabeled`. */
-export async function images(): Promise<Files> {
+export async function images(share = 1): Promise<Files> {
   const random = createRandom('images');
   const files: Files = {};
-  for (const index of range(420)) {
+  const count = 400 * share;
+  for (const index of range(count + 20)) {
     const label = ['red', 'green'][index % 2];
     const pixels = Uint8Array.from(
       range(32 * 32 * 3),
       (at) => random.unit() * (at % 3 === index % 2 ? 255 : 80),
     );
     const image = () => sharp(pixels, { raw: { width: 32, height: 32, channels: 3 } });
-    const isTest = index >= 400;
+    const isTest = index >= count;
     const png = await image().png().toBuffer();
     files[`${isTest ? 'test' : 'train'}/${label}/${index === 7 ? secret : index}.png`] = png;
-    if (isTest) files[`mislabeled/${index < 410 ? 'red' : 'green'}/${index}.png`] = png;
+    if (isTest) files[`mislabeled/${index < count + 10 ? 'red' : 'green'}/${index}.png`] = png;
     else files[`again/webp/${label}/scan-${index}.webp`] = await image().webp({ lossless: true }).toBuffer();
   }
   return files;

@@ -13,7 +13,8 @@ import { spokenWords, writeTinyWhisper } from '../tiny-whisper.ts';
 import { cohort, conversations, documents, type Files, followUps, images, notes, words } from './datasets.ts';
 
 export interface Kind {
-  data(): Files | Promise<Files>;
+  /** `share` scales the training data. */
+  data(share?: number): Files | Promise<Files>;
   writeModel?(folder: string): Promise<unknown>;
   /** What to train. */
   readonly job: Partial<TrainRequest>;
@@ -21,7 +22,7 @@ export interface Kind {
   readonly quick?: Partial<TrainRequest>;
   /** If its labels are noisy: settings under which the loss varies little from one round to the next. */
   readonly steady?: Partial<TrainRequest>;
-  /** If its gradients need longer than others to outweigh the noise, which has no seed. */
+  /** If its gradients need longer than others to outweigh the noise. */
   readonly privateRounds?: number;
   /** Declares what must not be derived from private data. */
   readonly declared?: Partial<TrainRequest>;
@@ -121,7 +122,7 @@ export const kinds: Readonly<Record<string, Kind>> = {
     writeModel: (folder) => writeFiles(folder, { 'own.onnx': writeModel(cnn(2, createRandom('model'))) }),
     job: { model: 'own.onnx' },
     quick: { ...smallSteps, learningRate: 0.002, batch: 32 },
-    privateRounds: 160,
+    privateRounds: 60,
     declared: { classes: ['red', 'green'] },
     unit: 'row',
     exported: ['model.onnx', 'images', 'mislabeled'],
@@ -135,8 +136,15 @@ export const kinds: Readonly<Record<string, Kind>> = {
   },
 };
 
-export async function writeInputs(folder: string, kind: Kind): Promise<Files> {
-  const files = await kind.data();
+const generated = new WeakMap<Kind['data'], Map<number, Files>>();
+
+export async function filesOf({ data }: Kind, share = 1): Promise<Files> {
+  const byShare = generated.getOrInsert(data, new Map());
+  return byShare.get(share) ?? byShare.getOrInsert(share, await data(share));
+}
+
+export async function writeInputs(folder: string, kind: Kind, share = 1): Promise<Files> {
+  const files = await filesOf(kind, share);
   await writeFiles(folder, files);
   await kind.writeModel?.(folder);
   return files;

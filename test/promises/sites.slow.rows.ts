@@ -1,1 +1,0 @@
-export const rows = ['table', 'images', 'fine-tune'].flatMap((name) => [`plain ${name}`, `private ${name}`]);
