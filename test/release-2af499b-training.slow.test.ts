@@ -5,6 +5,7 @@ import { pldEpsilonOf } from '@murmuration/privacy';
 import { statusOf, verify } from '@murmuration/run';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../packages/cli/test/murmur-process.ts';
 import { backupFile, privateRun, strangers, unpack } from './releases/2af499b/stores.ts';
+import { virtualTest } from './virtual-test.ts';
 
 const bounded = { timeout: 240_000 };
 
@@ -41,7 +42,7 @@ async function assertVerifiesBeyond(directory: string, round: number): Promise<v
   assert.ok(height > round, `${height}`);
 }
 
-test('both founders of a run for strangers train on after `murmur recover`', bounded, async (t) => {
+virtualTest('both founders of a run for strangers train on after `murmur recover`', async (t) => {
   const at = unpack(t, 'strangers-two');
   // Each data directory remembers the other's port.
   const peers = [
@@ -76,7 +77,7 @@ test('a peer with differential privacy trains on, from the budget that it had sp
   await assertTrainsPrivately(t, at('peer'), at('data'));
 });
 
-test('its backup trains on with a new privacy ledger, from the same budget', bounded, async (t) => {
+virtualTest('its backup trains on with a new privacy ledger, from the same budget', async (t) => {
   const at = unpack(t, 'private', 'new-ledger');
   await jsonOf('restore', backupFile, '--store', at('restored'));
   await assertTrainsPrivately(t, at('restored'), at('data'));

@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runIdOf } from '@murmuration/base';
+import { createRandom, runIdOf } from '@murmuration/base';
 import type { Inputs, RunData, SampleSource } from '@murmuration/datasets';
 import { sha256 } from '@murmuration/files';
 import { DeltaReader, type EncodedDelta } from '@murmuration/parameters';
@@ -111,7 +111,8 @@ export async function createWorld(
   const set = { 'tags.share': 0, 'tags.replayShare': 0 };
   const init = { run, runId: runIdOf(run), set, graph, weights, threads, niceness: 0 };
   const opened = await openRun({ ...init, self: peerOf(0), directory, data: [] }, refuse);
-  const reader = new DeltaReader(init, { hash: sha256, random: Math.random });
+  const random = createRandom('reader');
+  const reader = new DeltaReader(init, { hash: sha256, random: () => random.unit() });
   const read = (path: string): Promise<RunData> =>
     readTextData({
       ...{ paths: [path], splitSeed, context: plan.context, batch: plan.batch },

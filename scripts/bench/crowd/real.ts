@@ -43,7 +43,7 @@ const hangMs = 30 * minute;
 class PeerProcess {
   readonly child: ChildProcess = fork(new URL('./real-peers.ts', import.meta.url), {
     env: { ...process.env, MURMUR_RENDEZVOUS: 'off' },
-    execArgv: process.execArgv.filter((flag) => flag.startsWith('--conditions')),
+    execArgv: process.execArgv.filter((flag) => /^--(conditions|import)=/.test(flag)),
   });
   readonly exited: Promise<unknown> = once(this.child, 'exit');
   reports: readonly PeerReport[] = [];
