@@ -19,6 +19,7 @@ import {
   writeModel,
 } from '@murmuration/onnx';
 import { murmur } from './murmur-process.ts';
+import { runMurmur } from './simulated-murmur.ts';
 
 const run = (...args: string[]) =>
   spawnSync(process.execPath, [murmur, ...args], { encoding: 'utf8', timeout: 180_000 });
@@ -83,32 +84,35 @@ describe('a model from a file', () => {
   });
   after(() => rmSync(directory, { recursive: true, force: true }));
 
-  test('init takes the sizes that a file has fixed, and refuses others', () => {
+  test('init takes the sizes that a file has fixed, and refuses others', async () => {
     const store = join(directory, 'refused');
     const init = (file: string, ...options: string[]) =>
-      run('init', '--store', store, '--model', file, ...text, ...options);
+      runMurmur('init', '--store', store, '--model', file, ...text, ...options);
     const open = write('open.onnx', textModelFile());
     const fixed = write('fixed.onnx', withSizes(textModelFile(), [4, 16]));
     for (const [refused, expected] of [
       [
-        init(open, '--context', '17'),
+        await init(open, '--context', '17'),
         /--context: must be a length that the model accepts, got 17: .*\[16,16\]/,
       ],
       [
-        init(fixed, '--context', '128'),
+        await init(fixed, '--context', '128'),
         /--context: must be 16 \(fixed by the model's "tokens" input\), got 128/,
       ],
-      [init(fixed, '--batch', '8'), /--batch: must be 4 \(fixed by the model's "tokens" input\), got 8/],
+      [
+        await init(fixed, '--batch', '8'),
+        /--batch: must be 4 \(fixed by the model's "tokens" input\), got 8/,
+      ],
     ] as const) {
-      assert.equal(refused.status, 2, refused.stderr);
+      assert.equal(refused.code, 2, refused.stderr);
       assert.match(refused.stderr, expected);
     }
     assert.ok(!existsSync(store));
-    const taken = init(fixed);
-    assert.equal(taken.status, 0, taken.stderr);
+    const taken = await init(fixed);
+    assert.equal(taken.code, 0, taken.stderr);
   });
 
-  test('its names cannot steer the terminal', () => {
+  test('its names cannot steer the terminal', async () => {
     const model = textModelFile();
     const hostile = {
       ...model,
@@ -116,37 +120,37 @@ describe('a model from a file', () => {
       graph: renameGraph(model.graph, (name) => `${name}\u001b[31m\u009b2J`),
     };
     const file = write('hostile.onnx', hostile);
-    const shown = run('model', 'show', file, ...text);
-    assert.equal(shown.status, 0, shown.stderr);
+    const shown = await runMurmur('model', 'show', file, ...text);
+    assert.equal(shown.code, 0, shown.stderr);
     assert.match(shown.stdout, /tokens \[31m 2J {2}int64/);
-    const missing = run('model', 'show', join(directory, 'none\u001b[2J.onnx'));
-    assert.equal(missing.status, 1);
+    const missing = await runMurmur('model', 'show', join(directory, 'none\u001b[2J.onnx'));
+    assert.equal(missing.code, 1);
     const written = [shown.stdout, missing.stderr].join('').replaceAll('\n', '');
     assert.doesNotMatch(written, /\p{Cc}/u);
   });
 
-  test('options that contradict each other are a usage error, and no reason why nothing would train', () => {
+  test('options that contradict each other are a usage error, and no reason why nothing would train', async () => {
     const file = write('model.onnx', textModelFile());
     for (const command of ['show', 'check']) {
-      const { status, stderr } = run('model', command, file, '--tokens', 'tokens');
-      assert.equal(status, 2);
+      const { code, stderr } = await runMurmur('model', command, file, '--tokens', 'tokens');
+      assert.equal(code, 2);
       assert.match(stderr, /--tokens requires --samples text/);
     }
   });
 
-  test('show and init say which weights are one, unless that is not wanted', () => {
+  test('show and init say which weights are one, unless that is not wanted', async () => {
     const file = write('copied.onnx', copiedHead());
-    const shown = run('model', 'show', file, ...text);
+    const shown = await runMurmur('model', 'show', file, ...text);
     assert.match(shown.stdout, /in 2 tensors:/);
     assert.match(shown.stdout, /layer .* read by 2 nodes/);
     assert.match(shown.stdout, /^tied: head = table$/m);
-    const apart = run('model', 'show', file, ...text, '--no-tying');
+    const apart = await runMurmur('model', 'show', file, ...text, '--no-tying');
     assert.match(apart.stdout, /in 3 tensors:/);
     assert.doesNotMatch(apart.stdout, /tied/);
-    const founded = run('init', '--store', join(directory, 'tied'), '--model', file, ...text);
+    const founded = await runMurmur('init', '--store', join(directory, 'tied'), '--model', file, ...text);
     assert.match(founded.stdout, /^tied: head = table$/m);
-    const stray = run('init', '--store', join(directory, 'fresh'), '--no-tying');
-    assert.equal(stray.status, 2);
+    const stray = await runMurmur('init', '--store', join(directory, 'fresh'), '--no-tying');
+    assert.equal(stray.code, 2);
     assert.match(stray.stderr, /--no-tying requires --model/);
   });
 
