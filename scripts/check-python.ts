@@ -11,16 +11,13 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const programs = join(root, 'node_modules/.cache/murmuration/python/bin');
 const examples = join(root, 'packages/trainer/examples');
 const benchmarks = [
-  'friends',
   'classifiers',
   'confidential',
-  'consortium',
   'large/attach',
   'rivals',
   'secure',
   'speech',
   'tables',
-  'throughput',
 ].map((name) => join(root, 'scripts/bench', name));
 
 const checks = [

@@ -66,8 +66,9 @@ test('two nodes pass the self-test and train', { skip, timeout: 1_200_000 }, asy
   cpSync(new URL('../docs/concepts', import.meta.url), join(node1.home, 'texts'), { recursive: true });
   type(node1, 'murmur init --store my-peer --width 32 --layers 2 --heads 2 --context 32 --steps 2');
 
-  type(node1, install);
-  assert.match(type(node2, 'python3 -m pip show murmuration-trainer'), /^Requires: .*transformers/m);
+  const installed = type(node1, install);
+  for (const name of ['torch', 'onnx', 'transformers'])
+    assert.match(installed, RegExp(`satisfied: ${name}>=`));
   const second = terminal(node2, ['-c', onSecond]);
   const first = terminal(node1, ['-ec', onFirst]);
   const certified = /\bcertified\b/;
