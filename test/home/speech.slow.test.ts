@@ -21,7 +21,7 @@ async function transcriptOf(request) {
   return rows.map(({ prediction }) => (prediction === null ? '' : `${prediction}\n`)).join('');
 }
 
-test('the home screen plays clips, trains on them, and transcribes a file', {
+test('the home screen plays clips, trains, and shows the transcripts of predict, right or wrong', {
   ...bounded,
   skip,
 }, async (t) => {
