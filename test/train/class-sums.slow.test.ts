@@ -6,11 +6,13 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { evaluate, openSent, planTraining, predict, readSent, saveModel, train } from '@murmuration/run';
-import { murmur } from '../../packages/cli/test/murmur-process.ts';
+import { runMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { bounded } from '../bounded.ts';
 import { createSite } from '../promises/site.ts';
 import { encoderFolder, tinyEncoders } from '../tiny-encoders.ts';
 import { torchPython } from '../torch-python.ts';
+import { virtualTest } from '../virtual-test.ts';
+import { inWorld } from '../world/world.ts';
 import { kinds, writeInputs } from './kinds.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -75,7 +77,7 @@ async function untilSettled(peer, sites: number): Promise<void> {
   await peer.next('converged');
 }
 
-test('private sites that are never online together get one model', bounded, async (t) => {
+virtualTest('private sites that are never online together get one model', async (t) => {
   const { startPeer, run, at, drawsOf, assertKnows, founding } = createSites(t);
   const privacy = '--privacy epsilon=8,unit=row';
   const founder = startPeer(`${founding} ${privacy}`);
@@ -111,16 +113,15 @@ test('private sites that are never online together get one model', bounded, asyn
   assert.equal((await untilHead(restored, ({ obstacle }) => obstacle)).obstacle, 'budget-spent');
   await restored.stop();
 
-  execFileSync(process.execPath, [murmur, 'leave', '--store', at('z'), '--withdraw', '--yes', '--now'], {
-    env: { ...process.env, MURMUR_PRIVACY_LEDGER: at('ledger') },
-    stdio: 'pipe',
-  });
+  process.env.MURMUR_PRIVACY_LEDGER = at('ledger');
+  const { code, stderr } = await runMurmur('leave', '--store', at('z'), '--withdraw', '--yes', '--now');
+  assert.equal(code, 0, stderr);
   await untilSettled(amended, 1);
   await assertKnows('x', ['x']);
   await run('verify --store x');
 });
 
-test('fine-tuning needs every site, so a latecomer makes the model forget nobody', bounded, async (t) => {
+virtualTest('fine-tuning needs every site, so a latecomer makes the model forget nobody', async (t) => {
   const { startPeer, run, recallOf, drawsOf, founding } = createSites(t);
   const founder = startPeer(`${founding} --min-peers 2`);
   await founder.next('opened');
@@ -174,17 +175,14 @@ test("each family's export gives the probabilities of predict in transformers", 
   const predicted = [];
   for (const [family, encoder] of Object.entries(tinyEncoders)) {
     writeNotes('notes.csv', family === 'bert' ? ['x', 'y', 'x|z', 'y|z', 'x|y'] : ['x', 'y', 'z'], 200);
-    await trainAlone({
-      directory: family,
-      model: encoderFolder(t, encoder),
-      data: ['notes.csv'],
-      label: 'label',
-      field: 'text',
+    const model = encoderFolder(t, encoder);
+    await inWorld(async () => {
+      await trainAlone({ directory: family, model, data: ['notes.csv'], label: 'label', field: 'text' });
+      await saveModel({ directory: family, path: `${family}-out`, kind: 'transformers' });
+      const rows = [];
+      await predict({ directory: family, data: ['new.csv'] }, (some) => rows.push(...some));
+      predicted.push(rows);
     });
-    await saveModel({ directory: family, path: `${family}-out`, kind: 'transformers' });
-    const rows = [];
-    await predict({ directory: family, data: ['new.csv'] }, (some) => rows.push(...some));
-    predicted.push(rows);
   }
   assert.match(readFileSync('bert-out/config.json', 'utf8'), /multi_label/);
   const input = JSON.stringify(Object.keys(tinyEncoders).map((family) => [`${family}-out`, texts]));
@@ -207,9 +205,8 @@ test('several labels are learned from class sums alone', bounded, async (t) => {
   assert.ok(multiLabel.microF1 > 0.9, `${multiLabel.microF1}`);
 });
 
-test(
+virtualTest(
   "an image model's head is fine-tuned on its frozen features, and kept if that is better",
-  bounded,
   async (t) => {
     await writeInputs(enterFolder(t), kinds['image-encoder']);
     const { isTuned } = await trainAlone({ model: 'model', data: ['train'], learningRate: 0.01 });
@@ -226,7 +223,7 @@ test(
   },
 );
 
-test('fine-tuning that diverges is discarded', bounded, async (t) => {
+virtualTest('fine-tuning that diverges is discarded', async (t) => {
   enterFolder(t);
   writeNotes('notes.csv', ['x', 'y', 'z'], 300);
   const model = encoderFolder(t, tinyEncoders.bert);

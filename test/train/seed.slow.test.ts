@@ -10,6 +10,7 @@ import { amendedSettings } from '../../packages/run/src/amend/amended-settings.t
 import { planNewRun } from '../../packages/run/src/train/plan.ts';
 import { peer } from '../run-setting.ts';
 import { sampleOf } from '../thorough.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { kinds, writeInputs } from './kinds.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -34,8 +35,8 @@ const created = async (directory: string, request: object) =>
   (await (await planNewRun({ directory, ...request }, directory)).create()).run;
 
 for (const [task, kind] of sampleOf(Object.entries(kinds), 9))
-  test(`a seed repeats the trained weights of ${task}, and no key or secret`, async (t) => {
-    await writeInputs(enterFolder(t), kind);
+  virtualTest(`a seed repeats the trained weights of ${task}, and no key or secret`, async (t) => {
+    await writeInputs(enterFolder(t), kind, 0.1);
     const tags = kind.unit === 'conversation' && { memorize: false };
     const request = { ...kind.job, ...kind.quick, ...tags, overlap: 0, seed: 0 };
     const [first, again] = [await trained('first', request), await trained('again', request)];
@@ -47,7 +48,7 @@ for (const [task, kind] of sampleOf(Object.entries(kinds), 9))
 for (const task of ['pretrain', 'local-part', 'table', 'encoder', 'images'])
   test(`the seed decides the initial weights of ${task}`, async (t) => {
     const kind = kinds[task];
-    await writeInputs(enterFolder(t), kind);
+    await writeInputs(enterFolder(t), kind, 0.1);
     const request = { ...kind.job, ...kind.quick, ...kind.declared, role: 'observer' };
     const weightsIn = async (directory: string, seed: number) =>
       (await created(directory, { ...request, seed })).initial.tensors;

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { test } from 'node:test';
 import { evaluate, join, train } from '@murmuration/run';
 import { runMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { virtualTest } from '../virtual-test.ts';
@@ -28,35 +27,38 @@ const cases = [
 ] as const;
 
 for (const [name, options] of cases)
-  test(`train predicts the pooled risk of a large site and one smaller than a batch, ${name}`, async (t) => {
-    enterFolder(t);
-    writeFileSync('schema.json', JSON.stringify(schema));
-    const large = await train({
-      ...peerOptions,
-      ...options,
-      data: writeSite('large', 900, 180),
-      schema: 'schema.json',
-      minPeers: 2,
-      rounds: 100,
-    });
-    const small = await join(large.link, {
-      ...peerOptions,
-      ...options,
-      directory: 'small',
-      data: writeSite('small', 100, 100),
-    });
-    await Promise.all([large.peer.finished, small.peer.finished]);
-    const [{ loss }] = await evaluate({ directory: 'peer', data: writeSite('test', 20, 20) });
-    const risk = Math.exp(-loss);
-    t.diagnostic(`the risk is ${risk}`);
-    // Equal sites give 0.6, and the large one alone 0.2.
-    assert.ok(Math.abs(risk - 0.28) < 0.04, `expected a risk of 0.28, got ${risk}`);
-    assert.doesNotMatch((await runMurmur('status', '--store', 'small')).stdout, /--best/);
-    assert.match(
-      (await runMurmur('eval', '--store', 'small', '--data', 'small.csv', '--best')).stderr,
-      /validation split alone.*Omit --best/,
-    );
-  });
+  virtualTest(
+    `train predicts the pooled risk of a large site and one smaller than a batch, ${name}`,
+    async (t) => {
+      enterFolder(t);
+      writeFileSync('schema.json', JSON.stringify(schema));
+      const large = await train({
+        ...peerOptions,
+        ...options,
+        data: writeSite('large', 900, 180),
+        schema: 'schema.json',
+        minPeers: 2,
+        rounds: 100,
+      });
+      const small = await join(large.link, {
+        ...peerOptions,
+        ...options,
+        directory: 'small',
+        data: writeSite('small', 100, 100),
+      });
+      await Promise.all([large.peer.finished, small.peer.finished]);
+      const [{ loss }] = await evaluate({ directory: 'peer', data: writeSite('test', 20, 20) });
+      const risk = Math.exp(-loss);
+      t.diagnostic(`the risk is ${risk}`);
+      // Equal sites give 0.6, and the large one alone 0.2.
+      assert.ok(Math.abs(risk - 0.28) < 0.04, `expected a risk of 0.28, got ${risk}`);
+      assert.doesNotMatch((await runMurmur('status', '--store', 'small')).stdout, /--best/);
+      assert.match(
+        (await runMurmur('eval', '--store', 'small', '--data', 'small.csv', '--best')).stderr,
+        /validation split alone.*Omit --best/,
+      );
+    },
+  );
 
 virtualTest('train predicts the risk of a rare outcome with privacy', async (t) => {
   enterFolder(t);

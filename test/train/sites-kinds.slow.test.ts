@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { test } from 'node:test';
 import { evaluateAllSites, join, peerOf, train, verify } from '@murmuration/run';
-import { until } from '../until.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { kinds, writeInputs } from './kinds.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -17,19 +16,14 @@ function removeSample(folder: string): void {
 }
 
 for (const name of ['images', 'encoder', 'fine-tune'])
-  test(`sites finish a run of ${name}, and accept a copy of their data but no change`, async (t) => {
+  virtualTest(`sites finish a run of ${name}, and accept a copy of their data but no change`, async (t) => {
     const kind = kinds[name];
-    await writeInputs(enterFolder(t), kind);
+    await writeInputs(enterFolder(t), kind, 0.3);
     const sites = ['a', 'b', 'c'].map(peerOf);
     const site = { ...peerOptions, directory: 'a', data: ['train'], sites, privacyNewCohort: true };
     const { link, peer } = await train({ ...site, ...kind.job, ...kind.quick, rounds: 2 });
     const others = await Promise.all(['b', 'c'].map((directory) => join(link, { ...site, directory })));
-    const peers = [peer, ...others.map((other) => other.peer)];
-    const isDone = ({ phase, secure }) => phase === 'ended' && secure?.complete;
-    await Promise.race([
-      until('all sites are done', () => peers.every((each) => isDone(each.status()))),
-      ...peers.map(({ finished }) => finished),
-    ]).finally(() => Promise.all(peers.map((each) => each.stop())));
+    await Promise.all([{ peer }, ...others].map((job) => job.peer.finished));
 
     assert.deepEqual((await verify({ directory: 'b' })).sums.pending, []);
     if (name === 'fine-tune') await assert.rejects(evaluateAllSites(site), /sums only gradients/);

@@ -5,6 +5,7 @@ import { createRandom } from '@murmuration/base';
 import { evaluate, join, planTraining, predict, saveModel, train } from '@murmuration/run';
 import { whoMustBeOnline } from '../../packages/cli/src/words/absence-in-words.ts';
 import { seed } from '../seed.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 function writeTable(
@@ -68,7 +69,7 @@ test('the sites of a table are not told that they can take turns', async (t) => 
   assert.match(whoMustBeOnline(run), /Rounds need a quorum of its members online\.$/);
 });
 
-test('the export of a table model to a folder is refused with the format that works', async (t) => {
+virtualTest('the export of a table model to a folder is refused with the format that works', async (t) => {
   enterFolder(t);
   const data = writeTable('site.csv', 'age,died', 60, (draw, row) => [draw(), row % 2]);
   await (await train({ ...peerOptions, data, label: 'died' })).peer.stop();
@@ -78,7 +79,7 @@ test('the export of a table model to a folder is refused with the format that wo
   });
 });
 
-test('a skewed cost is fitted, and never negative', async (t) => {
+virtualTest('a skewed cost is fitted, and never negative', async (t) => {
   enterFolder(t);
   const rowOf = (draw: () => number) => {
     const [dose, weight] = [draw(), draw()];
@@ -91,7 +92,7 @@ test('a skewed cost is fitted, and never negative', async (t) => {
   await predict(request, (rows) => assert.ok(rows.every(({ prediction }) => prediction > 0)));
 });
 
-test('a hundred rows of noise are not memorized', async (t) => {
+virtualTest('a hundred rows of noise are not memorized', async (t) => {
   enterFolder(t);
   const rowOf = (draw: () => number, row: number) => [draw(), draw(), draw(), draw(), row % 2];
   await converge({ data: writeTable('site.csv', 'a,b,c,d,died', 100, rowOf), label: 'died' });
@@ -102,7 +103,7 @@ test('a hundred rows of noise are not memorized', async (t) => {
   assert.ok(loss < 1.1 * Math.LN2, `the loss is ${loss}`);
 });
 
-test('a site that joins a converged run counts fully', async (t) => {
+virtualTest('a site that joins a converged run counts fully', async (t) => {
   enterFolder(t);
   const enough = new AbortController();
   t.after(() => enough.abort());
