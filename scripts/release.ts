@@ -1,6 +1,6 @@
 /**
- * `npm run release -- VERSION`: see docs/internals/releasing.md. Everything is built in a temporary worktree. The branch, the tag and
- * `release/` change only after all has been built.
+ * `npm run release -- VERSION`: see docs/internals/releasing.md. Everything is built and tested in a temporary worktree. The branch, the
+ * tag and `release/` change only after all has been built, and the release suite has passed.
  */
 import { execFileSync, execSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -12,6 +12,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,6 +26,7 @@ const [version = '', ...more] = process.argv.slice(2);
 const tag = `v${version}`;
 const target = join(root, 'release', version);
 const unreleased = `## ${version} (unreleased)\n`;
+const toolCache = 'node_modules/.cache';
 
 const git = (cwd: string, ...args: readonly string[]): string =>
   execFileSync('git', args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
@@ -33,7 +35,7 @@ function refusal(): string | undefined {
   if (!/^(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}$/.test(version) || more.length > 0)
     return 'Expected one version, as in `npm run release -- 1.2.3`.';
   const current: string = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version;
-  if (version.localeCompare(current, 'en', { numeric: true }) < 0)
+  if (version.localeCompare(current.replace(/-dev$/, ''), 'en', { numeric: true }) < 0)
     return `${version} is lower than the current version, ${current}. Choose a higher one.`;
   if (git(root, 'tag', '--list', tag) !== '') return `The tag ${tag} exists. Choose a higher version.`;
   const changes = git(root, 'status', '--porcelain', '--untracked-files=normal');
@@ -54,20 +56,35 @@ function commitVersion(source: string): string {
   return git(source, 'rev-parse', 'HEAD');
 }
 
-function buildFiles(source: string, into: string): void {
+function run(source: string, lines: readonly string[]): void {
+  for (const line of lines) execSync(line, { cwd: source, stdio: 'inherit' });
+}
+
+/** With the Pythons, models and programs that this checkout has fetched for its tests. */
+function runReleaseSuite(source: string): void {
+  const [tools, link] = [join(root, toolCache), join(source, toolCache)];
+  rmSync(link, { recursive: true, force: true });
+  mkdirSync(tools, { recursive: true });
+  symlinkSync(tools, link);
+  run(source, ['npm run test:release -- --strict']);
+}
+
+function buildPackages(source: string, into: string): void {
   mkdirSync(into);
-  for (const line of [
+  run(source, [
     `python3 -m pip wheel --quiet --no-deps --wheel-dir "${into}" ./packages/trainer/python`,
     'npm ci --include=dev --ignore-scripts --no-progress',
     'npm run --silent bundle',
     `npm pack --silent --ignore-scripts --pack-destination "${into}"`,
-    `npm run --silent portable -- "${join(into, `murmuration-peer-${version}.tgz`)}"`,
-  ])
-    execSync(line, { cwd: source, stdio: 'inherit' });
+  ]);
   writeFileSync(
     join(into, `murmuration-peer-${version}.cdx.json`),
     `${JSON.stringify(sbomOf(source), null, 2)}\n`,
   );
+}
+
+function buildArchivesAndChecksums(source: string, into: string): void {
+  run(source, [`npm run --silent portable -- "${join(into, `murmuration-peer-${version}.tgz`)}"`]);
   const hashOf = (name: string): string =>
     createHash('sha256')
       .update(readFileSync(join(into, name)))
@@ -97,7 +114,9 @@ function release(): void {
   try {
     git(root, 'worktree', 'add', '--detach', source);
     const commit = commitVersion(source);
-    buildFiles(source, files);
+    buildPackages(source, files);
+    runReleaseSuite(source);
+    buildArchivesAndChecksums(source, files);
     adopt(commit, files);
   } finally {
     rmSync(scratch, { recursive: true, force: true });

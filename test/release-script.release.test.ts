@@ -1,4 +1,4 @@
-/** `npm run release` in a copy of the repository. */
+/** `npm run release` in a copy of the repository. The copy's release suite is one small test, so this file does not run itself. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import {
@@ -17,7 +17,8 @@ import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { strFromU8, unzipSync } from 'fflate';
 import { nativePackages } from '../scripts/locked-versions.ts';
-import { versionPlaces } from '../scripts/set-version.ts';
+import { setVersion, versionPlaces } from '../scripts/set-version.ts';
+import { findTests, suiteOf } from '../scripts/test/test-files.ts';
 import { copyRepository, git } from './installed/repository.ts';
 import { commandsIn, createUser } from './installed/user.ts';
 
@@ -28,6 +29,17 @@ const copy = join(home, 'copy');
 copyRepository(copy);
 
 const version = '99.0.0';
+setVersion(copy, `${version}-dev`);
+for (const file of findTests(copy)) if (suiteOf(file) === 'release') rmSync(join(copy, file));
+const [suite, seen] = ['test/only.release.test.ts', join(home, 'seen-by-the-suite')];
+const suiteWith = (options: object): string => `
+  import { execSync } from 'node:child_process';
+  import { writeFileSync } from 'node:fs';
+  import { test } from 'node:test';
+  test('records its commit and all refs', ${JSON.stringify(options)}, () =>
+    writeFileSync(${JSON.stringify(seen)}, execSync('git rev-parse HEAD && git show-ref')));`;
+commit(suite, suiteWith({}));
+
 const files = join(copy, 'release', version);
 const archives = ['linux-arm64.tar.gz', 'linux-x64.tar.gz', 'macos-arm64.tar.gz', 'windows-x64.zip'].map(
   (name) => `murmuration-${name}`,
@@ -37,10 +49,11 @@ const release = (words: string): Promise<string> => user.type(`npm run release -
 
 function commit(file: string, text: string): void {
   writeFileSync(join(copy, file), text);
-  git(copy, 'commit', '--quiet', '--all', '--message', `change ${file}`);
+  git(copy, 'add', '--all');
+  git(copy, 'commit', '--quiet', '--message', `change ${file}`);
 }
 
-async function assertRefused(words: string, reason: RegExp): Promise<void> {
+async function assertRefused(words: string, reason: RegExp): Promise<{ stdout: string }> {
   const state = (): unknown => [
     ...['show-ref', 'worktree list', 'status --porcelain', 'diff'].map((line) =>
       git(copy, ...line.split(' ')),
@@ -48,14 +61,17 @@ async function assertRefused(words: string, reason: RegExp): Promise<void> {
     existsSync(files),
   ];
   const before = state();
-  await assert.rejects(release(words), reason);
+  const refused = release(words);
+  await assert.rejects(refused, reason);
   assert.deepEqual(state(), before);
+  return refused.catch((error) => error);
 }
 
 test('release refuses a bad version, a missing or empty entry in the changelog, and a dirty tree', async () => {
   await assertRefused('', /Expected one version/);
   await assertRefused('v99.0.0', /Expected one version/);
-  await assertRefused('0.5.0', /lower than the current version/);
+  await assertRefused(`${version}-dev`, /Expected one version/);
+  await assertRefused('98.10.0', /lower than the current version/);
   await assertRefused(version, /CHANGELOG.md has no entry/);
   const heading = `## ${version} (unreleased)\n\n`;
   commit('CHANGELOG.md', read('CHANGELOG.md').replace(/^(?=## )/m, heading));
@@ -74,9 +90,17 @@ test('release changes nothing when a step fails', async () => {
   commit(project, whole);
 });
 
-test('release commits and tags the version, and builds a tarball, a wheel and portable archives with their checksums', async () => {
-  const before = git(copy, 'rev-parse', 'HEAD');
+test('release changes nothing when the release suite fails, as it does for a skipped test', async () => {
+  commit(suite, suiteWith({ skip: 'a tool is missing' }));
+  const { stdout } = await assertRefused(version, /No release was made.*test:release -- --strict/);
+  assert.match(stdout, /Skipped: a tool is missing/);
+  commit(suite, suiteWith({}));
+});
+
+test('release tests, commits and tags the version, and builds a tarball, a wheel and portable archives with their checksums', async () => {
+  const [before, refs] = [git(copy, 'rev-parse', 'HEAD'), git(copy, 'show-ref')];
   await release(version);
+  assert.equal(readFileSync(seen, 'utf8'), `${git(copy, 'rev-parse', 'HEAD')}\n${refs}\n`);
   assert.equal(git(copy, 'describe'), `v${version}`);
   assert.equal(git(copy, 'rev-parse', 'HEAD~'), before);
   assert.equal(git(copy, 'status', '--porcelain'), '');
@@ -107,7 +131,7 @@ test('release commits and tags the version, and builds a tarball, a wheel and po
   assert.equal(strFromU8(main), read('packages/trainer/python/murmuration_trainer/__main__.py'));
 
   const [install = ''] = commandsIn('docs/install.md', 'Install');
-  await user.type(install.replace(/\d+\.\d+\.\d+/, version), files);
+  await user.type(install.replace(/\d+\.\d+\.\d+(-dev)?/, version), files);
   assert.equal((await user.type('murmur --version')).trim(), version);
   await assertRefused(version, /The tag v99.0.0 exists/);
 });
