@@ -1,4 +1,4 @@
-"""Ranks as forks of a process that has imported PyTorch, which is most of a start."""
+"""Ranks as forks of a process that has imported the libraries and the trainer, which is most of a start."""
 
 import multiprocessing
 import os
@@ -13,7 +13,21 @@ from pathlib import Path
 import torch
 
 _forks = multiprocessing.get_context("forkserver")
-_forks.set_forkserver_preload(["torch._dynamo", "torch.distributed.fsdp"])
+_forks.set_forkserver_preload(
+    ["torch._dynamo", "murmuration_trainer.serve", "transformers.models.auto.modeling_auto", "peft"]
+)
+
+PACKAGE = Path(__file__).parent.parent
+
+
+def _search_first(folders: Sequence[Path]) -> None:
+    """If one of them has its own copy of a loaded package, that package and the trainer are loaded again."""
+    sys.path[:0] = map(str, folders)
+    names = {entry.stem for folder in folders if folder != PACKAGE for entry in folder.iterdir()}
+    if replaced := names & {"murmuration_trainer", "onnx", "transformers"}:
+        for name in list(sys.modules):
+            if name.partition(".")[0] in {*replaced, "murmuration_trainer"}:
+                del sys.modules[name]
 
 
 def _main(options: Sequence[str], environment: Mapping[str, str], folder: Path, errors: Connection) -> None:
@@ -22,13 +36,13 @@ def _main(options: Sequence[str], environment: Mapping[str, str], folder: Path, 
     os.environ.update(environment)
     tempfile.tempdir = None
     torch.set_num_threads(int(environment["OMP_NUM_THREADS"]))
-    sys.path[:0] = [str(folder), *environment["PYTHONPATH"].split(os.pathsep)]
+    _search_first([folder, *map(Path, environment["PYTHONPATH"].split(os.pathsep))])
     sys.argv[1:] = options
     runpy.run_module("murmuration_trainer", run_name="__main__")
 
 
 class ForkedRank:
-    """Like the `Popen` of `python -m murmuration_trainer OPTIONS`. It imports the trainer by itself."""
+    """Like the `Popen` of `python -m murmuration_trainer OPTIONS`."""
 
     def __init__(self, options: Sequence[str], environment: Mapping[str, str], folder: Path | None) -> None:
         reader, writer = _forks.Pipe(duplex=False)

@@ -18,10 +18,9 @@ import torch
 from numpy.typing import NDArray
 
 from . import tiny_text
-from .forked_rank import ForkedRank
+from .forked_rank import PACKAGE, ForkedRank
 
 MODEL = Path(tiny_text.__file__)
-PACKAGE = Path(__file__).parent.parent
 MOMENTS = {"beta1": 0.9, "beta2": 0.95, "epsilon": 1e-8}
 CONTEXT = 8
 PATIENCE_SECONDS = 600
@@ -55,7 +54,7 @@ class Peer:
     """Starts a trainer and gives it orders."""
 
     forks = True
-    """Otherwise each rank is a new Python, as it always is under `torchrun`."""
+    """Otherwise each rank is a new Python, and `start` uses `torchrun` for several."""
 
     def __init__(self, folder: Path, **changes: Any) -> None:
         self.folder = folder
@@ -107,6 +106,8 @@ class Peer:
 
     def start(self, *options: str, processes: int = 1, model: Path | str = MODEL) -> Message:
         """Starts the program, and gives its first words."""
+        if self.forks and processes > 1:
+            return self.start_machines(*options, machines=[Machine(processes)], model=model)
         torchrun = ["torch.distributed.run", "--standalone", f"--nproc-per-node={processes}", "-m"]
         self.program = self._run(
             [f"--model={model}", *options], {}, launcher=torchrun if processes > 1 else ()
@@ -171,7 +172,7 @@ class Peer:
             "OMP_NUM_THREADS": "1",
             **variables,
         }
-        if self.forks and not launcher:
+        if self.forks:
             return ForkedRank(options, environment, folder)
         command = [sys.executable, "-m", *launcher, "murmuration_trainer", *options]
         return subprocess.Popen(command, env=environment, cwd=folder, stderr=subprocess.PIPE, text=True)

@@ -100,7 +100,6 @@ def test_recurrent_layers_run_in_the_mode_that_cudnn_differentiates() -> None:
 
 
 def test_attention_never_combines_a_mask_with_grouped_heads() -> None:
-    torch.manual_seed(0)
     query, key = torch.randn(1, 4, 3, 2), torch.randn(1, 2, 3, 2)
     with Calls("scaled_dot_product_attention") as calls:
         masked = attend(query, key, key, mask=torch.ones(3, 3, dtype=torch.bool).tril())

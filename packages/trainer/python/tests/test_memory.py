@@ -16,14 +16,14 @@ pytestmark = pytest.mark.slow
 LAYERS = 64
 
 MODEL = """
-import atexit, ctypes, sys
+import ctypes, multiprocessing.util, sys
 from tests.deep_text import blocks, build, loss, parameters
 
 MCL_CURRENT, MCL_ONFAULT = 1, 4
 ctypes.CDLL(None).mlockall(MCL_CURRENT | MCL_ONFAULT)
-atexit.register(lambda: print(open("/proc/self/status").read(), file=sys.stderr))
+multiprocessing.util.Finalize(None, lambda: sys.stderr.write(open("/proc/self/status").read()), exitpriority=0)
 """
-"""Prints its own peak: `ru_maxrss` would include that of pytest, from before `exec`.
+"""Prints its own peak at its exit, where a fork of Python 3.12 ignores `atexit`.
 
 The peak includes 300 MB of libraries, which the kernel may reclaim unless they are locked. Only root may lock so much.
 """
@@ -37,7 +37,6 @@ def peaks_of(folder: Path, layers: int, machines: Sequence[Machine]) -> np.ndarr
     """The largest peak of any rank: when the trainer is ready, and after two orders and a saved optimizer."""
     folder.mkdir()
     peer = Peer(folder)
-    peer.forks = False
     shapes = deep_text.shapes(layers)
     length = sum(rows * columns for rows, columns in shapes.values())
     values = (np.random.default_rng(1).random(length, np.float32) - 0.5) / 10

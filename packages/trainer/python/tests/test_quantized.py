@@ -1,12 +1,6 @@
 """`test_graph_model.py` compares losses and gradients of these runs with onnxruntime's."""
 
-import os
-import socket
-import subprocess
-import sys
 from dataclasses import replace
-from pathlib import Path
-from tempfile import TemporaryDirectory
 
 import pytest
 import torch
@@ -17,6 +11,7 @@ from murmuration_trainer.errors import TrainerError
 from murmuration_trainer.quantized import QuantizedWeight, stored_weights
 
 from .engine_runs import built, engine_run, gradient_errors
+from .peer import Peer
 
 
 @pytest.mark.parametrize("bits", [16, 8, 4])
@@ -73,17 +68,8 @@ def test_stored_weights_refuses_a_weight_beyond_the_file() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("options", "announces"), [([], True), (["--parallel=fsdp"], False)])
-def test_trainer_announces_that_it_reads_quantized_weights(options: list[str], announces: bool) -> None:
-    with TemporaryDirectory() as folder, socket.socket(socket.AF_UNIX) as server:
-        server.bind(f"{folder}/socket")
-        server.listen()
-        server.settimeout(300)
-        command = [sys.executable, "-m", "murmuration_trainer", *options]
-        environment = {**os.environ, "MURMURATION_TRAINER": f"{folder}/socket"}
-        trainer = subprocess.Popen(command, env=environment, cwd=Path(__file__).parents[1])
-        try:
-            server.accept()[0].close()
-            assert Path(folder, "quantized").exists() == announces
-        finally:
-            trainer.kill()
-            trainer.wait()
+def test_trainer_announces_that_it_reads_quantized_weights(
+    peer: Peer, options: list[str], announces: bool
+) -> None:
+    peer.start(*options, model="auto")
+    assert (peer.folder / "quantized").exists() == announces

@@ -55,6 +55,7 @@ def test_it_learns_and_does_what_orders_say(peer: Peer) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("parallel", ["ddp", "fsdp"])
 def test_two_processes_take_the_steps_of_one(peer: Peer, twelve_steps: Floats, parallel: str) -> None:
+    peer.forks = parallel == "fsdp"
     peer.start(f"--parallel={parallel}", processes=2)
     peer.train(steps=5)
     peer.train(steps=7)
@@ -153,7 +154,6 @@ def _gradient(parameter: Tensor) -> Floats:
 
 @pytest.mark.slow
 def test_it_ends_when_the_peer_is_gone(peer: Peer) -> None:
-    peer.forks = False
     peer.start()
     peer.order(steps=100_000)
     peer.hear()
