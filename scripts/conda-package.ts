@@ -1,4 +1,4 @@
-/** Programs of conda-forge for the slow tests, installed on first use into a folder that git ignores. */
+/** Programs of conda-forge for the release suite, installed on first use into a folder that git ignores. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,6 +11,7 @@ const cache = fileURLToPath(new URL('../node_modules/.cache/murmuration/conda', 
 const versions = {
   'llama.cpp': '9222=cpu*',
   ollama: '0.24.0=cpu*',
+  python: '3.12.15',
   tensorboard: '2.20.0',
   'qemu-execve-aarch64': '10.2.2',
 } as const;
