@@ -104,6 +104,14 @@ describe('the documentation', () => {
     for (const command of awaited) assert.match(command, / --until-end\b/);
   });
 
+  test('begins the changelog with this version, which ends in -dev until it is released', () => {
+    const [, version, date] = /^## (\S+) \((.*)\)$/m.exec(read('CHANGELOG.md')) ?? [];
+    assert.equal(
+      JSON.parse(read('package.json')).version,
+      date === 'unreleased' ? `${version}-dev` : version,
+    );
+  });
+
   test('has the tested install command, the demo and the tests in the README', () => {
     const text = read('README.md');
     assert.ok(text.includes(`\n${commandsIn('docs/install.md', 'Install')[0]}\n`));
