@@ -27,7 +27,8 @@ Examples:
   python3 -m pip install "$(murmur trainer)[trainer]"
   scp -r "$(murmur trainer)" node2:murmuration-trainer
 
-A job with its own training loop can omit [trainer], which adds onnx and transformers.
+A job with its own training loop can omit [trainer], which adds onnx and
+transformers.
 The peer's own machine needs only PyTorch: murmur start --trainer torch
 The trainer's options follow "torch", as in --trainer 'torch --samples 1024':
 ${Object.entries(torchOptions)
