@@ -12,6 +12,10 @@ const seeded = {
   secretUniform: 'the noise on a count',
   freshNonce: "a run's id, from which its split, its weights and its batches follow",
   newKeyText: "a peer's key",
+  beginSummedSteps: 'the batches of a site with secure aggregation',
+  samplingOf: 'the text that the API samples',
+  generate: 'the text that the dashboard samples',
+  answer: 'the text that a chat samples',
 };
 const ed25519Prefix = Buffer.from('302e020100300506032b657004220420', 'hex');
 const streams = new Map();
@@ -30,7 +34,7 @@ function replace(owner, name, draw) {
   owner[name] = (...inputs) => {
     const folder = process.env.MURMURATION_TEST_DRAWS;
     // The bundler appends digits to a name that occurs twice.
-    const caller = /at (?:\w+\.)?([a-z]+)\d* /i.exec(new Error().stack.split('\n')[2])?.[1];
+    const caller = /at (?:\w+\.)?#?([a-z]+)\d* /i.exec(new Error().stack.split('\n')[2])?.[1];
     if (!folder || !Object.hasOwn(seeded, caller)) return real(...inputs);
     const stream = streams.getOrInsertComputed(`${folder} ${caller}`, () => openStream(folder, caller));
     return draw((length) => stream.update(Buffer.alloc(length)), ...inputs);
@@ -45,6 +49,8 @@ function fill(bytes, view) {
 replace(crypto, 'randomBytes', (bytes, length) => bytes(length));
 replace(crypto, 'randomFillSync', fill);
 replace(globalThis.crypto, 'getRandomValues', fill);
+for (const owner of [crypto, globalThis.crypto])
+  replace(owner, 'randomUUID', (bytes) => bytes(16).toString('hex'));
 replace(crypto, 'generateKeyPairSync', (bytes) => {
   const key = Buffer.concat([ed25519Prefix, bytes(32)]);
   const privateKey = crypto.createPrivateKey({ key, format: 'der', type: 'pkcs8' });

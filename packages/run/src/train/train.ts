@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeTree } from '@murmuration/files';
-import { checkCertificate, freshNonce, type Peer, parsePeerConfig } from '@murmuration/peer';
+import { checkCertificate, type Peer, parsePeerConfig } from '@murmuration/peer';
 import { checkCombination, checkHostData, checkMemorize, checkTrainer } from '@murmuration/peer/internal';
 import { overridesIn } from '@murmuration/recipe';
 import { checkSurvivesUpdate } from '@murmuration/store/internal';
@@ -64,7 +64,7 @@ async function resumed(request: Request): Promise<TrainingPlan | undefined> {
 
 export async function planTraining({ onPlan: _, ...given }: TrainOptions): Promise<TrainingPlan> {
   const request = checkedRequest(given);
-  const workspace = join(tmpdir(), `murmur-plan-${freshNonce()}`);
+  const workspace = join(tmpdir(), `murmur-plan-${crypto.randomUUID()}`);
   try {
     const planned = { ...request, onProgress: withoutRepeats(request) };
     const plan =
