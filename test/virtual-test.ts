@@ -2,6 +2,9 @@
 import { type TestContext, test } from 'node:test';
 import { inWorld } from './world/world.ts';
 
+export { outsideWorld } from './world/thread-pool.ts';
+export { inWorld };
+
 export function virtualTest(name: string, body: (t: TestContext) => Promise<void>): void {
   test(name, (t) =>
     inWorld(async () => {

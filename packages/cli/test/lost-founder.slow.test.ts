@@ -6,8 +6,7 @@ import { after, before, describe } from 'node:test';
 import { createPeer, type Peer, type PeerEvent } from '@murmuration/peer';
 import { parseRunLink } from '@murmuration/run';
 import { until } from '../../../test/until.ts';
-import { virtualTest } from '../../../test/virtual-test.ts';
-import { outsideWorld } from '../../../test/world/thread-pool.ts';
+import { outsideWorld, virtualTest } from '../../../test/virtual-test.ts';
 import { type Exit, runMurmur } from './murmur-process.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'murmuration-lost-'));

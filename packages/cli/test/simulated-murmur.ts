@@ -1,4 +1,4 @@
-import { inWorld } from '../../../test/world/world.ts';
+import { inWorld } from '../../../test/virtual-test.ts';
 import { type Exit, runMurmur as runProcess } from './murmur-process.ts';
 
 /** Runs a command in a simulated world of its own, which saves the start of a process. It sees no real peer or port. */

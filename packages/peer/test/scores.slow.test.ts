@@ -4,7 +4,7 @@ import type { PeerId } from '@murmuration/base';
 import { createAudit } from '@murmuration/protocol';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { seed } from '../../../test/seed.ts';
-import { inWorld } from '../../../test/world/world.ts';
+import { inWorld } from '../../../test/virtual-test.ts';
 import { openStoredLedger, verifyLedger } from '../src/index.ts';
 import { trainIdly } from './idle-trainer.ts';
 import { createStage } from './stage.ts';
