@@ -13,6 +13,7 @@ const examples = join(root, 'packages/trainer/examples');
 const benchmarks = [
   'classifiers',
   'confidential',
+  'knowledge',
   'large/attach',
   'rivals',
   'secure',
