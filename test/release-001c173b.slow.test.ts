@@ -167,7 +167,7 @@ virtualTest('turns has a personal model, and steps that b sends once it meets a'
   const a = await start(at, 'a');
   await a.sent('opened', ({ isReading }) => !isReading);
   await a.runsFor(15);
-  assert.equal(a.peer.status().round, 32);
+  assert.partialDeepStrictEqual(a.peer.status(), { round: 32, rests: { reason: 'restored' } });
   const b = await start(at, 'b', { joins: 'a' });
   assert.ok((await b.sent('offline-steps-sent')).steps >= 34);
   await b.trainsBeyond(32);
@@ -184,11 +184,9 @@ virtualTest('speech reads its clips, resumes, and transcribes', async (t) => {
   const [file, rows] = [at('data/01.wav'), []];
   await predict({ directory: at('peer'), data: [file] }, (some) => rows.push(...some));
   assert.deepEqual(
-    rows.map((row) => row.file),
-    [file],
+    rows.map((row) => [row.file, typeof row.prediction, row.problem]),
+    [[file, 'string', null]],
   );
-  // Random weights write noise, or nothing.
-  assert.ok(rows[0].prediction || rows[0].problem === 'it has no speech', rows[0].problem);
 });
 
 virtualTest(

@@ -10,13 +10,17 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
+import { test } from 'node:test';
 import { noteProtected } from '@murmuration/budget';
 import { classifier, writeSamples } from '../../../test/tiny-classifier.ts';
-import { virtualTest } from '../../../test/virtual-test.ts';
+import { inWorld, virtualTest } from '../../../test/virtual-test.ts';
 import type { PeerEvent } from '../src/index.ts';
 import { privacyLedger } from '../src/privacy/ledger-folder.ts';
 import { createStage, type StagedPeer } from './stage.ts';
+
+/** With slow steps, few rounds pass until the peer looks at its files again. */
+const slowPeerTest = (name: string, story: () => Promise<void>) =>
+  test(name, () => inWorld(story, { gradientMs: 2_000 }));
 
 const phrase = 'Zebulon withdrew';
 const guarantee = { epsilon: 8, delta: 1e-6, unit: 'document' };
@@ -33,12 +37,12 @@ const hasPhrase = (folder: string): boolean =>
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile())
     .some((path) => readFileSync(path, 'latin1').replaceAll('\0', '').includes(phrase));
 
-async function setUp(t: TestContext) {
-  const stage = await createStage(t, { rounds: 100_000 });
+async function setUp() {
+  const stage = await createStage(undefined, { rounds: 100_000 });
   const data = join(stage.run.directory, 'data');
   mkdirSync(data);
   writeFileSync(join(data, 'a.jsonl'), letters(phrase, 50));
-  writeFileSync(join(data, 'b.jsonl'), letters(t.name, 150));
+  writeFileSync(join(data, 'b.jsonl'), letters('Bo', 150));
   return { ...stage, data };
 }
 
@@ -58,8 +62,8 @@ async function after({ events, until }: StagedPeer, change: () => void, ...kinds
 const filesIn = (events: readonly PeerEvent[]): number[] =>
   events.flatMap((event) => (event.kind === 'documents' ? [event.files] : []));
 
-virtualTest('a peer follows its files, also through a time without usable ones', async (t) => {
-  const { run, start, data } = await setUp(t);
+slowPeerTest('a peer follows its files, also through a time without usable ones', async () => {
+  const { run, start, data } = await setUp();
   const peer = await start({ data: [data], niceness: 0 });
   await after(peer, () => undefined, 'certified');
   assert.ok(hasPhrase(join(run.store(0), 'engine', 'texts')));
@@ -84,8 +88,8 @@ virtualTest('a peer follows its files, also through a time without usable ones',
   assert.ok(!kinds.includes('vote-key-renewed') && !kinds.includes('engine-restarted'));
 });
 
-virtualTest('a reload refuses a copy of protected data, as a start does', async (t) => {
-  const { run, start, data } = await setUp(t);
+slowPeerTest('a reload refuses a copy of protected data, as a start does', async () => {
+  const { run, start, data } = await setUp();
   const secret = join(run.directory, 'secret.jsonl');
   writeFileSync(
     secret,
@@ -102,10 +106,10 @@ virtualTest('a reload refuses a copy of protected data, as a start does', async 
   assert.deepEqual(filesIn(events), []);
 });
 
-virtualTest(
+slowPeerTest(
   'a private peer continues its budget, and erases what was removed while it was stopped',
-  async (t) => {
-    const { run, start, data } = await setUp(t);
+  async () => {
+    const { run, start, data } = await setUp();
     const peer = await start({ data: [data], niceness: 0, privacy: guarantee });
     await after(peer, () => undefined, 'certified');
     await after(peer, () => utimesSync(join(data, 'b.jsonl'), 5, 5), 'data-changed');
@@ -129,9 +133,9 @@ virtualTest(
 
 virtualTest(
   'arrays that are cut off while they are trained on pause the peer, and new ones resume a converged run',
-  async (t) => {
+  async () => {
     const model = { graph: classifier(), data: { kind: 'arrays' } } as const;
-    const { run, start } = await createStage(t, {
+    const { run, start } = await createStage(undefined, {
       rounds: 100_000,
       steps: 20,
       model,

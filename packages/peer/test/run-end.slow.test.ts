@@ -4,12 +4,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { decodeRunConfig, nameVector, type PeerId } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
+import { virtualTest } from '../../../test/virtual-test.ts';
 import { createPeer, knownEnd, measuredRounds, openOffline, writeWantedEnd } from '../src/index.ts';
 import { endWithoutProgress } from '../src/session/run-end.ts';
 import { createStage } from './stage.ts';
 import { loopback } from './tiny-run.ts';
-
-const bounded = { timeout: 240_000 };
 
 /** What a folder's peer has measured, and the state that it keeps. */
 function lookInto(directory: string) {
@@ -19,7 +18,7 @@ function lookInto(directory: string) {
   return { rounds, best };
 }
 
-test('a peer measures the common model on held-out data, and keeps the best state', bounded, async (t) => {
+virtualTest('a peer measures the common model on held-out data, and keeps the best state', async (t) => {
   const { run, start } = await createStage(t, { rounds: 12 });
   const { peer, until } = await start();
   await until(() => peer.status().heldOut?.round === 12);
@@ -39,7 +38,7 @@ test('a peer measures the common model on held-out data, and keeps the best stat
   assert.ok(Math.abs(all - last) < 0.35, `${all} on all held-out text, ${last} on the sample`);
 });
 
-test('a run that has ended goes on, with an engine that had no process', bounded, async (t) => {
+test('a run that has ended goes on, with an engine that had no process', { timeout: 240_000 }, async (t) => {
   const { run, start } = await createStage(t, { rounds: 3, founders: 2 });
   const first = await start();
   const second = await start({ bootstrap: first.peer.addresses() }, 1);
@@ -80,7 +79,7 @@ test('endWithoutProgress waits for a better round, and says what other founders 
   assert.equal(endWithoutProgress(50, { round: 995, best: 100 }, nobody), undefined, 'it ends before');
 });
 
-test('patience is refused where it could do nothing', bounded, async (t) => {
+virtualTest('patience is refused where it could do nothing', async (t) => {
   const { run, start } = await createStage(t, { rounds: 400 });
   const config = { directory: run.store(0), ...loopback, patience: 5 };
   await assert.rejects(createPeer({ config: { ...config, role: 'observer' } }), {

@@ -69,6 +69,7 @@ async function checkNeighbours<Row>(
   others: readonly Row[],
   more: fc.Arbitrary<Added<Row>>,
   read: (rows: readonly Row[]) => Promise<RunData>,
+  numRuns = runsOf(100),
 ): Promise<void> {
   const before = await samplesOf(await read(others));
   assert.ok(new Set(before.values()).size > 10);
@@ -81,7 +82,7 @@ async function checkNeighbours<Row>(
       assert.deepEqual(new Map([...after].filter(([mark]) => before.has(mark))), before);
       assert.ok(after.size <= before.size + 1);
     }),
-    { numRuns: runsOf(100) },
+    { numRuns },
   );
 }
 
@@ -161,7 +162,7 @@ for (const name of ['a.jsonl', 'a.json', 'a.csv'] as const)
 
 test('a first record with a role does not make a list of patients one conversation', async (t) => {
   const first = fc.constant({ rows: [{ patient: 'new', role: 'user' }], places: [0] });
-  await checkNeighbours<Fields>(notes, first, textReader(t, 'a.json', 'patient'));
+  await checkNeighbours<Fields>(notes, first, textReader(t, 'a.json', 'patient'), 1);
 });
 
 test('one more patient changes nothing for the others, with --field', async (t) => {
