@@ -15,9 +15,7 @@ import {
   writeLines,
   writeTexts,
 } from './controls.ts';
-import { images } from './datasets.ts';
 import { kinds, writeInputs } from './kinds.ts';
-import { enterFolder } from './local-peer.ts';
 import { writeSiteTable } from './site-tables.ts';
 
 const directory = 'peer';
@@ -31,34 +29,27 @@ async function assertAgrees(round: number, options = {}) {
 }
 
 for (const [name, kind] of Object.entries(kinds))
-  (name === 'pretrain' ? test : test)(`the baseline of the only peer is the shared model: ${name}`, (t) => {
-    async function check() {
-      await writeInputs('.', kind);
+  test(
+    `the baseline of the only peer is the shared model: ${name}`,
+    scenario(async () => {
+      await writeInputs('.', kind, 0.3);
       await finish({ ...kind.job, ...kind.quick, data: ['train'], rounds: 6, seed });
       await assertAgrees(6);
-    }
-    if (kind.data !== images && name !== 'speech') return scenario(check)(t);
-    // Virtual time does not wait for the decoders of images and audio.
-    enterFolder(t);
-    return check();
-  });
+    }),
+  );
 
 const table = { data: ['a.csv'], label: 'outcome' };
 const restricted = { data: ['folder'], field: 'redacted', exclude: ['diary.txt'] };
 
-for (const [name, request, check] of [
-  ['chats until convergence', chats, test],
-  ['a table until convergence', table, test],
-  ['memorized documents', { ...notes, rounds: 6 }, test],
-  [
-    'replay and a longer outer step',
-    { model: 'model', data: ['many.jsonl'], memorize: true, rounds: 3 },
-    test,
-  ],
-  ['one column and an exclusion', { ...chats, ...restricted, rounds: 6 }, test],
-  ['a run for strangers', { ...chats, strangers: true, overlap: 0, rounds: 6 }, test],
+for (const [name, request] of [
+  ['chats until convergence', chats],
+  ['a table until convergence', table],
+  ['memorized documents', { ...notes, rounds: 6 }],
+  ['replay and a longer outer step', { model: 'model', data: ['many.jsonl'], memorize: true, rounds: 3 }],
+  ['one column and an exclusion', { ...chats, ...restricted, rounds: 6 }],
+  ['a run for strangers', { ...chats, strangers: true, overlap: 0, rounds: 6 }],
 ])
-  check(
+  test(
     `the baseline of the only peer is the shared model: ${name}`,
     scenario(async () => {
       await writeTexts();

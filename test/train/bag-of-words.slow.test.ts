@@ -5,6 +5,7 @@ import { evaluate, planTraining, saveModel, train } from '@murmuration/run';
 import { runMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { encoderFolder, tinyEncoders } from '../tiny-encoders.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 const bounded = { timeout: 240_000 };
@@ -32,9 +33,8 @@ async function trained(t: TestContext, request: object) {
   await (await train({ ...peerOptions, ...job, ...request, signal: ended.signal, onEvent })).peer.finished;
 }
 
-test(
+virtualTest(
   'an encoder that does not know the script is worse than a bag of words, as only its owner sees',
-  bounded,
   async (t) => {
     enterFolder(t);
     const words = { sun: 'ፀሐይ', rain: 'ዝናብ', wind: 'ነፋስ' };
@@ -63,7 +63,7 @@ test(
   },
 );
 
-test("the model and the bag of words both choose among the site's own classes", bounded, async (t) => {
+virtualTest("the model and the bag of words both choose among the site's own classes", async (t) => {
   enterFolder(t);
   writeTable('a.csv', { up: 'good', down: 'bad', other: 'bad', OTHER: 'bad', Other: 'bad', UP: 'good' }, 600);
   await trained(t, { rounds: 10, steps: 20, seed: 1 });

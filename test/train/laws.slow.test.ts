@@ -10,7 +10,7 @@ import { ignoredSettings } from '../../packages/run/src/train/plan-warnings.ts';
 import { sampleOf } from '../thorough.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { words } from './datasets.ts';
-import { type Kind, kinds, writeInputs } from './kinds.ts';
+import { filesOf, type Kind, kinds, writeInputs } from './kinds.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 const sites = [1, 2, 3].map((byte) => peerIdOf(new Uint8Array(32).fill(byte)));
@@ -148,7 +148,7 @@ const defaultsOf = {
 
 /** Every plan reads the data again, so they are short. */
 async function writeShortInputs(folder: string, kind: Kind) {
-  const files = Object.entries(await kind.data())
+  const files = Object.entries(await filesOf(kind, 0.1))
     .filter(([path]) => /^(train|test)\//.test(path))
     .map(([path, content]) => [
       path,

@@ -240,7 +240,7 @@ virtualTest('dry runs warn of an unlearned column and of protected data', (t) =>
   }),
 );
 
-test('join --dry-run refuses what join refuses, quotes prompts, and follows the choice', (t) =>
+virtualTest('join --dry-run refuses what join refuses, quotes prompts, and follows the choice', (t) =>
   withRun(t, async (link) => {
     writeFileSync('tickets.csv', 'Ticket,Wrote,Dept\n100,Charged twice,billing\n101,Parcel late,shipping\n');
     const table = { ...friend, data: ['tickets.csv'] };
@@ -262,9 +262,10 @@ test('join --dry-run refuses what join refuses, quotes prompts, and follows the 
     const both = await dry('--no-memorize', '--memorize');
     assert.equal(both.code, 2);
     assert.match(both.stderr, /cannot be used with/);
-  }));
+  }),
+);
 
-test('the log of a peer with --no-memorize has none of its text', async (t) => {
+virtualTest('the log of a peer with --no-memorize has none of its text', async (t) => {
   await prepare(t);
   const line = `train model --data notes.txt --no-memorize --min-peers 2 --json --no-mdns --threads 1 --listen ${peerOptions.listen}`;
   const child = startMurmur(line.split(' '));

@@ -21,9 +21,7 @@ import {
   trainPersonal,
 } from '@murmuration/run';
 import { assertClose, chats, finish, own, scenario, writeChats, writeLines, writeTexts } from './controls.ts';
-import { images } from './datasets.ts';
 import { kinds, writeInputs } from './kinds.ts';
-import { enterFolder } from './local-peer.ts';
 
 const directory = 'peer';
 const personal = { directory, personal: true };
@@ -206,8 +204,9 @@ test(
 );
 
 for (const [name, kind] of Object.entries(kinds))
-  (name === 'table' ? test : test)(`a personal model is at least as good as the shared one: ${name}`, (t) => {
-    async function check() {
+  test(
+    `a personal model is at least as good as the shared one: ${name}`,
+    scenario(async () => {
       await writeInputs('.', kind);
       // Some seeds hold out a single clip of speech, too few to compare.
       await finish({ ...kind.job, ...kind.quick, data: ['train'], rounds: 3, seed: 1 });
@@ -220,9 +219,5 @@ for (const [name, kind] of Object.entries(kinds))
       for (const choice of [{ directory }, personal])
         await predict({ ...choice, data: ['test'] }, (rows) => predicted.push(rows[0]));
       assert.notDeepEqual(predicted[0], predicted.at(-1));
-    }
-    if (kind.data !== images && name !== 'speech') return scenario(check)(t);
-    // Virtual time does not wait for the decoders of images and audio.
-    enterFolder(t);
-    return check();
-  });
+    }),
+  );
