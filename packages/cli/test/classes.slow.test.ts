@@ -1,15 +1,17 @@
-/** Two sites whose folders name the same classes differently, as processes of `murmur`. */
+/** Two sites whose folders name the same classes differently. */
+
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { cnn, readModel, writeModel } from '@murmuration/onnx';
 import { readLedgerWork } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { writeFiles } from '../../../test/image-files.ts';
+import { virtualTest } from '../../../test/virtual-test.ts';
 import { exitCodes } from '../src/exit-codes.ts';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from './murmur-process.ts';
 
@@ -61,82 +63,98 @@ async function setUp(t: TestContext) {
   return { at, start, refused };
 }
 
-test('a site with other names is refused until it maps them, and the export has the names', async (t) => {
-  const { at, start, refused } = await setUp(t);
-  const found = ['train', at('5.onnx'), '--store', at('founder'), '--data', at('a')];
-  await refused(/--classes/, ...found, '--privacy', 'epsilon=8,unit=row', ...quiet);
-  assert.ok(!existsSync(at('founder')));
-  const founder = start(...found, '--rounds', '100000');
-  const { link } = await lineOf(founder.child, isKind('link'));
-  const store = ['--store', at('site')];
-  const joining = ['join', String(link), ...store, '--data', at('b')];
-  await refused(/no class .*cancer.*--map-class/, ...joining, ...quiet);
-  await refused(/Cannot map labels to .*healthy/, ...joining, '--map-class', 'normal=healthy', ...quiet);
-  const mapped = start(...joining, '--map-class', 'normal=benign', '--map-class', 'cancer=malignant');
-  await lineOf(mapped.child, isKind('contributed'));
-  await mapped.stop();
-  const restarted = start('start', ...store);
-  assert.deepEqual((await lineOf(restarted.child, isKind('samples'))).classes, [
-    { name: 'normal', number: 0, count: 20, mappedTo: 'benign' },
-    { name: 'cancer', number: 1, count: 20, mappedTo: 'malignant' },
-  ]);
-  await Promise.all([restarted.stop(), founder.stop()]);
+virtualTest(
+  'a site with other names is refused until it maps them, and the export has the names',
+  async (t) => {
+    const { at, start, refused } = await setUp(t);
+    const found = ['train', at('5.onnx'), '--store', at('founder'), '--data', at('a')];
+    await refused(/--classes/, ...found, '--privacy', 'epsilon=8,unit=row', ...quiet);
+    assert.ok(!existsSync(at('founder')));
+    const founder = start(...found, '--rounds', '100000', '--steps', '4');
+    const { link } = await lineOf(founder.child, isKind('link'));
+    await lineOf(founder.child, ({ kind, round }) => kind === 'certified' && round >= 2);
+    const store = ['--store', at('site')];
+    const joining = ['join', String(link), ...store, '--data', at('b')];
+    await refused(/no class .*cancer.*--map-class/, ...joining, ...quiet);
+    await refused(/Cannot map labels to .*healthy/, ...joining, '--map-class', 'normal=healthy', ...quiet);
+    const mapped = start(...joining, '--map-class', 'normal=benign', '--map-class', 'cancer=malignant');
+    await lineOf(mapped.child, isKind('contributed'));
+    await mapped.stop();
+    const restarted = start('start', ...store);
+    assert.deepEqual((await lineOf(restarted.child, isKind('samples'))).classes, [
+      { name: 'normal', number: 0, count: 20, mappedTo: 'benign' },
+      { name: 'cancer', number: 1, count: 20, mappedTo: 'malignant' },
+    ]);
+    await Promise.all([restarted.stop(), founder.stop()]);
 
-  const evaluated = await runMurmur(
-    'eval',
-    ...store,
-    '--data',
-    at('a'),
-    '--data',
-    at('b'),
-    '--all',
-    '--json',
-  );
-  const [own, other] = evaluated.stdout
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line).loss);
-  assert.ok(own < Math.LN2 && Math.abs(own - other) < 1e-5, evaluated.stdout);
-  await refused(/--map-class/, 'eval', ...store, '--data', at('b'), '--no-map-class');
-  await refused(/--map-class/, 'start', ...store, '--no-map-class', ...quiet);
+    const evaluated = await runMurmur(
+      'eval',
+      ...store,
+      '--data',
+      at('a'),
+      '--data',
+      at('b'),
+      '--all',
+      '--json',
+    );
+    const [own, other] = evaluated.stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line).loss);
+    assert.ok(own < Math.LN2 && Math.abs(own - other) < 1e-5, evaluated.stdout);
+    await refused(/--map-class/, 'eval', ...store, '--data', at('b'), '--no-map-class');
+    await refused(/--map-class/, 'start', ...store, '--no-map-class', ...quiet);
 
-  await runMurmur('export', at('out.onnx'), ...store);
-  const { metadata } = readModel(readFileSync(at('out.onnx')));
-  assert.equal(metadata['murmuration.class_names'], '["benign","malignant"]');
-  const init = [
-    'init',
-    '--store',
-    at('next'),
-    '--model',
-    at('out.onnx'),
-    '--loss',
-    'cross-entropy',
-    '--json',
-  ];
-  await refused(/3 names, but the model's output has 2/, ...init, '--classes', 'a,b,c');
-  assert.deepEqual(JSON.parse((await runMurmur(...init)).stdout).classes, ['benign', 'malignant']);
-});
+    await runMurmur('export', at('out.onnx'), ...store);
+    const { metadata } = readModel(readFileSync(at('out.onnx')));
+    assert.equal(metadata['murmuration.class_names'], '["benign","malignant"]');
+    const init = [
+      'init',
+      '--store',
+      at('next'),
+      '--model',
+      at('out.onnx'),
+      '--loss',
+      'cross-entropy',
+      '--json',
+    ];
+    await refused(/3 names, but the model's output has 2/, ...init, '--classes', 'a,b,c');
+    assert.deepEqual(JSON.parse((await runMurmur(...init)).stdout).classes, ['benign', 'malignant']);
+  },
+);
 
-test("in a run without class names, a site with other names stops until it lists them in the founder's order, and only warns once it has contributed", async (t) => {
-  const { at, start, refused } = await setUp(t);
-  const store = ['--store', at('founder')];
-  const { stderr } = await runMurmur('init', ...store, '--model', at('2.onnx'), '--loss', 'cross-entropy');
-  assert.match(stderr, /no names for its 2 classes/);
-  const founder = start('train', ...store, '--data', at('a'));
-  const { link } = await lineOf(founder.child, isKind('link'));
-  const joining = ['join', String(link), '--store', at('site'), '--data', at('b')];
-  await refused(/Cannot train on the classes .*classes\.txt/, ...joining, ...quiet);
-  writeFileSync(at('b/classes.txt'), 'normal\ncancer\n');
-  const listed = start(...joining);
-  await lineOf(listed.child, ({ kind }) => kind === 'certified' && hasCertifiedWork(at('site')));
-  await listed.stop();
+virtualTest(
+  "in a run without class names, a site with other names stops until it lists them in the founder's order, and only warns once it has contributed",
+  async (t) => {
+    const { at, start, refused } = await setUp(t);
+    const store = ['--store', at('founder')];
+    const { stderr } = await runMurmur(
+      'init',
+      ...store,
+      '--model',
+      at('2.onnx'),
+      '--loss',
+      'cross-entropy',
+      '--steps',
+      '2',
+    );
+    assert.match(stderr, /no names for its 2 classes/);
+    const founder = start('train', ...store, '--data', at('a'));
+    const { link } = await lineOf(founder.child, isKind('link'));
+    const joining = ['join', String(link), '--store', at('site'), '--data', at('b')];
+    await refused(/Cannot train on the classes .*classes\.txt/, ...joining, ...quiet);
+    writeFileSync(at('b/classes.txt'), 'normal\ncancer\n');
+    const listed = start(...joining);
+    await lineOf(listed.child, ({ kind }) => kind === 'certified' && hasCertifiedWork(at('site')));
+    await listed.stop();
 
-  // Now the site is like one that trained with other names before peers compared them.
-  rmSync(at('b/classes.txt'));
-  const { child } = start('start', '--store', at('site'));
-  let hasWarned = false;
-  await lineOf(child, ({ kind }) => {
-    hasWarned ||= kind === 'other-classes';
-    return hasWarned && kind === 'contributed';
-  });
-});
+    // Now the site is like one that trained with other names before peers compared them.
+    rmSync(at('b/classes.txt'));
+    const { child } = start('start', '--store', at('site'));
+    let hasWarned = false;
+    await lineOf(child, ({ kind }) => {
+      hasWarned ||= kind === 'other-classes';
+      return hasWarned && kind === 'contributed';
+    });
+  },
+);

@@ -8,7 +8,8 @@ import { after, before, describe, test } from 'node:test';
 import { type Cid, cidOf, decodeRunConfig, type RunConfig, thisRelease } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
 import { bounded } from '../../../test/bounded.ts';
-import { exitOf, isKind, lineOf, murmur, runMurmur, startMurmur } from './murmur-process.ts';
+import { exitOf, isKind, lineOf, murmur, runMurmur as runProcess, startMurmur } from './murmur-process.ts';
+import { runMurmur } from './simulated-murmur.ts';
 
 async function settingsOf(directory: string): Promise<RunConfig> {
   const store = openStore({ directory, readOnly: true });
@@ -45,7 +46,7 @@ describe('murmur', () => {
   });
 
   test('without a command teaches what there is', async () => {
-    const { stdout, stderr } = await runMurmur('help');
+    const { stdout, stderr } = await runProcess('help');
     for (const command of [
       'demo',
       'init',
@@ -69,7 +70,7 @@ describe('murmur', () => {
   });
 
   test('--version is that of the program', async () => {
-    assert.equal((await runMurmur('--version')).stdout, `${thisRelease.version}\n`);
+    assert.equal((await runProcess('--version')).stdout, `${thisRelease.version}\n`);
   });
 
   test('ends quietly when its reader does', async () => {
@@ -80,7 +81,7 @@ describe('murmur', () => {
   });
 
   test('tells usage errors by exit code 2 and says what was expected', async () => {
-    const unknown = await runMurmur('dance');
+    const unknown = await runProcess('dance');
     assert.equal(unknown.code, 2);
     const threads = await runMurmur('start', '--threads', 'many');
     assert.equal(threads.code, 2);
@@ -137,7 +138,7 @@ describe('murmur', () => {
   });
 
   test('init, start, status, log, eval, export and generate follow one run', bounded, async () => {
-    const init = await runMurmur('init', '--store', store, '--json', ...tinyRun);
+    const init = await runProcess('init', '--store', store, '--json', ...tinyRun);
     assert.equal(init.code, 0, init.stderr);
     const { runId, link } = JSON.parse(init.stdout) as { runId: string; link: string };
     assert.ok(link.startsWith(`murmuration://${runId}`));
@@ -149,10 +150,10 @@ describe('murmur', () => {
     const peer = startMurmur(['start', '--store', store, '--data', text, ...loopback]);
     children.push(peer);
     const ended = await lineOf(peer, isKind('ended'));
-    const inUse = await runMurmur('start', '--store', store, '--data', text, ...loopback);
+    const inUse = await runProcess('start', '--store', store, '--data', text, ...loopback);
     assert.equal(inUse.code, 1);
     assert.match(inUse.stderr, new RegExp(`in use by process ${peer.pid}`));
-    const running = JSON.parse((await runMurmur('status', '--store', store, '--json')).stdout) as {
+    const running = JSON.parse((await runProcess('status', '--store', store, '--json')).stdout) as {
       pid: number;
       round: number;
     };
@@ -160,10 +161,10 @@ describe('murmur', () => {
     const exit = exitOf(peer);
     peer.kill('SIGINT');
     assert.equal((await exit).code, 0);
-    const { stdout } = await runMurmur('status', '--store', store);
+    const { stdout } = await runProcess('status', '--store', store);
     assert.match(stdout, /peer +12D3\S+ \(member\)\n[\s\S]*membership +epoch 0\nmembers +1\n/);
 
-    const log = await runMurmur('log', '--store', store, '--json');
+    const log = await runProcess('log', '--store', store, '--json');
     const rounds = log.stdout
       .trim()
       .split('\n')
@@ -174,9 +175,9 @@ describe('murmur', () => {
     );
     assert.equal(rounds.at(-1)?.stateRoot, ended.stateRoot);
     assert.ok(rounds.every(({ contributions }) => contributions.length === 1));
-    assert.match((await runMurmur('log', '--store', store)).stdout, /round 4 {2}root [0-9a-f]{16}/);
+    assert.match((await runProcess('log', '--store', store)).stdout, /round 4 {2}root [0-9a-f]{16}/);
 
-    const evaluated = await runMurmur('eval', '--store', store, '--data', text, '--all', '--json');
+    const evaluated = await runProcess('eval', '--store', store, '--data', text, '--all', '--json');
     const { bitsPerByte } = JSON.parse(evaluated.stdout) as { bitsPerByte: number };
     assert.ok(bitsPerByte > 0 && bitsPerByte < 9);
 
@@ -189,7 +190,7 @@ describe('murmur', () => {
     writeFileSync(other, 'a text of somebody else');
 
     const file = join(directory, 'model.onnx');
-    assert.equal((await runMurmur('export', file, '--store', store)).code, 0);
+    assert.equal((await runProcess('export', file, '--store', store)).code, 0);
     for (const place of [
       ['--store', store],
       ['--model', file],
@@ -198,7 +199,7 @@ describe('murmur', () => {
       assert.match(stdout, /^\d\.\d{3} bits per byte on all of \S+other\.txt \(24 tokens\)\n$/);
     }
     const options = ['--prompt', 'line ', '--bytes', '12', '--seed', 'x'];
-    const fromFile = await runMurmur('generate', '--model', file, ...options);
+    const fromFile = await runProcess('generate', '--model', file, ...options);
     const fromStore = await runMurmur('generate', '--store', store, ...options);
     assert.equal(fromFile.code, 0, fromFile.stderr);
     assert.equal(fromFile.stdout, fromStore.stdout);
@@ -268,7 +269,7 @@ describe('murmur', () => {
     const server = createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => server.once('listening', resolve));
     const { port } = server.address() as { port: number };
-    const { code, stderr } = await runMurmur(
+    const { code, stderr } = await runProcess(
       'start',
       '--store',
       store,
@@ -284,7 +285,7 @@ describe('murmur', () => {
   test('leave asks first, keeps the folder, and deletes it when told to', async () => {
     const asked = await runMurmur('leave', '--store', store);
     assert.equal(asked.code, 1);
-    const left = await runMurmur('leave', '--store', store, '--yes');
+    const left = await runProcess('leave', '--store', store, '--yes');
     assert.equal(left.code, 0, left.stderr);
     assert.equal((await runMurmur('log', '--store', store)).code, 0);
     const deleted = await runMurmur('leave', '--store', store, '--yes', '--delete');

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { saveConfig } from '@murmuration/peer/internal';
 import { openStore } from '@murmuration/store';
-import { runMurmur } from './murmur-process.ts';
+import { runMurmur } from './simulated-murmur.ts';
 
 test('murmur data show says what would be learned and what is left out, also as JSON', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'murmuration-data-'));

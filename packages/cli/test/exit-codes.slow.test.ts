@@ -16,7 +16,18 @@ describe('the exit code of what runs until somebody stops it', () => {
   before(async () => {
     writeFileSync(text, Array.from({ length: 200 }, (_, line) => `line ${line} of a text`).join('\n'));
     const sizes = ['--context', '32', '--width', '32', '--layers', '1', '--heads', '2'];
-    const init = await runMurmur('init', '--store', store, '--rounds', '100000', '--batch', '2', ...sizes);
+    const init = await runMurmur(
+      'init',
+      '--store',
+      store,
+      '--rounds',
+      '100000',
+      '--batch',
+      '2',
+      '--steps',
+      '2',
+      ...sizes,
+    );
     assert.equal(init.code, 0, init.stderr);
   });
   after(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,17 +1,14 @@
 import assert from 'node:assert/strict';
-import type { ChildProcess } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { after, before, describe } from 'node:test';
+import { virtualTest } from '../../../test/virtual-test.ts';
 import { isKind, lineOf, runMurmur, startMurmur } from './murmur-process.ts';
-
-const bounded = { timeout: 240_000 };
 
 describe('murmur leave', () => {
   let directory = '';
   let text = '';
-  const children: ChildProcess[] = [];
   const tinyRun = [
     ...['--rounds', '100000', '--steps', '2', '--batch', '2', '--context', '32'],
     ...['--width', '32', '--layers', '1', '--heads', '2', '--grace', '1', '--view-timeout', '2'],
@@ -27,22 +24,19 @@ describe('murmur leave', () => {
     writeFileSync(text, Array.from({ length: 200 }, (_, line) => `line ${line} of a text`).join('\n'));
   });
   after(() => {
-    for (const child of children) child.kill('SIGKILL');
     rmSync(directory, { recursive: true, force: true });
   });
 
-  test('waits until the others have retired the member, and these go on without it', bounded, async () => {
+  virtualTest('waits until the others have retired the member, and these go on without it', async () => {
     const [stays, leaves] = [folder('stays'), folder('leaves')];
     const founder = await idOf(leaves);
     const init = await runMurmur('init', '--store', stays, '--founder', founder, '--json', ...tinyRun);
     assert.equal(init.code, 0, init.stderr);
     const { link } = JSON.parse(init.stdout) as { link: string };
     const first = startMurmur(['start', '--store', stays, '--data', text, ...loopback]);
-    children.push(first);
     const { addresses } = (await lineOf(first, isKind('listening'))) as { addresses: string[] };
     const peerLink = `${link}?peer=${addresses[0]}`;
     const second = startMurmur(['join', peerLink, '--store', leaves, '--data', text, ...loopback]);
-    children.push(second);
     await lineOf(
       second,
       ({ kind, status }) => kind === 'status' && (status as { round: number; role: string }).round >= 2,
@@ -72,25 +66,21 @@ describe('murmur leave', () => {
     assert.ok(!existsSync(leaves));
   });
 
-  test(
+  virtualTest(
     'deletes nothing when nobody is there to retire the member, and at once with --now',
-    bounded,
     async () => {
-      const stays = folder('stays');
-      for (const child of children) child.kill('SIGKILL');
       const alone = folder('alone');
       const init = await runMurmur(
         'init',
         '--store',
         alone,
         '--founder',
-        await idOf(stays),
+        await idOf(folder('absent')),
         '--json',
         ...tinyRun,
       );
       assert.equal(init.code, 0, init.stderr);
       const peer = startMurmur(['start', '--store', alone, '--data', text, ...loopback]);
-      children.push(peer);
       await lineOf(
         peer,
         ({ kind, status }) => kind === 'status' && (status as { role: string }).role === 'member',

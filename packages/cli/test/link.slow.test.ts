@@ -6,7 +6,7 @@ import { after, test } from 'node:test';
 import { formatRunLink, formatRunWord, parseRunLink, RunError } from '@murmuration/run';
 import { readLinkArguments } from '../src/commands/link-arguments.ts';
 import { CliError } from '../src/errors.ts';
-import { runMurmur } from './murmur-process.ts';
+import { runMurmur } from './simulated-murmur.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'murmuration-link-'));
 after(() => rmSync(directory, { recursive: true }));

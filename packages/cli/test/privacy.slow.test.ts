@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { type Cid, decodeRunConfig, type RunConfig } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
-import { runMurmur } from './murmur-process.ts';
+import { runMurmur } from './simulated-murmur.ts';
 
 describe('murmur --privacy', () => {
   let directory = '';

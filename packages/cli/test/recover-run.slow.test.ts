@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, describe, test } from 'node:test';
+import { after, describe } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createPeer, createRun, freshNonce, type Peer, storeRun, textModel } from '@murmuration/peer';
 import { openStore } from '@murmuration/store';
+import { virtualTest } from '../../../test/virtual-test.ts';
 import { type Exit, runMurmur } from './murmur-process.ts';
 
-const bounded = { timeout: 240_000 };
 const directory = mkdtempSync(join(tmpdir(), 'murmuration-recover-'));
 const folder = (index: number): string => join(directory, `founder-${index}`);
 const text = join(directory, 'text.txt');
@@ -30,7 +30,7 @@ async function found(): Promise<string[]> {
     founders,
     quorum: 'byzantine' as const,
     rounds: 5_000,
-    steps: 100,
+    steps: 4,
     overlapSteps: 2,
     batch: 2,
     graceMs: 1_000,
@@ -47,10 +47,7 @@ async function found(): Promise<string[]> {
 
 describe('murmur recover with peers that run', () => {
   const running = new Set<Peer>();
-  after(async () => {
-    await Promise.all([...running].map((peer) => peer.stop()));
-    rmSync(directory, { recursive: true, force: true });
-  });
+  after(() => rmSync(directory, { recursive: true, force: true }));
   const start = async (index: number, ...known: readonly Peer[]): Promise<Peer> => {
     const bootstrap = known.flatMap((peer) => peer.addresses());
     const network = { listen: ['/ip4/127.0.0.1/tcp/0'], mdns: false, bootstrap };
@@ -65,13 +62,12 @@ describe('murmur recover with peers that run', () => {
     running.clear();
   };
 
-  test(
+  virtualTest(
     'three of four founders reopen a run without two members: it goes on, and log and verify say so',
-    bounded,
-    async ({ signal }) => {
+    async () => {
       const founders = await found();
       const until = async (condition: () => boolean): Promise<void> => {
-        while (!condition()) await sleep(50, undefined, { signal });
+        while (!condition()) await sleep(50);
       };
       const roundsOf = (): number[] =>
         [0, 1, 2].map((index) => {

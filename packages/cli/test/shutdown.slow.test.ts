@@ -53,10 +53,6 @@ async function stoppedPeer(t: TestContext, words: readonly string[] = []): Promi
   return store;
 }
 
-test('SIGTERM to the peer and its engine leaves a checkpoint', { ...bounded, skip: !isLinux }, async (t) => {
-  await stoppedPeer(t);
-});
-
 for (const stop of [stopPeer, stopHolder])
   test(`${stop.name} leaves a checkpoint`, bounded, async (t) => {
     const { exit, store } = await trainingPeer(t, []);
@@ -107,11 +103,10 @@ const withSmallDisk = (folder: string, ...command: string[]) =>
     },
   );
 
-test('a backup or an export to a full disk does not blame the data directory', bounded, async (t) => {
+function fillDisk(t: TestContext, store: string) {
   const disk = join(temporaryFolder(t), 'disk');
   mkdirSync(disk);
   if (withSmallDisk(disk, 'true').status !== 0) return t.skip('no mount namespaces here');
-  const store = await stoppedPeer(t);
   for (const [command, name] of [
     ['backup', 'peer.murmur'],
     ['export', 'model.onnx'],
@@ -131,4 +126,11 @@ test('a backup or an export to a full disk does not blame the data directory', b
     assert.match(stderr, /no\s+space\s+left/);
     assert.ok(stderr.includes(disk) && !stderr.includes(store) && !stderr.includes('--store'), stderr);
   }
+}
+
+test('SIGTERM to the peer and its engine leaves a checkpoint', { ...bounded, skip: !isLinux }, async (t) => {
+  const store = await stoppedPeer(t);
+  await t.test('a backup or an export to a full disk does not blame the data directory', (t) =>
+    fillDisk(t, store),
+  );
 });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { openStore } from '@murmuration/store';
-import { runMurmur } from '../murmur-process.ts';
+import { runMurmur } from '../simulated-murmur.ts';
 
 describe('murmur with a policy', () => {
   let directory = '';

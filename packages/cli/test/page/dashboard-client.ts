@@ -1,7 +1,9 @@
-/** A dashboard on a free port, and requests to it as its browser sends them. */
+/** `murmur page` on a free port, whose workers start from the bundle, and requests as its browser sends them. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import type { TestContext } from 'node:test';
 import type { ChatPiece, ShownPicture } from '@murmuration/page';
-import { openOwnPage } from '../../src/page/open-page.ts';
+import { exitOf, startMurmur } from '../murmur-process.ts';
 
 export interface Reply {
   readonly status: number;
@@ -20,9 +22,17 @@ const eventsIn = <Event>(text: string): Event[] =>
   [...text.matchAll(/^data: (\{.*)\n/gm)].map(([, data]) => JSON.parse(data as string));
 
 export async function openDashboard(t: TestContext, store: string): Promise<DashboardClient> {
-  const page = await openOwnPage({ store, port: 0 });
-  t.after(() => page.close());
-  const { origin, hash } = new URL(page.address);
+  const page = startMurmur(['page', '--store', store, '--listen', '127.0.0.1:0', '--no-open']);
+  const exit = exitOf(page);
+  t.after(() => {
+    page.kill();
+    return exit;
+  });
+  const [address] = await Promise.race([
+    once(page.stdout, 'data'),
+    exit.then(({ stderr }) => assert.fail(stderr)),
+  ]);
+  const { origin, hash } = new URL(`${address}`);
   const headers = { authorization: `Bearer ${hash.slice(1)}` };
   const post: DashboardClient['post'] = (path, body, signal = t.signal) =>
     fetch(origin + path, { method: 'POST', headers, body: JSON.stringify(body), signal });

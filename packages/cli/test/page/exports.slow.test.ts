@@ -6,7 +6,7 @@ import { after, test } from 'node:test';
 import { textModel } from '@murmuration/peer';
 import { found, saveModel } from '@murmuration/run';
 import { split } from 'shlex';
-import { runMurmur } from '../murmur-process.ts';
+import { runMurmur } from '../simulated-murmur.ts';
 import { openDashboard } from './dashboard-client.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'murmuration-page-exports-'));

@@ -7,6 +7,7 @@ import { type Peer, textModel } from '@murmuration/peer';
 import { found } from '@murmuration/run';
 import { openOwnPage } from '../../src/page/open-page.ts';
 import { servedPage } from '../../src/page/page-files.ts';
+import { openDashboard } from './dashboard-client.ts';
 
 /** A folder with a run, and whatever is beside it. */
 async function foundFolder(t: TestContext) {
@@ -79,18 +80,8 @@ test('openOwnPage changes the limits that were typed, and says what is wrong wit
 
 test('openOwnPage replaces a saved model only when it is told so', async (t) => {
   const store = await foundFolder(t);
-  const page = await openOwnPage({ store, port: 0 });
-  t.after(() => page.close());
-  const { origin, hash } = new URL(page.address);
-  const save = async (asked: object) => {
-    const headers = { authorization: `Bearer ${hash.slice(1)}` };
-    const answer = await fetch(`${origin}/do/export`, {
-      method: 'POST',
-      headers,
-      body: JSON.stringify(asked),
-    });
-    return answer.json();
-  };
+  const dashboard = await openDashboard(t, store);
+  const save = async (asked: object) => (await dashboard.ask('/do/export', asked)).body;
   const path = `${store}-model`;
   assert.deepEqual(await save({}), { path, round: '0' });
   assert.deepEqual(await save({ path }), { path, earlier: '0' });
