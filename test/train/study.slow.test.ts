@@ -7,6 +7,7 @@ import { join as joinRun, openChat, planTraining, train } from '@murmuration/run
 import { questionsAbout } from '../questions-about.ts';
 import { seed } from '../seed.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 const sentences = [
@@ -145,7 +146,7 @@ async function answerAfter(start, options) {
   return (await chat.ask('What is behind the harbor ?').finally(() => chat.close())).trim();
 }
 
-test('a corrected fact is learned, though the file has the same size', async (t) => {
+virtualTest('a corrected fact is learned, though the file has the same size', async (t) => {
   await prepare(t);
   for (const answer of ['yellow', 'wooden']) {
     writeFact('fact.jsonl', answer);
@@ -153,7 +154,7 @@ test('a corrected fact is learned, though the file has the same size', async (t)
   }
 });
 
-test('a peer that returns to a converged run teaches it again what it has forgotten', async (t) => {
+virtualTest('a peer that returns to a converged run teaches it again what it has forgotten', async (t) => {
   await prepare(t);
   const done = new AbortController();
   const { link, peer } = await train({
