@@ -4,31 +4,28 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { predict } from '@murmuration/run';
 import { bounded } from '../bounded.ts';
+import { envWithCommand } from '../bundled-command.ts';
 import { findBrowser } from '../harness/find-browser.ts';
 import { whyNoNamespaces } from '../harness/lan/lan.ts';
 import { Processes } from '../harness/namespaces.ts';
 import { writeFiles } from '../image-files.ts';
-import { createUserWithPackage } from '../installed/installation.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { spokenWords, writeTinyWhisper } from '../tiny-whisper.ts';
 import { openDesktop } from './desktop.ts';
 
 const skip = whyNoNamespaces() ?? (!findBrowser() && 'no Chromium on the path');
 
-async function transcriptOf(request) {
-  const rows = [];
-  await predict(request, (some) => rows.push(...some));
-  return rows.map(({ prediction }) => (prediction === null ? '' : `${prediction}\n`)).join('');
-}
+/** With this seed, no word is only in the validation split. */
+const settings = { seed: 0, learningRate: 0.003, rounds: 60 };
 
-test('the home screen plays clips, trains, and shows the transcripts of predict, right or wrong', {
+test('the home screen plays clips, learns their words, and transcribes a file', {
   ...bounded,
   skip,
 }, async (t) => {
   const folder = realpathSync(temporaryFolder(t));
   const [home, processes] = [join(folder, 'owner'), new Processes()];
-  const { env } = await createUserWithPackage(folder);
-  const owner = await openDesktop(home, env, await processes.namespace('/etc/hosts'));
+  const env = envWithCommand(folder);
+  const owner = await openDesktop(home, env, await processes.namespace('/etc/hosts'), settings);
   const { page, button } = owner;
   try {
     await writeTinyWhisper(join(folder, 'model'));
@@ -55,14 +52,15 @@ test('the home screen plays clips, trains, and shows the transcripts of predict,
     // Training can take minutes on a busy machine.
     page.setDefaultTimeout(400_000);
     await owner.state('Training finished');
-    await page.getByLabel('Transcribe a recording').first().setInputFiles(join(home, 'test/0.wav'));
+    const clip = join(home, 'test/1.wav');
+    await page.getByLabel('Transcribe a recording').first().setInputFiles(clip);
     await page.getByText(/^Shared model, round/).waitFor();
     await page.locator('.reply.base[aria-busy=false]').waitFor();
     const [newest, base] = await page.locator('.reply p').allTextContents();
-    // The home screen takes no seed, so what the model has learned varies.
-    const request = { directory: owner.stores()[0], data: [join(home, 'test/0.wav')] };
-    assert.equal(newest, await transcriptOf(request));
-    assert.equal(base, await transcriptOf({ ...request, round: 0 }));
+    assert.equal(newest, 'ke\n');
+    const rows = [];
+    await predict({ directory: owner.stores()[0], data: [clip], round: 0 }, (some) => rows.push(...some));
+    assert.equal(base, rows.map(({ prediction }) => (prediction === null ? '' : `${prediction}\n`)).join(''));
     assert.notEqual(base, newest);
     await owner.checkScreen();
   } finally {

@@ -6,7 +6,7 @@ import { runMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { writeFiles } from '../image-files.ts';
 import { encoderFolder, tinyEncoders } from '../tiny-encoders.ts';
 import { tinyImages, writeImageModel } from '../tiny-image-models.ts';
-import { until } from '../until.ts';
+import { virtualTest } from '../virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 const bounded = { timeout: 240_000 };
@@ -56,7 +56,7 @@ test(
   },
 );
 
-test('several label columns train with differential privacy, and resume', bounded, async (t) => {
+virtualTest('several label columns train with differential privacy, and resume', async (t) => {
   const request = {
     // The ledger remembers private records, so these are others.
     ...requestIn(t, 'a'),
@@ -69,20 +69,16 @@ test('several label columns train with differential privacy, and resume', bounde
   assert.deepEqual([task, run.protocol, run.data.label], ['resume', 9, label]);
 });
 
-test('sites train several labels with secure aggregation, and sum no metrics', bounded, async (t) => {
+virtualTest('sites train several labels with secure aggregation, and sum no metrics', async (t) => {
   const { model, ...options } = requestIn(t);
   const site = { ...options, directory: 'a', sites: ['a', 'b', 'c'].map(peerOf) };
   const { link, peer, plan } = await train({ ...site, model, label: 'signs', rounds: 1, steps: 1 });
   const others = await Promise.all(['b', 'c'].map((directory) => join(link, { ...site, directory })));
-  const peers = [peer, ...others.map((other) => other.peer)];
-  await Promise.race([
-    until('all sites are done', () => peers.every((each) => each.status().phase === 'ended')),
-    ...peers.map(({ finished }) => finished),
-  ]).finally(() => Promise.all(peers.map((each) => each.stop())));
+  await Promise.all([{ peer }, ...others].map((job) => job.peer.finished));
   assert.deepEqual([plan.run.data.label.multiLabel, plan.run.study], ['list', undefined]);
 });
 
-test('a pretrained image model learns several labels from a table of files', bounded, async (t) => {
+virtualTest('a pretrained image model learns several labels from a table of files', async (t) => {
   enterFolder(t);
   const labels = ['', 'dim', 'lit|dim', 'lit'];
   const files = Array.from({ length: 120 }, (_, at) => [`${at}.png`, 70 * (at % 4) + (at >> 2)] as const);
@@ -121,7 +117,7 @@ test('a pretrained image model learns several labels from a table of files', bou
   assert.match(readFileSync('out/config.json', 'utf8'), /multi_label_classification/);
 });
 
-test('the command line declares several labels, and is never silent about them', bounded, async (t) => {
+virtualTest('the command line declares several labels, and is never silent about them', async (t) => {
   const { model } = requestIn(t);
   const plan = async (...words: string[]) => {
     const { stdout, stderr } = await runMurmur('train', '--data', 'a.csv', '--dry-run', ...words);
