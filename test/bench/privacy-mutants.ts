@@ -7,7 +7,7 @@ const [gradients, learner, cache, prefix] = [
   'activation-cache',
   'public-prefix',
 ].map((name) => `training/src/private/${name}.ts`);
-const [sensitivity, epsilon] = [/clipping norms/, /shows ε ≥/];
+const [sensitivity, frozen, epsilon] = [/clipping norms/, /frozen/, /shows ε ≥/];
 
 export const privacyMutants = [
   {
@@ -23,7 +23,7 @@ export const privacyMutants = [
   },
   {
     name: 'a frozen A that learns without noise',
-    shows: /frozen/,
+    shows: frozen,
     edits: [
       [gradients, 'withOnly(runModel, trained),', 'runModel,'],
       [
@@ -67,8 +67,17 @@ if (import.meta.main) {
   const [name, directory] = process.argv.slice(2);
   const mutant = privacyMutants.find((each) => each.name === name);
   if (mutant) breakBuild(mutant);
-  const { auditLanguageModel, checkLanguageAudit } = await import(
-    '../../scripts/bench/privacy/language-model.ts'
+  const audit = await import('../../scripts/bench/privacy/language-model.ts');
+  const trained = (rounds?: number) => audit.trainOnCanaries(directory, rounds);
+  // A mutant must be caught by one figure, so only that is measured.
+  const measures = new Map([
+    [sensitivity, async () => ({ sensitivity: await audit.sensitivityOf(await trained(0)) })],
+    [frozen, async () => ({ thawed: audit.thawedIn(await trained(2)) })],
+    [epsilon, async () => audit.guessCanaries(await trained())],
+  ]);
+  audit.checkLanguageAudit(
+    mutant
+      ? { sensitivity: 0, thawed: 0, lowerBound: 0, ...(await measures.get(mutant.shows)()) }
+      : await audit.auditLanguageModel(directory),
   );
-  checkLanguageAudit(await auditLanguageModel(directory));
 }

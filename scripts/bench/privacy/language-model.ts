@@ -64,7 +64,8 @@ async function openSums({
 }
 
 /** The further unit comes first in each step, so that anything it leaves behind reaches the others. */
-async function sensitivityOf(engine: LabEngine, lot: readonly UnitSample[]): Promise<number> {
+export async function sensitivityOf({ engine, samples }: Trained): Promise<number> {
+  const lot = samples.slice(0, neighbours);
   const [withUnit, without] = [await openSums(engine), await openSums(engine)];
   const distances: number[] = [];
   for (const _ of ['cold cache', 'warm cache']) {
@@ -75,16 +76,38 @@ async function sensitivityOf(engine: LabEngine, lot: readonly UnitSample[]): Pro
   return Math.max(...distances);
 }
 
+/** Four running sums: with one, each addition waits for the last, and this is most of the audit. */
+function quickDot(left: Float32Array, right: Float32Array): number {
+  const rest = left.length % 4;
+  let [a, b, c, d] = [dot(left.subarray(0, rest), right.subarray(0, rest)), 0, 0, 0];
+  for (let at = rest; at < left.length; at += 4) {
+    a += (left[at] as number) * (right[at] as number);
+    b += (left[at + 1] as number) * (right[at + 1] as number);
+    c += (left[at + 2] as number) * (right[at + 2] as number);
+    d += (left[at + 3] as number) * (right[at + 3] as number);
+  }
+  return a + b + c + d;
+}
+
 /** The least-squares weights with which the gradients cause the change. */
 function explain(change: Float32Array, gradients: readonly Float32Array[]): Float64Array {
   const gram = gradients.map((own, row) =>
-    Float64Array.from(gradients.slice(0, row + 1), (other) => dot(own, other)),
+    Float64Array.from(gradients.slice(0, row + 1), (other) => quickDot(own, other)),
   );
   return new Cholesky(gram).solve(Float64Array.from(gradients, (own) => -dot(own, change)));
 }
 
-/** The auditor knows each canary's gradient, and ranks them by their share in the model's change: overall, and in each adapter. */
-export async function auditLanguageModel(directory: string): Promise<LanguageAudit> {
+interface Trained {
+  readonly engine: LabEngine;
+  /** The change of the parameters. */
+  readonly moved: Float32Array;
+  /** One for each canary. */
+  readonly samples: readonly UnitSample[];
+  readonly isIncluded: readonly boolean[];
+}
+
+/** Trains on a random half of the canaries. */
+export async function trainOnCanaries(directory: string, roundsMax: number = rounds): Promise<Trained> {
   const [model, data] = [join(directory, 'model'), join(directory, 'canaries.jsonl')];
   const text = generalExchanges.flat().join(' ');
   await writeTinyChatModel(model, text, shape);
@@ -97,6 +120,7 @@ export async function auditLanguageModel(directory: string): Promise<LanguageAud
     members: [{ index: 0, data: [data] }],
     request: { model, privacy, context, rounds, threads: 1, directory: join(directory, 'run') },
     seed: 0,
+    roundsMax,
   });
   const engine = peers[0].own;
   const { runModel, tokenizer, packed: { ignored = -1 } = {} } = engine.opened;
@@ -109,11 +133,15 @@ export async function auditLanguageModel(directory: string): Promise<LanguageAud
     context,
   );
   const samples = sequencesIn(rows, ignored).map((sequence, unit) => ({ ...sequence, unit }));
+  return { engine, moved, samples, isIncluded };
+}
+
+/** The auditor knows each canary's gradient, and ranks them by their share in the model's change: overall, and in each adapter. */
+export async function guessCanaries({ engine, moved, samples, isIncluded }: Trained): Promise<Audit> {
   const sum = await openSums(engine);
   const gradients: Float32Array[] = [];
   for (const sample of samples) gradients.push(await sum([sample]));
-  const noised = movedRangesOf(runModel);
-  const scores = noised.map(({ start, end }) =>
+  const scores = movedRangesOf(engine.opened.runModel).map(({ start, end }) =>
     explain(
       moved.subarray(start, end),
       gradients.map((gradient) => gradient.subarray(start, end)),
@@ -121,12 +149,21 @@ export async function auditLanguageModel(directory: string): Promise<LanguageAud
   );
   const overall = new Float64Array(canaries);
   for (const each of scores) addScaled(overall, each, 1);
+  return bestGuesses([overall, ...scores], isIncluded, languageAudit.guessShares);
+}
+
+export function thawedIn({ engine, moved }: Trained): number {
+  const noised = movedRangesOf(engine.opened.runModel);
+  const isNoised = (at: number): boolean => noised.some(({ start, end }) => start <= at && at < end);
+  return moved.filter((value, at) => value !== 0 && !isNoised(at)).length;
+}
+
+export async function auditLanguageModel(directory: string): Promise<LanguageAudit> {
+  const trained = await trainOnCanaries(directory);
   return {
-    ...bestGuesses([overall, ...scores], isIncluded, languageAudit.guessShares),
-    sensitivity: await sensitivityOf(engine, samples.slice(0, neighbours)),
-    thawed: moved.filter(
-      (value, at) => value !== 0 && !noised.some(({ start, end }) => start <= at && at < end),
-    ).length,
+    ...(await guessCanaries(trained)),
+    sensitivity: await sensitivityOf(trained),
+    thawed: thawedIn(trained),
   };
 }
 
