@@ -4,6 +4,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { murmur } from '../packages/cli/test/murmur-process.ts';
 import { Fleet } from '../scripts/bench/chaos/fleet.ts';
 import { playPartition, portsFor } from '../scripts/bench/chaos/partition.ts';
 import { Lan, lanPort, whyNoNamespaces } from './harness/lan/lan.ts';
@@ -34,6 +35,7 @@ describe('three peers in network namespaces', { skip: reason ?? false }, () => {
         viewTimeoutMs: 4_000,
         roundsPerMark: 1_000,
         listen: (index) => `/ip4/${lan.address(index)}/tcp/${lanPort}`,
+        murmur,
         launcher: lan.launcher,
         onNews: () => undefined,
       });

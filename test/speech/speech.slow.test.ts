@@ -10,6 +10,7 @@ import { evaluate, join as joinRun, planTraining, predict, saveModel, train } fr
 import { reviewOperations, speechOperations } from '@murmuration/run/internal';
 import OpenAI from 'openai';
 import { attendanceOf } from '../../packages/cli/src/words/absence-in-words.ts';
+import { murmur as command } from '../../packages/cli/test/murmur-process.ts';
 import { earlyStoppingOf } from '../../packages/peer/src/session/early-stopping.ts';
 import { errorRates } from '../../packages/run/src/use/eval/error-rates.ts';
 import { bounded } from '../bounded.ts';
@@ -24,13 +25,7 @@ import { assertAgreesWithTransformers } from './agreement.ts';
 const { directory } = peerOptions;
 /** With this seed, no word is only in the validation split. */
 const job = { ...peerOptions, model: 'model', data: ['train'], learningRate: 0.003, seed: 0 };
-const murmur = (...words) =>
-  promisify(execFile)(process.execPath, [
-    join(import.meta.dirname, '../../packages/cli/bin/murmur.js'),
-    ...words,
-    '--store',
-    directory,
-  ]);
+const murmur = (...words) => promisify(execFile)(process.execPath, [command, ...words, '--store', directory]);
 
 async function prepare(t) {
   const folder = enterFolder(t);

@@ -33,6 +33,8 @@ export interface FleetInit {
   readonly roundsPerMark: number;
   /** Where a peer listens, and the command that runs its process. */
   listen(index: number): string;
+  /** The file that Node starts, unless it is this clone's. */
+  readonly murmur?: string;
   launcher?(index: number): readonly string[];
   onNews(text: string): void;
   onEvent?(event: PeerEvent): void;
@@ -211,6 +213,7 @@ export class Fleet {
       directory,
       command: ['start', ...this.#options(index)],
       ...(launcher ? { launcher } : {}),
+      ...(this.#init.murmur && { murmur: this.#init.murmur }),
       onEvent: (event) => this.#note(index, lives, event),
       onCrash: (error) => {
         if (!lives.ended) this.#failure.reject(error);
