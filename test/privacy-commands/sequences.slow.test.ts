@@ -1,6 +1,7 @@
 /** No sequence of commands overspends a privacy budget, or trains on protected data without noise. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { seed } from '../seed.ts';
 import type { Start } from './commands.ts';
 import { sequenceOf } from './commands.ts';
 import { perform, performInWorld } from './owner.ts';
@@ -45,5 +46,5 @@ test('a backup from before the first private start does not bring back the budge
 });
 
 test('a seeded sequence keeps the promise', async () => {
-  await performInWorld(await sequenceOf(0, 3));
+  await performInWorld(await sequenceOf(seed, 10));
 });
