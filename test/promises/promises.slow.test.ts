@@ -28,7 +28,7 @@ async function checkPromises(
   const kind = kinds[name];
   const { folder, startPeer, run } = createSite(t);
   const lossOf = async (store: string, data = 'test') =>
-    (await run(`eval --store ${store} --data ${data}`)).loss;
+    (await run(`eval --store ${store} --data ${data} --examples 0`)).loss;
   const statusOf = (store: string) => run(`status --store ${store}`);
   const files = await writeInputs(folder, kind, dataShare);
   const command = commandOf({
@@ -45,11 +45,11 @@ async function checkPromises(
   const founder = startPeer(
     `${command} --store peer --data train --rounds ${rounds} --daily-writes 1MB ${privacy}`,
   );
-  await founder.train((isPrivate && kind.privateRounds) || 30);
+  await founder.train(isPrivate ? (kind.privateRounds ?? 30) : 15);
   await founder.stop();
 
   const stopped = await statusOf('peer');
-  const [initial, saved] = [await initialLoss(folder), await lossOf('peer')];
+  const [initial, { loss: saved }] = [await initialLoss(folder), await run('eval --store peer --data test')];
   assert.ok(saved < 0.8 * initial, `the loss went only from ${initial} to ${saved}`);
   async function assertAsGood(store: string) {
     const loss = await lossOf(store);

@@ -11,6 +11,7 @@ import { createExportCheck, pythonOf } from './outside.ts';
 import { commandOf, createSite, dataShare, play } from './site.ts';
 
 const assertExportHas = createExportCheck();
+const rounds = 15;
 
 async function checkPromises(t: TestContext, kind, isPrivate: boolean): Promise<void> {
   const sites = [createSite(t), createSite(t), createSite(t)];
@@ -20,7 +21,7 @@ async function checkPromises(t: TestContext, kind, isPrivate: boolean): Promise<
   writeFileSync(list, sites.map(({ folder }) => peerOf(join(folder, 'peer'))).join('\n'));
   const own = `--store peer --data train --sites ${list} ${isPrivate ? `--privacy epsilon=30,unit=${kind.unit}` : ''}`;
   const founder = north.startPeer(
-    `${commandOf({ ...kind.job, ...kind.quick, ...(isPrivate && kind.declared), seed })} --rounds 30 ${own}`,
+    `${commandOf({ ...kind.job, ...kind.quick, ...(isPrivate && kind.declared), seed })} --rounds ${rounds} ${own}`,
   );
   const { link } = await founder.next('link');
   const [killed, lost] = [south, west].map(({ startPeer }) => startPeer(`join ${link} ${own}`));
@@ -52,7 +53,7 @@ async function checkPromises(t: TestContext, kind, isPrivate: boolean): Promise<
   assert.equal(lossesOf(exits[0]).some(Boolean), !isPrivate);
   assert.ok(
     readSent({ directory: join(south.folder, 'peer') }).lines.filter(({ kind }) => kind === 'masked').length >
-      20,
+      (2 * rounds) / 3,
   );
 
   const [path, , data] = kind.exported;

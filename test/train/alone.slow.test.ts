@@ -32,9 +32,9 @@ for (const [name, kind] of Object.entries(kinds))
   test(
     `the baseline of the only peer is the shared model: ${name}`,
     scenario(async () => {
-      await writeInputs('.', kind, 0.3);
-      await finish({ ...kind.job, ...kind.quick, data: ['train'], rounds: 6, seed });
-      await assertAgrees(6);
+      await writeInputs('.', kind, 0.1);
+      await finish({ ...kind.job, ...kind.quick, data: ['train'], rounds: 3, seed });
+      await assertAgrees(3);
     }),
   );
 

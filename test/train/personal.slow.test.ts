@@ -207,7 +207,7 @@ for (const [name, kind] of Object.entries(kinds))
   test(
     `a personal model is at least as good as the shared one: ${name}`,
     scenario(async () => {
-      await writeInputs('.', kind);
+      await writeInputs('.', kind, 0.3);
       // Some seeds hold out a single clip of speech, too few to compare.
       await finish({ ...kind.job, ...kind.quick, data: ['train'], rounds: 3, seed: 1 });
       if (name === 'local-part') return assert.rejects(trainPersonal({ directory }), /has local parts/);

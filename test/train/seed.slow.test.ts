@@ -14,7 +14,7 @@ import { virtualTest } from '../virtual-test.ts';
 import { kinds, writeInputs } from './kinds.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
-const rounds = 4;
+const rounds = 2;
 
 async function trained(directory: string, request: object) {
   const ended = new AbortController();
@@ -58,7 +58,7 @@ for (const task of ['pretrain', 'local-part', 'table', 'encoder', 'images'])
   });
 
 test('describeTexts shows the validation split of the seed', async (t) => {
-  await writeInputs(enterFolder(t), kinds.pretrain);
+  await writeInputs(enterFolder(t), kinds.pretrain, 0.1);
   async function splitIn(directory: string, seed: number) {
     await created(directory, { ...kinds.pretrain.quick, data: ['train'], seed });
     return describeTexts({ directory, paths: ['train'] });

@@ -3,6 +3,9 @@ import { test } from 'node:test';
 import { type Fault, planOf } from '@murmuration/simulator';
 import { expectSound } from './expect-sound.ts';
 
+/** The hand-over begins after about half of them. */
+const rounds = 16;
+
 for (const [name, survivesFirstCrash] of [
   ['leaver-crashes-1', false],
   ['leaver-crashes-3', false],
@@ -17,7 +20,7 @@ for (const [name, survivesFirstCrash] of [
     const handedOver: boolean[] = [];
     for (let effect = low; effect <= high; effect++) {
       const fault: Fault = { ...stop, crash: { ...stop.crash, effects: [effect, effect] } };
-      handedOver.push('vote handed-over' in expectSound({ ...scenario, faults: [fault] }).performed);
+      handedOver.push('vote handed-over' in expectSound({ ...scenario, rounds, faults: [fault] }).performed);
     }
     assert.deepEqual([handedOver[0], handedOver.at(-1)], [survivesFirstCrash, true]);
   });
