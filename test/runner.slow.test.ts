@@ -141,7 +141,7 @@ test('jobsOf puts the longest first, and lets the files of one package share a p
   const seconds = {
     'packages/a/1': 2,
     'packages/a/2.slow.test.ts': 3,
-    'packages/a/3': 180,
+    'packages/a/3': 300,
     'packages/a/4.release.test.ts': 4,
     'packages/b/1': 1,
   };

@@ -55,7 +55,7 @@ export async function chooseTests(root: string, files: readonly string[], choice
 }
 
 /** Enough to pay for loading a package, and little enough that the cores finish together. */
-const [jobFilesMax, jobSecondsMax] = [48, 120];
+const [jobFilesMax, jobSecondsMax] = [48, 240];
 
 /** Tests that share a process, longest first. The files of one package do; a release test or a row has its own. */
 export function jobsOf(tests: readonly string[], measured: (test: string) => number | undefined): string[][] {
