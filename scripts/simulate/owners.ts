@@ -50,12 +50,12 @@ export async function replay(text: string, mutant: string | undefined): Promise<
 
 /** Only a violation of the mutant's own invariant counts. */
 const catchMutant = (
-  { name, breaks, seed, needs }: OwnerMutant,
+  { name, breaks, caughtBy, needs }: OwnerMutant,
   sequences: readonly Sequence[],
 ): Promise<boolean> =>
   withWorker({ mutant: name }, async (run) => {
     const candidates = sequences.filter(({ features }) => !needs || features.includes(needs));
-    for (const sequence of candidates.sort((a, b) => Number(b.seed === seed) - Number(a.seed === seed))) {
+    for (const sequence of [parseSequence(caughtBy), ...candidates]) {
       const { violation } = await run(sequence);
       if (violation?.invariant !== breaks) continue;
       console.error(`mutant caught: ${name} (${violation.problem})\n  ${commandOf(sequence, name)}`);

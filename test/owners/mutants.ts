@@ -9,8 +9,9 @@ type Edit = readonly [module: string, text: string, replacement: string];
 export interface OwnerMutant {
   readonly name: string;
   readonly breaks: Invariant;
-  /** Of a random sequence that has caught it. It is tried first, to save time; then all with the feature `needs`. */
-  readonly seed: number;
+  /** A sequence as text, since a change to the generator gives a seed another one. */
+  readonly caughtBy: string;
+  /** If that fails, the suite `owners` searches the random sequences with this feature. */
   readonly needs?: Sequence['features'][number];
   readonly edits: readonly Edit[];
 }
@@ -28,14 +29,16 @@ export const ownerMutants: readonly OwnerMutant[] = [
   {
     name: 'deleted directory',
     breaks: 'key',
-    seed: 708,
+    caughtBy:
+      'amend+study+always-on 708: start founder; start friend; wait 7; edit friend unusable; wait 7; edit founder unusable; wait 4; amend founder weights; wait 4; edit friend more; wait 0.003; edit friend original; wait 7; edit founder original; wait 0.6; accept friend',
     needs: 'amend',
     edits: [forgetsDataInSuccessor, ['run/src/operate/remove-folder.ts', 'if (isUsed) return;', '']],
   },
   {
     name: 'erased rounds',
     breaks: 'rounds',
-    seed: 286,
+    caughtBy:
+      'amend+study+always-on 286: start founder; start friend; wait 10; crash founder; wait 0.02; fill founder nearly; wait 0.003; backup founder; wait 7; restore founder; wait 0.1; amend founder back; wait 4; free founder; wait 0.1; start founder; wait 7; accept friend',
     needs: 'amend',
     edits: [
       [
@@ -49,7 +52,8 @@ export const ownerMutants: readonly OwnerMutant[] = [
   {
     name: 'leak during a wait',
     breaks: 'noise',
-    seed: 75,
+    caughtBy:
+      'pools+amend 75: start founder; start friend; wait 7; edit founder protected; wait 0.6; vanish friend; wait 1.5; amend founder rate; wait 4; edit founder original; wait 7; crash founder; wait 7; start founder form; wait 4; accept friend; wait 0.02; start founder',
     needs: 'amend',
     edits: [
       forgetsDataInSuccessor,
@@ -63,13 +67,15 @@ export const ownerMutants: readonly OwnerMutant[] = [
   {
     name: 'dropped column',
     breaks: 'left-out',
-    seed: 41,
+    caughtBy:
+      'trainer+rendezvous+always-on+turns 41: start founder; start friend; wait 4; start founder again; wait 0.003; sleep friend; wait 7; wake friend; wait 7; stop founder; wait 0.02; sleep founder; wait 4; start founder; wait 0.003; stop founder; wait 0.003; stop founder; wait 0.1; wake founder; wait 0.003; start founder',
     edits: [['peer/src/files/saved-columns.ts', 'all[key] ?? null', 'null']],
   },
   {
     name: 'moved diary',
     breaks: 'left-out',
-    seed: 109,
+    caughtBy:
+      'study+rendezvous 109: start founder; start friend; wait 7; move founder folder; wait 0.6; start founder private; wait 7; stop friend; wait 4; start friend',
     edits: [
       ['peer/src/files/saved-patterns.ts', 'hasSameData || !patterns.exclude', 'true'],
       ['peer/src/files/left-out-files.ts', 'if (!lapse) return;', 'return;'],
@@ -78,14 +84,14 @@ export const ownerMutants: readonly OwnerMutant[] = [
   {
     name: 'starved newcomer',
     breaks: 'contribution',
-    seed: 121,
+    caughtBy: 'parts+study+always-on+fast 236: start founder; wait 4; join friend far',
     needs: 'fast',
     edits: [['protocol/src/machine/publishing/outpaced.ts', '!awaitsTurn(machine)', 'true']],
   },
   {
     name: 'redial flood',
     breaks: 'retries',
-    seed: 5,
+    caughtBy: 'pools 1: start founder; start friend; wait 4; exclude friend; wait 14',
     edits: [
       ['network/src/node/dial-floor.ts', 'atMs - last.atMs < this.#floorMs(last)', 'false'],
       ['network/src/connections/redial.ts', '(isAdmitted && briefInRow <= 1)', 'true'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runOwners } from '../../scripts/simulate/owners.ts';
+import { withWorker } from '../../scripts/simulate/owner-worker.ts';
 import { generate } from './generate.ts';
 import { holds } from './holds.ts';
 import { editedSources, ownerMutants } from './mutants.ts';
@@ -145,6 +145,11 @@ test('parseSequence names what it cannot read', () => {
 
 for (const mutant of ownerMutants) {
   test(`the mutant "${mutant.name}" fits the source`, () => void editedSources(mutant));
-  test(`a random sequence catches the mutant "${mutant.name}"`, async () =>
-    assert.equal((await runOwners({ only: mutant.name }, 1)).summary.mutantsCaught, 1));
+  test(`its sequence catches the mutant "${mutant.name}"`, async () => {
+    const { violation } = await withWorker({ mutant: mutant.name }, (run) =>
+      run(parseSequence(mutant.caughtBy)),
+    );
+    const search = `npm run -s simulate -- --suite owners --only '${mutant.name}'`;
+    assert.equal(violation?.invariant, mutant.breaks, `Find another sequence: ${search}`);
+  });
 }
