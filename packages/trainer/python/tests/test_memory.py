@@ -17,8 +17,10 @@ LAYERS = 64
 
 MODEL = """
 import ctypes, multiprocessing.util, sys
+from murmuration_trainer.place import return_freed_tensors
 from tests.deep_text import blocks, build, loss, parameters
 
+return_freed_tensors()
 MCL_CURRENT, MCL_ONFAULT = 1, 4
 ctypes.CDLL(None).mlockall(MCL_CURRENT | MCL_ONFAULT)
 multiprocessing.util.Finalize(None, lambda: sys.stderr.write(open("/proc/self/status").read()), exitpriority=0)
@@ -26,6 +28,7 @@ multiprocessing.util.Finalize(None, lambda: sys.stderr.write(open("/proc/self/st
 """Prints its own peak at its exit, where a fork of Python 3.12 ignores `atexit`.
 
 The peak includes 300 MB of libraries, which the kernel may reclaim unless they are locked. Only root may lock so much.
+A lone rank leaves freed tensors in glibc's heap, where they would add up to 2 bytes per parameter by chance.
 """
 
 
@@ -67,7 +70,7 @@ def bytes_per_parameter(folder: Path, machines: Sequence[Machine]) -> list[float
 def test_one_rank_holds_weights_gradients_and_two_moments(tmp_path: Path) -> None:
     ready, ended = bytes_per_parameter(tmp_path, [Machine()])
     print(f"{ready=:.1f} {ended=:.1f}")
-    assert ready < 9 and 15 < ended < 18
+    assert ready < 9 and 15 < ended < 17
 
 
 def test_no_rank_holds_the_whole_of_a_sharded_model(tmp_path: Path) -> None:
