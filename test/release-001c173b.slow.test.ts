@@ -113,6 +113,7 @@ for (const privacySpent of [7.99, 8])
     await a.runsFor(30);
     for (const { peer, events } of [a, b]) {
       assert.equal(peer.status().round, 4);
+      assert.ok(Math.abs(peer.status().privacy.spent - privacySpent) < 0.01);
       assert.ok(!events.some(({ kind }) => kind === 'contributed'));
     }
     for (const { peer } of [b, a]) await peer.stop();

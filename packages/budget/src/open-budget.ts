@@ -13,6 +13,7 @@ import {
   type NoisySteps,
   PrivacyError,
   pldEpsilonOf,
+  pldNoiseAround,
   pldNoiseFor,
   pldStepsWithin,
 } from '@murmuration/privacy';
@@ -80,6 +81,8 @@ const roundedUp = (noise: number): number => Math.ceil(noise * 1_000) / 1_000;
 const nearlyUsed = 0.95;
 /** `murmur status` rounds ε to two decimals. */
 const roundingError = 0.005;
+/** In the name of a charge whose noise no real step had. */
+const restEnding = '-rest';
 
 class DataBudget implements Budget {
   readonly rate: number;
@@ -204,22 +207,26 @@ class DataBudget implements Budget {
     return { ...cohort, known };
   }
 
-  /** Charges as many steps as the ledger lacks of an ε that the owner has declared, rounded up. */
+  /** Charges what the ledger lacks of an ε that the owner has declared: whole steps, and a noisier one for the rest. */
   #topUp(declared: number): void {
     const { own, guarantee } = this.#init;
     const { rate, noise } = this;
     const spent = new Phases(this.#spendings).all;
     if (declared <= pldEpsilonOf(spent, guarantee.delta)) return;
-    const steps = 1 + pldStepsWithin({ ...guarantee, epsilon: declared + roundingError, rate, noise, spent });
-    const spending = {
-      name: `${this.#life}-declared`,
+    // The original has not exceeded its guarantee, unless the owner declares that.
+    const isCapped = declared <= guarantee.epsilon && declared + roundingError > guarantee.epsilon;
+    const goal = { ...guarantee, ...(!isCapped && { epsilon: declared + roundingError }), rate };
+    const steps = pldStepsWithin({ ...goal, noise, spent });
+    const whole = steps > 0 ? [{ name: `${this.#life}-declared`, rate, noise, steps }] : [];
+    const { within, beyond } = pldNoiseAround({ ...goal, steps: 1, spent: [...spent, ...whole] });
+    const restNoise = isCapped ? within : beyond;
+    const rest = restNoise ? [{ name: this.#life + restEnding, rate, noise: restNoise, steps: 1 }] : [];
+    const spendings = [...whole, ...rest].map((each) => ({
+      ...each,
       unit: guarantee.unit,
-      rate,
-      noise,
-      steps,
       ...groupingOf(this.#init),
-    };
-    for (const log of [this.#logs.get(this.#own.id), logOf(own, this.#own)]) log?.add([spending]);
+    }));
+    for (const log of [this.#logs.get(this.#own.id), logOf(own, this.#own)]) log?.add(spendings);
   }
 
   get #spendings(): readonly Spending[] {
@@ -227,7 +234,8 @@ class DataBudget implements Budget {
   }
 
   get #lastSteps(): Spending | undefined {
-    return this.#spendings.findLast(({ count }) => count === undefined);
+    const steps = this.#spendings.filter(({ count }) => count === undefined);
+    return steps.findLast(({ name }) => !name.endsWith(restEnding)) ?? steps.at(-1);
   }
 
   #count(): void {

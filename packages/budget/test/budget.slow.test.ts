@@ -292,6 +292,27 @@ test('a declared ε is charged once, and never lowers what was spent', () =>
     assert.equal(declared(4).stepsLeft, 0);
   }));
 
+for (const [trained, declared] of [
+  [1, 4],
+  [0, 4],
+  [0, 2.5],
+  [1, 6],
+])
+  test(`after ${trained} of 1 planned step, a declared ε of ${declared} is what is reported`, () =>
+    inFolder((at, open) => {
+      const once = { rate: 1, steps: 1 };
+      if (trained) open(once).charge(1);
+      declare(at('peer'), { spent: declared });
+      const { spent, stepsLeft, noise } = open(once);
+      assert.ok(
+        declared === 4 ? spent <= 4 && spent > 3.995 : spent > declared && spent < declared + 0.01,
+        `${spent}`,
+      );
+      assert.equal(stepsLeft, 0);
+      assert.equal(open(once).spent, spent);
+      if (declared >= 4) assert.equal(open(once).noise, noise);
+    }));
+
 test('a damaged charge is refused with its line, and the other copy restores it once it is deleted', () =>
   inFolder((at, open) => {
     for (const steps of [100, 200, 50]) open().charge(steps);

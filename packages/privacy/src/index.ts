@@ -10,5 +10,12 @@ export { type NoisyStep, renyiDivergence } from './divergence.ts';
 export { epsilonOf, type NoisySteps } from './epsilon.ts';
 export { PrivacyError } from './errors.ts';
 export { type Guarantee, guaranteeInWords, isAtLeast, parseGuarantee, singleUnits } from './guarantee.ts';
-export { noiseFor, type PrivacyGoal, pldNoiseFor, pldStepsWithin, stepsWithin } from './noise-for.ts';
+export {
+  noiseFor,
+  type PrivacyGoal,
+  pldNoiseAround,
+  pldNoiseFor,
+  pldStepsWithin,
+  stepsWithin,
+} from './noise-for.ts';
 export { pldEpsilonOf } from './pld-epsilon.ts';

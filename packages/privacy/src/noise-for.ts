@@ -24,14 +24,18 @@ type Accountant = typeof epsilonOf;
 /** The margin exceeds the rounding in `pldEpsilonOf`, so that fewer steps than were found never give more than the goal. */
 const pldWithMargin: Accountant = (phases, delta) => pldEpsilonOf(phases, delta) * (1 + 1e-7);
 
-function leastNoise(
-  accountant: Accountant,
-  { epsilon, delta, rate, steps, spent = [] }: PrivacyGoal,
-): number {
-  const noiseAt = (level: number): number => noiseMax * (noiseMin / noiseMax) ** (level / noiseLevels);
+const noiseAt = (level: number): number => noiseMax * (noiseMin / noiseMax) ** (level / noiseLevels);
+
+/** -1 where no noise keeps to the goal. */
+function lastLevel(accountant: Accountant, { epsilon, delta, rate, steps, spent = [] }: PrivacyGoal): number {
   const excess = (level: number): number =>
     Math.log(accountant([...spent, { rate, noise: noiseAt(level), steps }], delta) / epsilon);
-  const level = lastWithin(excess, { min: 0, max: noiseLevels, guess: noiseLevels / 2 });
+  return lastWithin(excess, { min: 0, max: noiseLevels, guess: noiseLevels / 2 });
+}
+
+function leastNoise(accountant: Accountant, goal: PrivacyGoal): number {
+  const { epsilon, rate, steps } = goal;
+  const level = lastLevel(accountant, goal);
   if (level >= 0) return noiseAt(level);
   throw new PrivacyError(
     `Epsilon ${epsilon} is too small for this data set: each of the ${steps} planned steps samples ` +
@@ -57,6 +61,12 @@ export const stepsWithin = (goal: StepsGoal): number => mostSteps(epsilonOf, goa
 
 /** As `noiseFor`, by the PLD accountant. */
 export const pldNoiseFor = (goal: PrivacyGoal): number => leastNoise(pldWithMargin, goal);
+
+/** By the PLD accountant: the least noise that keeps to a goal, if any does, and the most that exceeds it. */
+export function pldNoiseAround(goal: PrivacyGoal): { readonly within?: number; readonly beyond: number } {
+  const level = lastLevel(pldWithMargin, goal);
+  return { ...(level >= 0 && { within: noiseAt(level) }), beyond: noiseAt(level + 1) };
+}
 
 /** As `stepsWithin`, by the PLD accountant. */
 export const pldStepsWithin = (goal: StepsGoal): number => mostSteps(pldWithMargin, goal, stepsWithin(goal));
