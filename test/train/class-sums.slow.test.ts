@@ -118,6 +118,16 @@ virtualTest('private sites that are never online together get one model', async 
   assert.equal(code, 0, stderr);
   await untilSettled(amended, 1);
   await assertKnows('x', ['x']);
+
+  // A backup from before the withdrawal learns of it from the ledger.
+  rmSync(at('z'), { recursive: true });
+  await run('restore z.murmur --store z');
+  const returned = startPeer('start --store z');
+  assert.equal((await returned.exit).code, 0);
+  assert.partialDeepStrictEqual((await run('status --store z')).status.status.probe, {
+    sites: 1,
+    hasOwnSums: false,
+  });
   await run('verify --store x');
 });
 

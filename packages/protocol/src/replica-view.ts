@@ -44,12 +44,12 @@ export interface RosterView extends ReplicaView {
   /** In a trusted run: too few voters are online. */
   readonly lacksQuorum?: boolean;
   /** At `head`. */
-  readonly roster?: Pick<LedgerState, 'members' | 'guests' | 'convicted'>;
+  readonly roster?: Pick<LedgerState, 'members' | 'guests' | 'convicted' | 'samples'>;
 }
 
 export function viewOf(machine: Machine): RosterView {
   const head = headOf(machine).block;
-  const { members, guests, convicted } = headOf(machine).state;
+  const { members, guests, convicted, samples } = headOf(machine).state;
   const final = machine.chain.settled.block;
   const waiting = waitingOwn(machine).map(({ contribution }) => contribution);
   const phase = phaseOf(machine);
@@ -69,7 +69,7 @@ export function viewOf(machine: Machine): RosterView {
       guests: tipOf(machine).state.guests,
       lacksQuorum: lacksQuorum(machine),
     }),
-    roster: { members, guests, convicted },
+    roster: { members, guests, convicted, ...(samples && { samples }) },
     head: { block: head.id, height: head.height },
     final: { block: final.id, height: final.height, stateRoot: final.stateRoot },
     mayContribute:

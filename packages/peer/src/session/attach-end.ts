@@ -7,7 +7,7 @@ import { EndWatch } from './end-watch.ts';
 import { OfflineTraining, trainsOffline } from './offline-training.ts';
 import { watchOwnText } from './own-text-watch.ts';
 import { plannedStoppingOf } from './planned-stopping.ts';
-import { ProbeWatch } from './probe-watch.ts';
+import { ProbeWatch, withdrawnCount } from './probe-watch.ts';
 
 /** Validation, early stopping and the run's end, which also bound training without a quorum. */
 export function attachEnd(scope: EngineScope): EngineAttachment {
@@ -67,7 +67,9 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
       if (speed) end.measureStart((stepsPerSecond ? steps / stepsPerSecond : tokens / speed) * second);
       offline?.noteDelta(delta);
       const improving = end.announce(delta);
-      return improving === undefined ? undefined : { improving, ...(probe?.withdraws && { text: 1 }) };
+      return improving === undefined
+        ? undefined
+        : { improving, ...(probe?.withdraws && { text: withdrawnCount }) };
     },
   };
 }

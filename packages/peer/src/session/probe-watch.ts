@@ -1,6 +1,7 @@
 /** Early stopping in a run with a probe (R160): a peer is unfinished while θ shows that it owes a message. */
 import type { Cid } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/engine';
+import type { RosterView } from '@murmuration/protocol/internal';
 import type { TrainerPort } from '@murmuration/session';
 import type { Store } from '@murmuration/store';
 import type { ProbeOrder, ProbeStatus } from '@murmuration/training/internal';
@@ -11,6 +12,9 @@ import type { EngineScope } from '../running/engine-attachment.ts';
 
 const withdrawalSetting = 'withdraws-sums';
 
+/** The sample count that a site declares with its withdrawal, and at no other time. Its samples then weigh nothing (R147). */
+export const withdrawnCount = 1;
+
 /** For good: the peer takes its sums out of the model whenever it finds them there. */
 export const recordSumsWithdrawal = (store: Pick<Store, 'putSetting'>): void =>
   putJson(store, withdrawalSetting, true);
@@ -20,7 +24,7 @@ export class ProbeWatch {
   readonly stepsExpected = 0;
   readonly trainer: TrainerPort;
   readonly #scope: EngineScope;
-  readonly #order: ProbeOrder;
+  #withdraws: boolean;
   #status: ProbeStatus | undefined;
   /** The block that the status is of. */
   #block: Cid | undefined;
@@ -30,14 +34,13 @@ export class ProbeWatch {
 
   constructor(scope: EngineScope) {
     const { engine, store, run } = scope;
-    const probe = { withdraws: getJson<boolean>(store, withdrawalSetting) === true };
     this.#scope = scope;
-    this.#order = probe;
+    this.#withdraws = getJson<boolean>(store, withdrawalSetting) === true;
     this.validationRows = run.batch * validationBatches;
     this.trainer = {
-      train: (plan) => engine.train({ ...plan, probe }),
+      train: (plan) => engine.train({ ...plan, probe: this.#order }),
       pause: () => engine.pause(),
-      encode: (from) => engine.encode({ ...from, probe }),
+      encode: (from) => engine.encode({ ...from, probe: this.#order }),
     };
   }
 
@@ -47,9 +50,22 @@ export class ProbeWatch {
     return { probe };
   }
 
-  /** Its samples then weigh nothing (R147). */
+  /** A backup may be older than the withdrawal, so the ledger counts, too. */
   get withdraws(): boolean {
-    return this.#order.withdraws;
+    const { view, self, store } = this.#scope;
+    const { roster }: RosterView = view();
+    if (
+      !this.#withdraws &&
+      roster?.samples?.some(({ peer, count }) => peer === self && count === withdrawnCount)
+    ) {
+      recordSumsWithdrawal(store);
+      this.#withdraws = true;
+    }
+    return this.#withdraws;
+  }
+
+  get #order(): ProbeOrder {
+    return { withdraws: this.withdraws };
   }
 
   /** Whether `isUnfinished` may be out of date. */

@@ -3,6 +3,7 @@ import { sampleKindOf } from '@murmuration/base';
 import type { Scores } from '@murmuration/protocol';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 import { DeltaScores } from './delta-scores.ts';
+import { withdrawnCount } from './probe-watch.ts';
 
 /** A power of two: how much text there is, to the nearest half. */
 const powerOfTwo = (tokens: number): number => 2 ** Math.floor(Math.log2(Math.max(1, tokens)));
@@ -15,9 +16,10 @@ export function declaredSizeOf({ run, state }: Pick<EngineScope, 'run' | 'state'
   const perSample = sampleKindOf(run.data).unitsPerSample(run.data);
   const rounded = run.aggregation.weights === 'samples' ? twoDigits : powerOfTwo;
   // With differential privacy each unit counts as one sample, and their number is a declared or noisy one.
-  return rounded(
-    privacy ? privacy.plannedUnits * perSample : (documents?.tokens ?? (samples?.count ?? 0) * perSample),
-  );
+  const size = privacy
+    ? privacy.plannedUnits * perSample
+    : (documents?.tokens ?? (samples?.count ?? 0) * perSample);
+  return rounded(run.probe ? Math.max(withdrawnCount + 1, size) : size);
 }
 
 /** The size of its data, and its scores of others' deltas. Scores are sent once. */
