@@ -86,3 +86,10 @@ export const changeHeaderBytesMax: number = 64 * MiB;
 
 /** A change is read in pieces that stay in the processor's cache. */
 export const changePieceValues: number = 2 ** 18;
+
+/**
+ * A job has diverged if its change exceeds both `weightsShare` of the weights' norm, and `paceFactor` times the pace of
+ * earlier changes. A warm-up triples the pace at most, and the reference follows it by `paceGrowth` a change, so that a
+ * gradual blow-up does not raise its own bound. The very first change may be `firstFactor` times the weights.
+ */
+export const divergence = { weightsShare: 0.25, paceFactor: 20, paceGrowth: 2, firstFactor: 100 } as const;

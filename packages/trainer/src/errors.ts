@@ -11,6 +11,8 @@ export type TrainerErrorCode =
   | 'silent'
   /** The trainer violated the trainer protocol. */
   | 'nonsense'
+  /** An attached job's change is far larger than its earlier ones. */
+  | 'diverged'
   /** The operating system lacks Unix sockets and signals. */
   | 'wrong-system'
   /** The disk is full. */

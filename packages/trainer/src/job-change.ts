@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import * as z from 'zod';
 import { readArray } from './array-file.ts';
 import { changeHeaderBytesMax, changePieceValues } from './defaults.ts';
+import { squaresOf } from './job-pace.ts';
 import { nonsense, type TensorPlace } from './messages.ts';
 
 export interface Change {
@@ -76,22 +77,13 @@ function* runsOf(
       yield* runsOf(shape.slice(1), start.slice(1), size.slice(1), first + row * stride);
 }
 
-/** Returns whether all of the change was finite. */
-function addFinite(change: Float32Array, values: Float32Array): boolean {
-  let wasFinite = true;
-  for (let at = 0; at < change.length; at++)
-    if (Number.isFinite(change[at])) values[at] = (values[at] as number) + (change[at] as number);
-    else wasFinite = false;
-  return wasFinite;
-}
+type FileHeader = ReturnType<typeof readHeader> & { readonly file: string };
 
-/** Adds the ranks' files to θ_local. Throws `TrainerError` `disk`, and `nonsense`; a bad header leaves θ_local unchanged. */
-export function addChange(
-  files: readonly string[],
+/** The values of the files, each stretch with its place in the flat vector. A stretch is valid until the next. */
+function* stretchesOf(
+  headers: readonly FileHeader[],
   tensors: readonly TensorPlace[],
-  local: Float32Array,
-): Change {
-  const headers = files.map((file) => ({ file, ...readHeader(file, tensors) }));
+): Generator<readonly [values: Float32Array, at: number, tensor: TensorPlace]> {
   const buffer = new Float32Array(changePieceValues);
   for (const { file, bytes, boxes } of headers) {
     let [position, unread] = [bytes, buffer.subarray(0, 0)];
@@ -103,16 +95,37 @@ export function addChange(
           unread = buffer.subarray(0, (end - position) / buffer.BYTES_PER_ELEMENT);
           readArray(file, unread, position);
         }
-        if (!addFinite(unread.subarray(0, length), local.subarray(at, at + length)))
-          throw nonsense('finite values', `others in ${tensor.name}`);
+        yield [unread.subarray(0, length), at, tensor];
         unread = unread.subarray(length);
         position += length * buffer.BYTES_PER_ELEMENT;
       }
     }
   }
+}
+
+/**
+ * Adds the ranks' files to θ_local, unless `check` throws. Throws `TrainerError` `disk`, and `nonsense`, which leaves
+ * θ_local unchanged.
+ */
+export function addChange(
+  files: readonly string[],
+  tensors: readonly TensorPlace[],
+  local: Float32Array,
+  check: (norm: number, steps: number) => void,
+): Change {
+  const headers = files.map((file) => ({ file, ...readHeader(file, tensors) }));
   const { steps, samples, seconds, last } = headers.reduce((most, each) =>
     each.steps > most.steps ? each : most,
   );
+  let squares = 0;
+  for (const [values, , { name }] of stretchesOf(headers, tensors)) {
+    squares += squaresOf(values);
+    if (!Number.isFinite(squares)) throw nonsense('finite values', `others in ${name}`);
+  }
+  check(Math.sqrt(squares), steps);
+  for (const [values, start] of stretchesOf(headers, tensors))
+    for (let at = 0; at < values.length; at++)
+      local[start + at] = (local[start + at] as number) + (values[at] as number);
   const losses = headers.flatMap(({ loss }) => loss ?? []);
   const loss = losses.length > 0 ? losses.reduce((sum, each) => sum + each) / losses.length : undefined;
   return { steps, samples: samples ?? undefined, loss, seconds, isLast: last };

@@ -10,6 +10,7 @@ import * as z from 'zod';
 import { jobSilenceMs, pieceBytes } from './defaults.ts';
 import { diskError, TrainerError } from './errors.ts';
 import { addChange, type Change } from './job-change.ts';
+import { nextPace } from './job-pace.ts';
 import { onOneLine, type TensorPlace } from './messages.ts';
 
 /** What a job must know of the run. */
@@ -43,6 +44,8 @@ const stateSchema = z.object({
   wants: z.int().min(0),
   isStopped: z.boolean().optional(),
   problem: z.string().optional(),
+  /** Of the changes of all jobs so far. */
+  pace: z.number().min(0).optional(),
 });
 type State = z.infer<typeof stateSchema>;
 
@@ -145,14 +148,14 @@ export class JobFolder {
     const [newcomer] =
       [...this.#jobs].find(([id, { beatMs }]) => id !== this.#state.job && beatMs > -Infinity) ?? [];
     if (!newcomer || this.#nextChange()) return;
-    const { job: stale } = this.#state;
-    this.#state = { version: 1, peer: this.#init.peer, job: newcomer, taken: 0, wants: 0 };
+    const { job: stale, pace } = this.#state;
+    this.#state = { version: 1, peer: this.#init.peer, job: newcomer, taken: 0, wants: 0, pace };
     this.#isAhead = true;
     this.#save();
     if (stale) this.#fence(stale);
   }
 
-  /** Adds the job's next change to θ_local, if all its ranks have written it. Also throws as `addChange`. */
+  /** Adds the job's next change to θ_local, if all its ranks have written it. Also throws as `addChange` and `nextPace`. */
   take(local: Float32Array): Change | undefined {
     const files = this.#nextChange();
     if (!files) return undefined;
@@ -162,7 +165,9 @@ export class JobFolder {
     // The job skips parameters that lack one of its changes.
     this.#isAhead ||= this.#isOffered(taken);
     try {
-      const change = addChange(files, this.#init.run.tensors, local);
+      const change = addChange(files, this.#init.run.tensors, local, (norm, steps) => {
+        this.#state = { ...this.#state, pace: nextPace(this.#state.pace ?? 0, norm, steps, local) };
+      });
       if (change.isLast) this.#dismiss(job);
       return change;
     } catch (error) {

@@ -122,6 +122,41 @@ test('JobFolder reports a bad change to its job, and keeps the parameters finite
   }
 });
 
+test('JobFolder discards the change of a job that has diverged, also after a restart, and takes the next job', (t) => {
+  const { folder, peer, local, admitted, open } = setUp(t);
+  local.fill(1);
+  function send(job, number, value, facts) {
+    job.send(number, 0, [[1, [0, 0], [2, 3]]], Array(6).fill(value), facts);
+  }
+  send(admitted('huge'), 1, 1e3);
+  assert.throws(() => peer.take(local), { code: 'diverged' });
+  const good = admitted('good');
+  // A warm-up from zero, and the many steps of a long pause.
+  const changes = [[0], [0.01], [0.03], [0.05], [0.07], [2, { steps: 500 }]];
+  for (const [at, [value, facts]] of changes.entries()) {
+    send(good, at + 1, value, facts);
+    assert.ok(peer.take(local));
+  }
+  const trained = [...local];
+  const bad = admitted('bad');
+  send(bad, 1, 1e8, { steps: 3, last: true });
+  const restarted = open();
+  restarted.look();
+  assert.throws(() => restarted.take(local), /diverged: its last 3 steps/);
+  assert.match(bad.state().problem, /Lower the learning rate/);
+  assert.deepEqual([...local], trained);
+
+  const growing = jobOf(folder, 'growing');
+  for (const _ of ['seen', 'alive']) {
+    growing.beat();
+    restarted.look();
+  }
+  send(growing, 1, 1);
+  assert.ok(restarted.take(local));
+  send(growing, 2, 10);
+  assert.throws(() => restarted.take(local), { code: 'diverged' });
+});
+
 test("JobFolder refuses a folder that is not this peer's alone", (t) => {
   const { folder, open } = setUp(t);
   assert.equal(statSync(folder).mode & 0o777, 0o700);

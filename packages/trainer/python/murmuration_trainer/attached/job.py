@@ -29,6 +29,7 @@ from torch.optim import Optimizer
 
 from ..errors import TrainerError
 from .folder import POLL_SECONDS, Heartbeat, read_run, refresh, write_whole
+from .guard import Guard
 from .names import Rename, find_places
 from .shard import Shard, deal_boxes
 
@@ -63,14 +64,15 @@ class Job:
         self._divide(model, optimizer, folder, rename)
         self._folder, first = self._on_first(lambda: self._enter(folder))
         self._on_all(lambda: self._read(first))
-        self._shard.adopt(keeps_progress=False)
+        self._guard = Guard(self._shard.weights, optimizer)
+        self._guard.pull(lambda: self._shard.adopt(keeps_progress=False))
+        self._refusal: TrainerError | None = None
         self._note_pulled(first)
         self._thread = ThreadPoolExecutor(1)
         self._transfer: Future[str | None] | None = None
         self._vote: tuple[Tensor, Any] | None = None
         self._sent = 0
         self._was_stopped = False
-        self._version = self._shard.version
         self._count_anew()
         atexit.register(self.close)
 
@@ -78,10 +80,15 @@ class Job:
         """Call it on all ranks after each `optimizer.step()`.
 
         `loss` and `samples`, the step's batch size over all ranks, are only reported to the ledger.
-        Raises `TrainerError` in all ranks if a newer job has attached, or the folder cannot be used.
+        Raises `TrainerError` in all ranks if a newer job has attached, the folder cannot be used, the job has
+        diverged, or the optimizer has its own copy of the weights.
         """
         if self._closed.is_set():
             raise TrainerError("This job is detached from its peer. Call `attach` again.")
+        try:
+            self._guard.step()
+        except TrainerError as error:
+            self._refusal = error
         self._steps += 1
         self._samples += samples or 0
         if loss is not None:
@@ -94,7 +101,6 @@ class Job:
         vote = self._cast()
         work = dist.all_reduce(vote, dist.ReduceOp.MAX, self._group, async_op=True) if self._group else None
         self._vote = vote, work
-        self._version = self._shard.version
 
     def close(self) -> None:
         """Sends the last steps, and detaches. It needs no other rank, and also runs when Python exits."""
@@ -105,7 +111,7 @@ class Job:
             if self._transfer:
                 self._transfer.result()
             # What has changed the weights since the last step, such as loading a checkpoint, is no training.
-            if self._shard.version != self._version:
+            if self._guard.is_overwritten:
                 self._count_anew()
             self._push(is_last=True)()
         except (OSError, TrainerError) as error:
@@ -120,9 +126,9 @@ class Job:
     def _divide(self, model: nn.Module, optimizer: Optimizer, folder: Path, rename: Rename | None) -> None:
         """Finds this rank's shard, and the boxes of it that it writes."""
         tensors = self._on_first(lambda: read_run(folder))
-        trained = [each for group in optimizer.param_groups for each in group["params"] if each.requires_grad]
+        updated = [each for group in optimizer.param_groups for each in group["params"]]
         found: list[Any] = []
-        self._on_all(lambda: found.extend(find_places(model, trained, tensors, rename)))
+        self._on_all(lambda: found.extend(find_places(model, updated, tensors, rename)))
         places, optional = found
         self._shard = Shard(places, tensors)
         held = [self._shard.boxes] * self._ranks
@@ -177,6 +183,7 @@ class Job:
         """The largest value of each entry wins. Only rank 0 knows the peer's state."""
         is_busy = bool(self._transfer and not self._transfer.done())
         has_failed = bool(self._transfer and not is_busy and self._transfer.exception())
+        has_failed |= self._refusal is not None
         pushes, file = False, ""
         if self._heartbeat:
             state = self._heartbeat.state
@@ -202,7 +209,7 @@ class Job:
         elif self._transfer:
             if not is_busy:
                 if file := self._transfer.result():
-                    self._shard.adopt()
+                    self._guard.pull(self._shard.adopt)
                     self._note_pulled(file)
                 self._transfer = None
         elif file := bytes(name).rstrip(b"\0").decode():
@@ -216,6 +223,8 @@ class Job:
         return state.get("problem")
 
     def _raise_problem(self) -> None:
+        if self._refusal:
+            raise self._refusal
         if self._heartbeat and (problem := self._problem_in(self._heartbeat.state)):
             raise TrainerError(problem)
         if self._transfer and self._transfer.done():
@@ -237,13 +246,13 @@ class Job:
         """Captures the weights, and returns what writes their change."""
         losses = [value for value in map(_as_number, self._losses) if isfinite(value)]
         facts = {
-            "steps": self._steps,
+            "steps": 0 if self._refusal else self._steps,
             "samples": self._samples or None,
             "loss": sum(losses) / len(losses) if losses else None,
             "seconds": monotonic() - self._since,
             "last": is_last,
         }
-        boxes = self._boxes if self._steps else set()
+        boxes = self._boxes if self._steps and not self._refusal else set()
         self._shard.capture()
         self._count_anew()
         self._sent += 1

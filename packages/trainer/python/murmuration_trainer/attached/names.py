@@ -108,7 +108,7 @@ def _check_scale(model: nn.Module, tensors: Sequence[RunTensor]) -> None:
 
 
 def find_places(
-    model: nn.Module, trained: Sequence[Tensor], tensors: Sequence[RunTensor], rename: Rename | None
+    model: nn.Module, updated: Sequence[Tensor], tensors: Sequence[RunTensor], rename: Rename | None
 ) -> tuple[list[Place], set[int]]:
     """The run's tensors that this rank's model has, and the indices of those that it may lack.
 
@@ -116,8 +116,8 @@ def find_places(
     """
     named = [*model.named_parameters(remove_duplicate=False), *model.named_buffers(remove_duplicate=False)]
     weights = {_plain(name): weight for name, weight in named}
-    trained_ids = set(map(id, trained))
-    if not trained_ids <= set(map(id, weights.values())):
+    trained_ids = {id(each) for each in updated if each.requires_grad}
+    if not set(map(id, updated)) <= set(map(id, weights.values())):
         raise TrainerError(
             "The optimizer updates tensors that are not the model's parameters, such as master weights. "
             "Pass the whole model, and an optimizer of its own parameters (DDP or FSDP2)."

@@ -52,7 +52,7 @@ def _spans_of(weight: Tensor, dimension: int) -> list[Span]:
     return _spans(shape, weight.device_mesh, tuple(along))
 
 
-def _local(weight: Tensor) -> Tensor:
+def local_part(weight: Tensor) -> Tensor:
     weight = weight.detach()
     local = weight.to_local() if isinstance(weight, DTensor) else weight
     return local if local.ndim else local.view(1)
@@ -105,7 +105,7 @@ class Shard:
             for place in places
             for piece in _pieces_of(place, positions[id(place.weight)], tensors[place.index].shape or (1,))
         ]
-        self._anchors = [_local(weight).to("cpu", copy=True) for weight in self._weights]
+        self._anchors = [local_part(weight).to("cpu", copy=True) for weight in self._weights]
         self._buffers = [anchor.clone() for anchor in self._anchors]
 
     @property
@@ -114,9 +114,8 @@ class Shard:
         return [piece.box for piece in self._pieces]
 
     @property
-    def version(self) -> int:
-        """Rises whenever something writes to a parameter."""
-        return sum(weight._version for weight in self._weights if weight.requires_grad)
+    def weights(self) -> list[Tensor]:
+        return self._weights
 
     def read(self, path: Path) -> None:
         """Fills the buffer from the peer's parameters. Of a shard of columns it reads the whole rows."""
@@ -137,7 +136,7 @@ class Shard:
     def adopt(self, *, keeps_progress: bool = True) -> None:
         """Moves the weights to what was read, plus what they have learned since the anchor."""
         for weight, anchor, buffer in zip(self._weights, self._anchors, self._buffers, strict=True):
-            local = _local(weight)
+            local = local_part(weight)
             if keeps_progress:
                 local.sub_(anchor.to(local.device)).add_(buffer.to(local.device))
             else:
@@ -148,7 +147,7 @@ class Shard:
         """Makes the weights the new anchor. The old one stays in the buffer, for `change`."""
         self._anchors, self._buffers = self._buffers, self._anchors
         for weight, anchor in zip(self._weights, self._anchors, strict=True):
-            anchor.copy_(_local(weight))
+            anchor.copy_(local_part(weight))
 
     def change(self, facts: Mapping[str, object], boxes: set[Box]) -> Iterator[bytes | memoryview]:
         """The file of what was captured in these boxes. Raises `TrainerError` unless that is finite."""
