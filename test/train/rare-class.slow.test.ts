@@ -10,6 +10,7 @@ import { enterFolder, peerOptions } from './local-peer.ts';
 const bounded = { timeout: 240_000 };
 const request = { ...peerOptions, data: ['a.csv'], label: 'grade' };
 const classMap = { high: 'rare-1' };
+const classes = ['high', 'low', 'medium'];
 
 /** The grade `high` has 3 rows at the founder, and 40 at the other site. */
 function writeSites(t: TestContext): void {
@@ -23,7 +24,7 @@ function writeSites(t: TestContext): void {
 
 test("a site with the founder's rare class joins as in 0.6.0, and as in 0.7.0", bounded, async (t) => {
   writeSites(t);
-  const { link, peer } = await train({ ...request, role: 'observer' });
+  const { link, peer } = await train({ ...request, classes, role: 'observer' });
   try {
     for (const site of [{ directory: 'plain' }, { directory: 'mapped', classMap }]) {
       const { onEvent, until } = collectEvents();
@@ -35,20 +36,23 @@ test("a site with the founder's rare class joins as in 0.6.0, and as in 0.7.0", 
   }
 });
 
-test('the founder is warned that all peers see a rare class, unless it is renamed', async (t) => {
+test('a rare class is refused, unless it is renamed or declared', async (t) => {
   writeSites(t);
   const notes: object[] = [];
   const onProgress = (progress: object) => notes.push(progress);
   const { run } = await planTraining({ ...request, classMap, onProgress });
   assert.doesNotMatch(JSON.stringify([run.data, notes]), /high|fewer than 5/);
-  await planTraining({ ...request, onProgress });
-  assert.match(JSON.stringify(notes), /fewer than 5 patients with ..high.*all peers.*--map-class/);
+  await assert.rejects(
+    planTraining(request),
+    /fewer than 5 patients with "high".*all peers.*--map-class.*--classes/,
+  );
+  assert.deepEqual((await planTraining({ ...request, classes })).run.data.label.classes, classes);
 });
 
 test('a run that 0.7.0 gave a neutral class explains it, and reads a mapped label', async (t) => {
   writeSites(t);
   const label = { name: 'grade', classes: ['rare-1', 'low', 'medium'] };
-  const data = { ...(await planTraining(request)).run.data, label };
+  const data = { ...(await planTraining({ ...request, classes })).run.data, label };
   await assert.rejects(encodeTable(['b.csv'], data), /no class "high".*"rare-1" stands for.*Ask the founder/);
   const [targets] = (await encodeTable(['b.csv'], data, { classMap })).columns;
   assert.deepEqual(targets.classes[0], { name: 'rare-1', number: 0, count: 40 });
@@ -58,7 +62,11 @@ test('numbered classes with a rare one stay classes where the request needs clas
   enterFolder(t);
   const rows = Array.from({ length: 150 }, (_, row) => [30 + (row % 53), row < 3 ? 6 : row % 6]);
   writeFileSync('a.csv', ['age,topic', ...rows].join('\n'));
-  const { run } = await planTraining({ ...request, label: 'topic', classWeights: 'balanced' });
-  assert.deepEqual(run.data.label.classes, [...'0123456']);
-  assert.deepEqual((await schemaOf({ ...request, label: 'topic', model: 'encoder' })).label, run.data.label);
+  const numbered = { ...request, label: 'topic' };
+  await assert.rejects(
+    planTraining({ ...numbered, classWeights: 'balanced' }),
+    /fewer than 5 patients with "6"/,
+  );
+  await assert.rejects(schemaOf({ ...numbered, model: 'encoder' }), /fewer than 5 patients with "6"/);
+  assert.ok('scale' in (await schemaOf(numbered)).label);
 });

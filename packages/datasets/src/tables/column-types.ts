@@ -179,10 +179,10 @@ export function classesOf(
   if (named.length > 0) {
     const problem = `has ${fewPatients} with ${namesInWords(named)}`;
     if (!onRareClass)
-      return `${problem}, and all peers would see that value (--map-class LABEL=CLASS merges classes)`;
+      return `${problem}, and all peers would see that value (--map-class LABEL=rare-1 withholds it, and LABEL=CLASS merges classes)`;
     onRareClass(
-      `Column ${JSON.stringify(name)} ${problem}. Class names go to all peers and into exports, which reveals that this table has such a patient. ` +
-        'To withhold a name, share only the link of a new run with --map-class LABEL=rare-1.',
+      `Column ${JSON.stringify(name)} ${problem}. Class names go to all peers and into exports, which would reveal that this table has such a patient. ` +
+        'To train, withhold the name with --map-class LABEL=rare-1, or declare it with --classes.',
     );
   }
   return { name, classes: values.map((value) => value.name) };

@@ -47,7 +47,7 @@ export async function checkTable(
     for (const warning of schemaWarnings(data)) notify(request, `Warning: ${warning}`);
     return {};
   }
-  const options = { ...dataSettingsOf(request), unit: privacyUnitOf(request) };
+  const options = { ...dataSettingsOf(request), unit: privacyUnitOf(request), hidesCells: true };
   const { rows, skipped, patients, warnings } = await encodeTable(
     settledDataPaths(request.data),
     data,
@@ -64,13 +64,7 @@ export async function schemaOf(
   request: Request,
   { readsLists = false } = {},
 ): Promise<TableSchema & { readonly label: TableLabel }> {
-  const onRareClass = (warning: string): void => notify(request, `Warning: ${warning}`);
-  // A survival model finds its event by name, so it cannot withhold that.
-  const wanted = {
-    ...schemaWishOf(request),
-    readsLists,
-    ...(request.duration === undefined && { onRareClass }),
-  };
+  const wanted = { ...schemaWishOf(request), readsLists };
   const [file] = request.schema === undefined ? [] : settledDataPaths([request.schema], '--schema');
   if (file === undefined && !request.data)
     throw badOption(`The run needs a schema, and there is no --data to infer it from. ${remedy}`);
