@@ -55,12 +55,12 @@ virtualTest('a peer does not pass its link off as current after a new secret', a
     }
     return log;
   }
-  await logUntil(/others can join with this link/);
+  assert.doesNotMatch(await logUntil(/to print the link for others: murmur link/), /murmur1/);
   await host.follows(await host.amend({ newSecret: true }));
   await awake.needs('link');
   await awake.peer.stop();
   const log = await logUntil(/handshake failed/, /to open the dashboard/);
-  assert.doesNotMatch(log, /murmur1/);
+  assert.doesNotMatch(log, /murmur1|link for others/);
   assert.match(log, /ask a founder for the current link/);
   const { stderr } = await runMurmur('link', '--store', awake.directory);
   assert.match(stderr, /This link is outdated/);

@@ -2,7 +2,9 @@
  * What viewers hear: all of it at first, then what has changed. The folder is looked into once for all of them, and only
  * while somebody watches.
  */
+import type { RunConfig } from '@murmuration/base';
 import type { Finding, LearningCurves, RunLink, RunPicture, RunWatch, SetCurves } from '@murmuration/run';
+import { labelInNameMax } from '@murmuration/run/internal';
 import { Refusal } from '@murmuration/web';
 import type { Actions, ExportChoice } from './actions.ts';
 import {
@@ -83,6 +85,23 @@ function publicFinding(finding: Finding): Finding {
 const withoutUnit = (finding: Finding): Finding =>
   'privacy' in finding ? { ...finding, privacy: finding.privacy.replace(/,unit=.*/s, '') } : finding;
 
+/** A table's run is named after its label by default, and an amendment's changes can name classes and files. */
+function publicRun(run: RunPicture['run'], { data }: RunConfig): RunPicture['run'] {
+  const { id, name, rounds, stopsEarly, unit, isClosed, hasPools, model, amendments } = run;
+  const label = isClosed && data.kind === 'table' ? `${data.label.name.slice(0, labelInNameMax)} ` : '';
+  return {
+    id,
+    name: name.startsWith(label) ? name.slice(label.length) : name,
+    rounds,
+    ...(stopsEarly && { stopsEarly }),
+    unit,
+    isClosed,
+    ...(hasPools && { hasPools }),
+    model,
+    ...(amendments && { amendments: amendments.map((each) => (isClosed ? { ...each, changes: [] } : each)) }),
+  };
+}
+
 /** `isPrivate`: whether the peer trains with differential privacy, or its run has sites. */
 function publicOf(
   {
@@ -99,6 +118,7 @@ function publicOf(
     peers,
     pools,
   }: RunPicture,
+  config: RunConfig,
   isPrivate: boolean,
 ): PublicPicture {
   const shown = findings
@@ -106,7 +126,7 @@ function publicOf(
     .map((finding) => publicFinding(run.isClosed ? withoutUnit(finding) : finding));
   return {
     timeMs,
-    run,
+    run: publicRun(run, config),
     findings: shown.length > 0 ? shown : [{ kind: 'well', weight: 'good' }],
     ...(evaluations && { evaluations }),
     round,
@@ -234,7 +254,7 @@ export class Updates {
     if (!this.#own) {
       const join = joinOffer(this.#watch.run, picture, this.#link);
       return {
-        ...publicOf(picture, this.#watch.isPrivate()),
+        ...publicOf(picture, this.#watch.run, this.#watch.isPrivate()),
         profile: profileOf(this.#watch.run, picture.run.isClosed),
         ...(this.#about && { about: this.#about }),
         ...(join && { join }),

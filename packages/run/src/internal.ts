@@ -23,7 +23,7 @@ export { proveReceipts } from './audit/prove-receipts.ts';
 export { readVolunteers } from './audit/read-volunteers.ts';
 export { settledDataPaths } from './create/data-paths.ts';
 export { type InitializedRun, initRun } from './create/init-run.ts';
-export { isSetting } from './create/request.ts';
+export { isSetting, labelInNameMax } from './create/request.ts';
 export { resolveModelOptions } from './create/resolve-model.ts';
 export { roundsMax } from './create/schedule.ts';
 export {

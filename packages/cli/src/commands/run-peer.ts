@@ -42,9 +42,11 @@ interface StartedPeer {
 /** Starts a peer with the library. Calls `onPrepared` before it, and before printing anything. */
 type PeerStart = (request: PeerRequest, onPrepared: () => void) => Promise<StartedPeer>;
 
-/** Others may read a log, so it gets no preview of text that is not to be recited. */
+/** Logs are passed on, so only a terminal shows the owner's text, the dashboard's address, and a secret link again. */
 const withoutPreview = (event: PeerEvent): PeerEvent =>
-  event.kind === 'documents' && event.fineTuning?.memorize === false ? { ...event, beginning: '' } : event;
+  event.kind === 'documents' ? { ...event, beginning: '' } : event;
+
+const linkCommand = (store: string): string => commandLine(['link', '--store', store]);
 
 export async function runPeer(options: PeerOptions, start: PeerStart): Promise<void> {
   if (options.tensorboard) checkTensorboardFolder(options.tensorboard);
@@ -53,7 +55,7 @@ export async function runPeer(options: PeerOptions, start: PeerStart): Promise<v
   let view: HeldView | undefined;
   let status: PeerStatus | undefined;
   const onEvent = (told: PeerEvent): void => {
-    const event = process.stdout.isTTY ? told : withoutPreview(told);
+    const event = process.stdout.isTTY && !options.json ? told : withoutPreview(told);
     if (event.kind === 'status') status = event.status;
     const news = preparation.withoutShown(event);
     if (!view) process.stdout.write(`${JSON.stringify(event)}\n`);
@@ -137,7 +139,6 @@ function showPage(peer: Peer, { store, page: place }: PeerOptions, view: PeerVie
     try {
       const { openOwnPage } = await import('../page/open-page.ts');
       const page = await openOwnPage({ store, peer, ...(place || {}) });
-      // Others may read a log, and whoever has the address may do what the page offers.
       if (process.stdout.isTTY) {
         view.tell('dashboard:');
         view.give(page.address);
@@ -167,11 +168,13 @@ function offerOwnLink(peer: Peer, store: string, view: PeerView): void {
   const stopListening = peer.on(async (event) => {
     if (event.kind !== 'isolated' || !event.hasPublicAddress) return;
     stopListening();
-    const link = formatRunWord(await currentLink(store));
-    view.tell(
-      'this peer has a public address. If its port is open, ask the founder to stop its peer and run `murmur join` with this link:',
-    );
-    view.give(link);
+    const link = await currentLink(store);
+    const advice =
+      'this peer has a public address. If its port is open, ask the founder to stop its peer and run `murmur join` with';
+    if (link.secret && !process.stdout.isTTY)
+      return view.tell(`${advice} the link of: ${linkCommand(store)}`);
+    view.tell(`${advice} this link:`);
+    view.give(formatRunWord(link));
   });
 }
 
@@ -205,21 +208,20 @@ async function tellLink(
     connected > 0 && amendment?.needs !== 'link';
   if (view && link.secret && !isPart && !founders.includes(peer.id) && !works(peer.status()))
     await nextEvent(peer, (event) => event.kind === 'status' && works(event.status));
-  /** Only from `murmur train` and `murmur part found`: the link that other peers join with. */
-  if (json) console.log(JSON.stringify({ kind: 'link', link: formatRunWord(link) }));
-  const modelLink = isPart && (await partOperations()).modelLinkIn(store);
+  const isShown = isNew || !link.secret || (process.stdout.isTTY && !json);
+  /** Only from `murmur train` and `murmur part found`: the link that other peers join with. A secret link is printed only when the run is created. */
+  if (json && isShown) console.log(JSON.stringify({ kind: 'link', link: formatRunWord(link) }));
+  const modelLink = isPart && isShown && (await partOperations()).modelLinkIn(store);
   /** Only from `murmur part found`: the link with which others use the model and add parts. */
   if (json && modelLink) console.log(JSON.stringify({ kind: 'model-link', link: modelLink }));
   if (modelLink) {
     view?.tell('others can use the model and add parts with this link:');
     view?.give(modelLink);
   }
-  view?.tell(
-    modelLink
-      ? 'others can join the training of this part with this link:'
-      : 'others can join with this link:',
-  );
-  view?.give(formatRunWord(link));
+  if (isShown) {
+    view?.tell(`others can join ${modelLink ? 'the training of this part ' : ''}with this link:`);
+    view?.give(formatRunWord(link));
+  } else view?.tell(`to print the link for others: ${linkCommand(store)}`);
   const hint = reachInWords(link);
   if (hint) view?.tell(hint);
   for (const line of notes) view?.tell(line);

@@ -13,7 +13,7 @@ import { boundOf, type Cell, categoryIndexer, isMissing, numberOf } from './cell
 import { momentsOf, quantileOf, suspectedCodesIn, withoutOutliers } from './distribution.ts';
 import { clippedTo, numberReader } from './encodings.ts';
 import type { Notation } from './read-rows.ts';
-import { shown } from './row-problems.ts';
+import { hiddenCells, shown } from './row-problems.ts';
 
 export interface ColumnReport {
   readonly name: string;
@@ -40,8 +40,8 @@ class Examples {
     if (this.#values.size < shown.values) this.#values.add(String(cell).slice(0, shown.characters));
   }
 
-  inWords(rows: number): string {
-    return `has ${namesInWords([...this.#values])} in ${this.count} of ${rows} rows`;
+  inWords(rows: number, hidesCells?: boolean): string {
+    return `has ${hidesCells ? hiddenCells : namesInWords([...this.#values])} in ${this.count} of ${rows} rows`;
   }
 }
 
@@ -124,19 +124,19 @@ export class ColumnSummary {
     };
   }
 
-  get #invalidInWords(): string {
+  #invalidInWords(hidesCells?: boolean): string {
     const column = this.#column;
     const expected =
       'categories' in column
         ? `one of the run's categories (${namesInWords(column.categories)})`
         : 'a number';
-    return `${this.#invalid.inWords(this.#rows)}, expected ${expected}`;
+    return `${this.#invalid.inWords(this.#rows, hidesCells)}, expected ${expected}`;
   }
 
   /** Present if the column has no valid cell and over `shareMax` invalid ones, as with `male` for `M`. */
-  mismatch(shareMax: number | undefined): string | undefined {
+  mismatch(shareMax: number | undefined, hidesCells?: boolean): string | undefined {
     if (this.#known > 0 || this.#invalid.count < judgedValuesMin) return undefined;
-    const first = `column ${JSON.stringify(this.#column.name)} ${this.#invalidInWords}`;
+    const first = `column ${JSON.stringify(this.#column.name)} ${this.#invalidInWords(hidesCells)}`;
     return isTooMany({ count: this.#invalid.count, of: this.#rows, first }, shareMax) ? first : undefined;
   }
 
@@ -180,13 +180,13 @@ export class ColumnSummary {
     );
   }
 
-  #numberWarnings(column: NumericLabel): readonly (string | false | undefined)[] {
+  #numberWarnings(column: NumericLabel, hidesCells?: boolean): readonly (string | false | undefined)[] {
     const sorted = this.#sorted;
     const codes = sorted.length < judgedValuesMin ? [] : suspectedCodesIn(sorted);
     return [
       this.#coded.count > 0 && `${this.#coded.inWords(this.#rows)}, read as a code for a missing value.`,
       this.#censored.count > 0 &&
-        `${this.#censored.inWords(this.#rows)}: censored values, read as their bound.`,
+        `${this.#censored.inWords(this.#rows, hidesCells)}: censored values, read as their bound.`,
       codes.length > 0 &&
         `has ${codes.join(', ')}, apart from its other values. If that means missing, empty these cells, ` +
           `or declare missing = [${codes.join(', ')}] in the schema of a new run.`,
@@ -198,7 +198,7 @@ export class ColumnSummary {
   }
 
   /** The warnings of a table. Rare categories in many columns make one, so that they do not bury the others. */
-  static warningsOf(all: readonly ColumnSummary[]): readonly string[] {
+  static warningsOf(all: readonly ColumnSummary[], hidesCells?: boolean): readonly string[] {
     const slight = all.filter(
       (each) =>
         'categories' in each.#column && each.#invalid.count > 0 && each.#invalid.count < each.#rows / 100,
@@ -210,20 +210,21 @@ export class ColumnSummary {
         `No row has a value for ${namesInWords(empty.map((each) => each.#column.name))}, so predictions may be biased. Fill in the values if they were recorded.`,
       merged.length > 0 &&
         `The columns ${namesInWords(slight.map((each) => each.#column.name))} have categories that the schema lacks, each in under 1 % of the rows. These cells are read as missing.`,
-      ...all.flatMap((each) => (merged.includes(each) ? [] : each.warnings())),
+      ...all.flatMap((each) => (merged.includes(each) ? [] : each.warnings(hidesCells))),
     ].filter((warning) => warning !== false);
   }
 
   /** Each with its cause and remedy. */
-  warnings(): readonly string[] {
+  warnings(hidesCells?: boolean): readonly string[] {
     const column = this.#column;
     const remedy =
       'scale' in column
         ? 'Correct those that are measurements.'
         : `Rename other spellings. A category of fewer than ${publishedPatientsMin} of the founder's patients needs a declared schema.`;
     return [
-      this.#invalid.count > 0 && `${this.#invalidInWords}. These cells are read as missing. ${remedy}`,
-      ...('scale' in column ? this.#numberWarnings(column) : []),
+      this.#invalid.count > 0 &&
+        `${this.#invalidInWords(hidesCells)}. These cells are read as missing. ${remedy}`,
+      ...('scale' in column ? this.#numberWarnings(column, hidesCells) : []),
     ].flatMap((warning) => (warning ? [`Column ${JSON.stringify(column.name)} ${warning}`] : []));
   }
 }

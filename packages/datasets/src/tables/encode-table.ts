@@ -32,6 +32,8 @@ export interface TableOptions extends DataSettings, EncodingContext {
   /** The column that identifies a patient, if the schema names none. It may be absent. */
   readonly patient?: string | undefined;
   readonly withExactRows?: boolean | undefined;
+  /** Whether warnings and errors may be logged, and so must not quote invalid cells. */
+  readonly hidesCells?: boolean;
 }
 
 export interface EncodedTable extends Pick<RunData, 'exactRows'> {
@@ -120,7 +122,7 @@ export async function encodeTable(
   schema: SettingsOf<'table'>,
   options: TableOptions = {},
 ): Promise<EncodedTable> {
-  const { unit, isTestSet } = options;
+  const { unit, isTestSet, hidesCells } = options;
   const { label, reading } = schema;
   const field = unit === undefined ? undefined : unitFieldOf(unit);
   const features = featuresOf(schema, options);
@@ -142,7 +144,7 @@ export async function encodeTable(
   const readLabel = reading && 'scale' in label ? numberReader(label, reading) : undefined;
   const finder = new PatientFinder(schema.patient ?? options.patient, names);
   const warnings: string[] = [];
-  const problems = new RowProblems();
+  const problems = new RowProblems(hidesCells);
   const durations = new MissingDurations();
   const hashes = new RowHashes();
   const owners: Cell[] = [];
@@ -245,7 +247,7 @@ export async function encodeTable(
       code: 'too-little-data',
       rows,
     });
-  const mismatches = summaries.flatMap((summary) => summary?.mismatch(options.badRowsMax) ?? []);
+  const mismatches = summaries.flatMap((summary) => summary?.mismatch(options.badRowsMax, hidesCells) ?? []);
   if (mismatches.length > 0 && !field && !isTestSet)
     throw new EngineError(
       `Cannot use ${paths.join(', ')}: ${mismatches.join('; ')}. Correct these cells. ` +
@@ -262,7 +264,12 @@ export async function encodeTable(
     warnings.push(...oneClassWarnings(schema, encodings[0]?.values, rows, options.classMap));
   const followUp = summaries[durationAt]?.report();
   if (followUp?.numbers) warnings.push(...dateWarnings(followUp.name, followUp.numbers));
-  warnings.push(...ColumnSummary.warningsOf(summaries.filter((summary) => summary !== undefined)));
+  warnings.push(
+    ...ColumnSummary.warningsOf(
+      summaries.filter((summary) => summary !== undefined),
+      hidesCells,
+    ),
+  );
   if (!isTestSet)
     warnings.push(
       ...splitWarnings(schema, found, marks ? countOf(marks).units : (patients?.count ?? rows), unit),

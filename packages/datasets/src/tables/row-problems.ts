@@ -7,6 +7,9 @@ import type { Cell } from './cells.ts';
 /** Of each column, so many invalid values are remembered, and so much of each. */
 export const shown = { values: 100, characters: 60 } as const;
 
+/** In place of cells, in what may be logged. */
+export const hiddenCells = 'other values (see `murmur data show`)';
+
 /** Rows with the same kind of problem in the same column. */
 interface Group {
   readonly source: string;
@@ -28,6 +31,11 @@ export class RowProblems {
   readonly #groups = new Map<string, Group>();
   #invalid = 0;
   #unlabeled = 0;
+  readonly #hidesCells: boolean;
+
+  constructor(hidesCells = false) {
+    this.#hidesCells = hidesCells;
+  }
 
   #note(key: string, place: Place, describe: Group['describe'], cell?: Cell): void {
     const group = this.#groups.get(key) ?? { ...place, count: 0, values: new Set(), describe };
@@ -47,7 +55,7 @@ export class RowProblems {
     this.#invalid++;
     for (const { column, cell, expected } of cells) {
       const describe: Group['describe'] = (values) =>
-        `column ${JSON.stringify(column)} has ${namesInWords(values)}, expected ${expected}`;
+        `column ${JSON.stringify(column)} has ${this.#hidesCells ? hiddenCells : namesInWords(values)}, expected ${expected}`;
       this.#note(`column ${column}`, place, describe, cell);
     }
   }

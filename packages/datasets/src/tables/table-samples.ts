@@ -29,6 +29,7 @@ export const tableReader = {
           ...from,
           field: request?.field ?? from.field,
           unit,
+          hidesCells: true,
           withExactRows: from.withExactRows && !request,
           patient: unit === undefined && from.unit !== 'row' ? from.unit : undefined,
           isTestSet: request?.part === 'all',

@@ -47,3 +47,6 @@ export function checkedRequest(request: TrainRequest): Request {
   const whole = { ...request, label: request.label ?? request.labels?.at(-1) };
   return Object.fromEntries(Object.entries(whole).filter(([, value]) => value !== undefined)) as Request;
 }
+
+/** The default name of a table's run begins with so much of its label. */
+export const labelInNameMax = 48;

@@ -44,7 +44,7 @@ export async function estimateForTexts(
   const column = textColumnOf(schema);
   if (!request.data || !column || !file) return undefined;
   const tokenizer = openTokenizer({ ...column.tokenizer, file });
-  const options = { ...dataSettingsOf(request), unit: privacyUnitOf(request), tokenizer };
+  const options = { ...dataSettingsOf(request), unit: privacyUnitOf(request), tokenizer, hidesCells: true };
   const { rows, columns } = await encodeTable(settledDataPaths(request.data), schema, options);
   const masks = new BigInt64Array(sampledTexts * column.context);
   const mask = columns.find(({ input }) => input === 'attention_mask');

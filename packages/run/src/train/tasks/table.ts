@@ -5,7 +5,7 @@ import type { TableSchema } from '@murmuration/datasets';
 import { tableHeadOf, tableNetwork } from '@murmuration/onnx/internal';
 import { freshNonce } from '@murmuration/peer';
 import { notify } from '../../create/progress.ts';
-import type { Request } from '../../create/request.ts';
+import { labelInNameMax, type Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 import { tableRecipe } from '../recipes/table.ts';
 import { checkTable, schemaOf } from '../recipes/table-schema.ts';
@@ -46,7 +46,7 @@ export async function prepareTable(
     loss: { kind: loss },
     trains: { kind: 'all' },
   });
-  const name = `${label.name.slice(0, 48)} ${noun}`;
+  const name = `${label.name.slice(0, labelInNameMax)} ${noun}`;
   return {
     model: { graph, parameters, isRandom: true, data },
     recipe: { name, ...recipe },
