@@ -26,6 +26,8 @@ export class PeerError extends FactError<
   | 'machine-too-small'
   /** An amendment cannot be signed or followed. */
   | 'bad-amendment'
+  /** The run is over without a certified round. */
+  | 'nothing-trained'
   /** The peer was stopped. */
   | 'stopped'
   /** No peer of the run responded in time. */

@@ -34,7 +34,7 @@ import type { PeerScope, ProcessAttachment } from './running/attachment.ts';
 import { checkEntry, checkOptions, type EntryInit } from './running/check-entry.ts';
 import { CurrentRun, type CurrentRunInit } from './running/current-run.ts';
 import { attachFeatures } from './running/features.ts';
-import { isLastRound, linger } from './running/linger.ts';
+import { checkHasTrained, isLastRound, linger } from './running/linger.ts';
 import { PeerNetwork, type PeerNetworkInit } from './running/peer-network.ts';
 import { StatusReporter } from './running/status-reporter.ts';
 import { ignored } from './session/logged.ts';
@@ -324,10 +324,13 @@ export class RunningPeer implements Peer {
     if (event.kind === 'disconnected') this.#releases.lost(event.peer);
     if (isLastRound(event) && this.#run && !this.#init.serves) {
       const { sessions, scope } = this.#run;
-      linger(event.round, sessions, scope, this.#scope).then(
-        (isOver) => isOver && this.#finish.resolve(),
-        scope.life.fail,
-      );
+      linger(event.round, sessions, scope, this.#scope)
+        .then((isOver) => {
+          if (!isOver) return;
+          checkHasTrained(event);
+          this.#finish.resolve();
+        })
+        .catch(scope.life.fail);
     }
     for (const each of [this.#policy, this.#status, ...this.#scope.attachments()]) each.handle?.(event);
   }

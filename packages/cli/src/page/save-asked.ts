@@ -1,5 +1,4 @@
 /** Exports the newest model as the dashboard asks. It runs in the worker. */
-import { existsSync } from 'node:fs';
 import type { ExportFormat } from '@murmuration/page';
 import { exportedRound, type SaveModelOptions, saveModel } from '@murmuration/run';
 import { Refusal } from '@murmuration/web';
@@ -45,12 +44,6 @@ export async function saveAsked(
   try {
     const earlier = await exportedRound(path);
     if (earlier !== undefined && !replaces) return { path, earlier: `${earlier}` };
-    // `saveModel` protects folders, but replaces any file.
-    if (earlier === undefined && kind.startsWith('gguf') && existsSync(path))
-      throw new Refusal(
-        `Cannot export to ${path}: it exists and is not an earlier export. Choose another name, or move it.`,
-        { status: 409 },
-      );
     const { round, name } = await saveModel({ directory, path, kind, signal });
     const steps = nextStepsOf(kind, path, name);
     const next = steps && (steps.ollamaCreate ?? `llama-cli -m ${quoted(path)}`);

@@ -9,12 +9,23 @@ import {
   servingLingerMs,
   studyLingerMs,
 } from '../defaults.ts';
+import { PeerError } from '../errors.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import type { Sessions } from '../session/sessions.ts';
 import type { PeerScope, RunScope } from './attachment.ts';
 
 export const isLastRound = (event: PeerEvent): event is PeerEvent & { readonly round: number } =>
   ['ended', 'converged', 'budgets-spent'].includes(event.kind);
+
+/** Throws `PeerError` `nothing-trained`. */
+export function checkHasTrained({ kind, round }: PeerEvent & { readonly round: number }): void {
+  if (kind === 'budgets-spent' && round === 0)
+    throw new PeerError(
+      'The run has trained nothing: the privacy budget of its data was spent before the first round. ' +
+        'Use the model of the earlier run, or train on records of other people with --privacy-new-cohort.',
+      { code: 'nothing-trained' },
+    );
+}
 
 /**
  * Stays after the last round: for its own engine, for the features, for peers that are behind or still downloading, and

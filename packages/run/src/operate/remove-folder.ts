@@ -6,7 +6,7 @@ import { openStore, processUsing } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 
 const storeFile =
-  /^(key|vote-key|secret|exclusions|releases|ending|amendment|limits|page-(key|address|port)|mark|heartbeat|stop-request|(lock|lock-commands|ledger\.sqlite)(-(wal|shm|journal))?|(best|evaluated)-\d+)((\.\d+\.\d+)?\.tmp)?$/;
+  /^(key|vote-key|secret|exclusions|releases|ending|amendment|limits|exported|page-(key|address|port)|mark|heartbeat|stop-request|(lock|lock-commands|ledger\.sqlite)(-(wal|shm|journal))?|(best|evaluated)-\d+)((\.\d+\.\d+)?\.tmp)?$/;
 const serviceFile = /^(lock(-journal)?|stop-request|peer\.log(\.1)?)$/;
 const personalFile = /^(lock(-journal)?|(model|alone)(\.json)?(\.partial)?)$/;
 const blobFile = /^(b[a-z2-7]{58}(\..*)?|(source|round)-\d+(\.tmp)?)$/;

@@ -1,6 +1,6 @@
 /** The shared model as one ONNX file, with its tokenizer or its card beside it. */
 
-import { mkdirSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { textColumnOf, tokenizerFileOf } from '@murmuration/base';
 import { taskTraitsOf } from '@murmuration/base/internal';
@@ -14,12 +14,13 @@ import { writeCardFile } from './card-file.ts';
 import { cardMetrics } from './card-metrics.ts';
 import { checkMayExport, type ExportedState } from './exported-state.ts';
 import { onnxCard } from './model-card.ts';
+import { checkOwnFiles, noteOwnFiles } from './own-files.ts';
 import { personalFacts, runFactsOf } from './run-facts.ts';
 
 /** The options of `exportModel`. */
 export interface ExportModelOptions extends ExportOptions, ExportedState {
   readonly directory: string;
-  /** The ONNX file to write. */
+  /** The ONNX file to write: a new one, or an unchanged earlier export of this data directory. */
   readonly file: string;
 }
 
@@ -39,16 +40,16 @@ export interface ExportedFiles {
   readonly evaluation?: StateEvaluation;
 }
 
-/** Writes the run's tokenizer into a folder, if it has one. */
-async function exportTokenizer(
+/** The paths and contents of the run's tokenizer in a folder, if it has one. */
+async function tokenizerIn(
   { run: { data, model }, store }: Pick<OfflineRun, 'run' | 'store'>,
   folder: string,
-): Promise<Pick<ExportedFiles, 'tokenizer'>> {
+): Promise<readonly (readonly [string, Uint8Array])[]> {
   const named = tokenizerFileOf(data);
-  if (!named) return {};
+  if (!named) return [];
   const { file, bytes: _, ...marks } = named;
   const [bytes, graph] = await Promise.all([store.getBlob(file), store.getBlob(model.graph)]);
-  if (!bytes || !graph) return {};
+  if (!bytes || !graph) return [];
   const { classifierTokenizerFiles, tokenizerFiles, withSpecialTokens } = await import(
     '@murmuration/checkpoints'
   );
@@ -56,12 +57,7 @@ async function exportTokenizer(
   const source = withSpecialTokens({ file: bytes, ...marks }, readModel(graph));
   const column = textColumnOf(data);
   const files = column ? classifierTokenizerFiles(source, column.context) : tokenizerFiles(source);
-  mkdirSync(folder, { recursive: true });
-  for (const [name, content] of Object.entries(files)) {
-    const path = join(folder, name);
-    writeWholeFile(path, content, { temporary: `${path}.${process.pid}.partial` });
-  }
-  return { tokenizer: folder };
+  return Object.entries(files).map(([name, content]) => [join(folder, name), Buffer.from(content)]);
 }
 
 /** The card is beside the model, which so has no figures of this peer's data, and is the same on all peers. */
@@ -80,7 +76,8 @@ async function exportCard(
 
 /**
  * Exports the model as an ONNX file for stock onnxruntime, with the tokenizer in its metadata and next to it. Throws
- * `PeerError` `forbidden` if the policy forbids exports.
+ * `RunError` `store-exists` if the destination may not be replaced, and `PeerError` `forbidden` if the policy forbids
+ * exports.
  */
 export async function exportModel({
   directory,
@@ -95,7 +92,8 @@ export async function exportModel({
 }: ExportModelOptions): Promise<ExportedFiles> {
   const { checkLocalPartMayLeave } = await import('@murmuration/peer');
   const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
-  await checkMayExport(directory, file, { best, personal, allowUnprotected });
+  await checkMayExport(directory, file, { best, release, round, modelPart, personal, allowUnprotected });
+  checkOwnFiles(directory, [file, `${file}_data`]);
   const { checkOnnxFileFits } = await import('./export-room.ts');
   const { checkHasGraph, settingsOf } = await import('../../run-of.ts');
   // Opening the engine has the better message for a folder without a run.
@@ -107,10 +105,19 @@ export async function exportModel({
   const exported = await withOffline(
     { directory, best, release, round, modelPart, personal },
     async (offline) => {
+      const folder = `${file.replace(/\.onnx$/, '')}.tokenizer`;
+      const files = await tokenizerIn(offline, folder);
+      const changed = files.filter(([path, bytes]) => !existsSync(path) || !readFileSync(path).equals(bytes));
+      const paths = changed.map(([path]) => path);
+      checkOwnFiles(directory, paths);
       await offline.engine.exportOnnx(file, options);
       const data = statSync(`${file}_data`, { throwIfNoEntry: false });
       const weights = data && data.mtimeMs >= startedMs ? { weights: `${file}_data` } : {};
-      const tokenizer = await exportTokenizer(offline, `${file.replace(/\.onnx$/, '')}.tokenizer`);
+      const tokenizer = files.length > 0 && { tokenizer: folder };
+      if (tokenizer) mkdirSync(folder, { recursive: true });
+      for (const [path, bytes] of changed)
+        writeWholeFile(path, bytes, { temporary: `${path}.${process.pid}.partial` });
+      noteOwnFiles(directory, [file, ...Object.values(weights), ...paths]);
       const card = await exportCard(offline, `${file.replace(/\.onnx$/i, '')}.card.md`, personal);
       const evaluation = !personal && stateEvaluation(offline.store, offline.run, offline.round);
       return { round: offline.round, ...weights, ...tokenizer, ...card, ...(evaluation && { evaluation }) };

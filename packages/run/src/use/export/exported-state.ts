@@ -1,5 +1,6 @@
 import type { StateChoice } from '@murmuration/peer';
-import { checkSurvivesUpdate } from '@murmuration/store/internal';
+import { checkSurvivesUpdate, readStore } from '@murmuration/store/internal';
+import { RunError } from '../../errors.ts';
 
 /** Which model is exported. */
 export interface ExportedState extends StateChoice {
@@ -7,12 +8,29 @@ export interface ExportedState extends StateChoice {
   readonly allowUnprotected?: boolean | undefined;
 }
 
-/** Throws `PeerError` `forbidden`, `no-best`, `data-protected`. */
+/** Whoever has only created a run expects its first weights. */
+async function checkHasTrained(directory: string): Promise<void> {
+  const { savedConfig } = await import('@murmuration/peer');
+  const isUntrained = readStore(directory, (store) => {
+    const { data, trainer, role } = savedConfig(store);
+    return Boolean(data?.length || trainer || role) && store.runId !== undefined && !store.lastHeight();
+  });
+  if (isUntrained)
+    throw new RunError(
+      `There is no trained model to export: ${directory} has no certified round. ` +
+        'Find the cause with `murmur status`, or pass --round 0 to export the untrained model.',
+      { code: 'no-checkpoint' },
+    );
+}
+
+/** Throws `PeerError` `forbidden`, `no-best`, `data-protected`, and `RunError` `no-checkpoint`. */
 export async function checkMayExport(directory: string, path: string, state: ExportedState): Promise<void> {
   const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
   const { checkPersonalMayLeave } = await import('@murmuration/peer/internal');
   checkWay(directory, 'export');
   checkSurvivesUpdate(path);
-  if (state.best) checkBestMayLeave(directory);
-  if (state.personal) await checkPersonalMayLeave(directory, state.allowUnprotected);
+  const { best, release, round, modelPart, personal } = state;
+  if (!best && !release && !personal && (round ?? modelPart) === undefined) await checkHasTrained(directory);
+  if (best) checkBestMayLeave(directory);
+  if (personal) await checkPersonalMayLeave(directory, state.allowUnprotected);
 }

@@ -13,6 +13,7 @@ import { withOffline } from '../use-model.ts';
 import { type CardMetrics, cardMetrics } from './card-metrics.ts';
 import { checkMayExport, type ExportedState } from './exported-state.ts';
 import { type FolderKind, modelCard } from './model-card.ts';
+import { checkOwnFiles, noteOwnFiles } from './own-files.ts';
 import { personalFacts, type RunFacts, runFactsOf } from './run-facts.ts';
 import { checkPlace, writeWhole, writeWholeFolder } from './whole-folder.ts';
 
@@ -22,7 +23,7 @@ type FileKind = 'gguf' | 'gguf-adapter';
 export interface SaveModelOptions extends ExportedState {
   /** The data directory. */
   readonly directory: string;
-  /** The folder to write: a new one, or an earlier export; or the GGUF file. */
+  /** The folder to write: a new one, or an earlier export; or the GGUF file, likewise. */
   readonly path: string;
   /**
    * The format: `transformers` (full model), `peft` (adapters only), `onnx` (for transformers.js and
@@ -193,7 +194,8 @@ async function newestOf(
  */
 export async function saveModel(options: SaveModelOptions): Promise<SavedModel> {
   const { directory, path, kind, storage } = options;
-  if (!isFile(kind)) checkPlace(path);
+  if (isFile(kind)) checkOwnFiles(directory, [path]);
+  else checkPlace(path);
   if (!isFile(kind) && kind !== 'ollama' && storage === 'q8_0')
     throw new RunError(
       'Cannot export q8_0 to a folder: only .gguf files support it. Choose float32, bfloat16 or float16.',
@@ -219,6 +221,7 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
     const saving = { ...options, checkpoint, facts, files, language, context: textColumnOf(data)?.context };
     if (isFile(kind)) await saveToFile(kind, saving);
     else await saveToFolder(kind, saving);
+    if (isFile(kind)) noteOwnFiles(directory, [path]);
     noteFile(directory, 'export', { path, round: facts.round });
     return { path, ...facts };
   } finally {
