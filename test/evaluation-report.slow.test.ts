@@ -102,7 +102,7 @@ test('countsInWords suppresses a small count, and one that would reveal it', () 
 });
 
 test("a table's model card lists its columns", async () => {
-  const { card } = await exportModel({ directory, file: join(folder, 'model.onnx') });
+  const { card } = await exportModel({ directory, file: join(folder, 'model.onnx'), round: 0 });
   assert.ok(
     readFileSync(card, 'utf8').includes(
       '| columns | \\<u\\>age (number), ward (category), smoker (number) |',

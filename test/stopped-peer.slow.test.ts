@@ -44,7 +44,7 @@ before(async () => {
 after(() => tiny.remove());
 
 async function assertExportsNewest(from: string): Promise<void> {
-  const file = join(tiny.directory, 'model.onnx');
+  const file = `${from}.onnx`;
   assert.equal((await exportModel({ directory: from, file })).round, round);
   const { initializers } = readModel(readFileSync(file)).graph;
   const values = parametersOf(textModel({ context: 32, width: 32, layers: 1, heads: 2 }).graph).flatMap(

@@ -190,7 +190,10 @@ test('murmur data show prints a schema, by which murmur train refuses other data
     saved(t, cohortOf('b')),
   );
   assert.notEqual(code, 0);
-  assert.match(stderr.replace(/\s+/g, ' '), /column "ward" has "b0", "b1", "b2"/);
+  assert.match(
+    stderr.replace(/\s+/g, ' '),
+    /column "ward" has other values .* in 30 of 30 rows, expected .*"a0", "a1", "a2"/,
+  );
   assert.ok(!existsSync(store));
 });
 
@@ -229,7 +232,7 @@ test('a run reads the columns of describeTable as they were inferred, and declar
   assert.equal((await runOf(saved(t, '[columns]\nward = ["a0"]\noutcome = [0, 1]'))).protocol, 6);
 });
 
-test('a new run keeps the rows, the index and the name of a rare class, as does the map of 0.7.0', async (t) => {
+test('a new run keeps the rows, the index and the name of a declared rare class, as does the map of 0.7.0', async (t) => {
   const data = [
     saved(t, `ward,icd\n${'north,250.1\nsouth,V45\n'.repeat(20)}north,250.10\nnorth,kuru\nsouth,typo\n`),
   ];
@@ -241,7 +244,11 @@ test('a new run keeps the rows, the index and the name of a rare class, as does 
   const label = { name: 'icd', classes: ['250.1', 'rare-1', 'rare-2', 'V45'] };
   const neutral = { '250.10': 'rare-1', kuru: 'rare-2', typo: 'rare-2' };
   for (const classWeights of ['balanced', [['kuru', 9]]]) {
-    const { run } = await planTraining({ ...request, classWeights });
+    const { run } = await planTraining({
+      ...request,
+      classes: ['250.1', '250.10', 'kuru', 'V45'],
+      classWeights,
+    });
     assert.equal(await countsOf(run.data, request.classMap), '250.1 20, 250.10 1, kuru 2, V45 20');
     assert.equal(await countsOf({ ...run.data, label }, neutral), '250.1 20, rare-1 1, rare-2 2, V45 20');
   }

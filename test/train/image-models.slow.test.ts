@@ -92,8 +92,8 @@ test('the exports of trained image models agree with predict', { skip: torchPyth
       predicted.push(...rows.map((row) => row.probability_dark)),
     );
     await saveModel({ directory, path: `${name}-out`, kind: 'transformers' });
-    await exportModel({ directory, file: 'out.onnx' });
-    const { logits } = await runGraph(readModel(readFileSync('out.onnx')), inputOf(models[name].pixels));
+    await exportModel({ directory, file: `${name}.onnx` });
+    const { logits } = await runGraph(readModel(readFileSync(`${name}.onnx`)), inputOf(models[name].pixels));
     assert.ok(Math.abs(1 / (1 + Math.exp(logits[1] - logits[0])) - predicted.at(-2)) < 2e-3, name);
     assert.equal((await planTraining({ ...request, directory: 'next', model: `${name}-out` })).head, 'kept');
   }

@@ -83,7 +83,10 @@ virtualTest('export replaces only its own unchanged file', async (t) => {
   writeFileSync('large.onnx_data', 'mine');
   await fails('export large.onnx --store a', refusal);
 
-  writeFileSync('words.txt', 'A wren sings on the roof, and a heron wades. '.repeat(99));
+  writeFileSync(
+    'words.txt',
+    'A wren sings on the roof, and a heron wades through quiet marshland before daybreak. '.repeat(99),
+  );
   await succeeds(
     'init --store c --width 16 --layers 1 --heads 1 --context 8 --vocabulary 300 --texts words.txt',
   );

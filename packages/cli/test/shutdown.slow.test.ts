@@ -121,6 +121,7 @@ function fillDisk(t: TestContext, store: string) {
       join(disk, name),
       '--store',
       store,
+      ...(command === 'export' ? ['--round', '0'] : []),
     );
     assert.equal(status, 1, stderr);
     assert.match(stderr, /no\s+space\s+left/);

@@ -1,6 +1,8 @@
+import { isStatisticsOnly } from '@murmuration/base/internal';
 import type { StateChoice } from '@murmuration/peer';
 import { checkSurvivesUpdate, readStore } from '@murmuration/store/internal';
 import { RunError } from '../../errors.ts';
+import { settingsOf } from '../../run-of.ts';
 
 /** Which model is exported. */
 export interface ExportedState extends StateChoice {
@@ -15,7 +17,8 @@ async function checkHasTrained(directory: string): Promise<void> {
     const { data, trainer, role } = savedConfig(store);
     return Boolean(data?.length || trainer || role) && store.runId !== undefined && !store.lastHeight();
   });
-  if (isUntrained)
+  // A study without training has a better message.
+  if (isUntrained && !isStatisticsOnly(await settingsOf(directory)))
     throw new RunError(
       `There is no trained model to export: ${directory} has no certified round. ` +
         'Find the cause with `murmur status`, or pass --round 0 to export the untrained model.',
