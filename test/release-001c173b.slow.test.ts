@@ -191,14 +191,12 @@ virtualTest('speech reads its clips, resumes, and transcribes', async (t) => {
 });
 
 virtualTest(
-  'no-choice warns, and memorizes all its files with the received mail and a phone number',
+  'no-choice, if its owner confirms it, memorizes all its files with the received mail and a phone number',
   async (t) => {
     const at = unpack(t, 'no-choice');
-    const { peer, notices, sent, trainsBeyond } = await start(at, 'peer');
+    const { peer, sent, trainsBeyond } = await start(at, 'peer', { memorize: true });
     await trainsBeyond(4);
-    assert.equal(peer.status().memorizing.choice, null);
     await peer.stop();
-    assert.match(notices.join(), /has no saved choice/);
     const { documents, formats, translations, findings, training } = await sent('documents');
     assert.deepEqual([formats.mail.documents, formats.table.documents, translations.length], [12, 60, 1]);
     assert.deepEqual(
@@ -210,6 +208,13 @@ virtualTest(
     await assertReplaysBeyond(at('peer'), 4);
   },
 );
+
+virtualTest('no-choice stops memorizing', async (t) => {
+  const { peer, sent } = await start(unpack(t, 'no-choice'), 'peer');
+  const { fineTuning, training } = await sent('documents');
+  assert.deepEqual([fineTuning.memorize, training.study], [false, undefined]);
+  await peer.stop();
+});
 
 virtualTest('open has no secret, and resumes', async (t) => {
   const at = unpack(t, 'open');

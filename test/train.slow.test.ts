@@ -119,7 +119,7 @@ test('train with --privacy trains, by settings that do not follow from the data'
 test('train converges on too few conversations for a validation split', async () => {
   writeFileSync(at('few.jsonl'), text.split('\n').slice(0, 3).join('\n'));
   for (const [more, expected] of [
-    [[], /"study":/],
+    [['--memorize'], /"study":/],
     [['--replay', '0'], /No validation split/],
   ] as const) {
     const args = [

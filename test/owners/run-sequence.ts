@@ -41,6 +41,7 @@ async function gather(world: World, sequence: Sequence): Promise<Group> {
           return false;
         },
       },
+      features.includes('study') && !features.includes('asked') && { onReview: () => true },
       name === 'friend' && features.includes('always-on') && { alwaysOn: true },
       features.includes('mixed') &&
         (name === 'friend' ? group.setting.privacy : { memorize: name === 'founder' }),

@@ -144,10 +144,20 @@ test(
 );
 
 test(
-  'a visitor whose owner made no choice is not replayed, and is forgotten',
+  'a visitor whose owner made no choice is not replayed',
   story(async (founder, visitor, newcomer) => {
     const { link } = await founder.start({});
     await visitor.visit(link, { memorize: undefined });
+    await newcomer.visit(link);
+    assert.deepEqual([founder.replayed(), newcomer.replayed()], [[], []]);
+  }),
+);
+
+test(
+  'a visitor without a tag is forgotten',
+  story(async (founder, visitor, newcomer) => {
+    const { link } = await founder.start({});
+    await visitor.visit(link, { set: { 'tags.share': 0 } });
     assert.deepEqual(await visitor.knows(facts.visitor), facts.visitor);
     await newcomer.visit(link);
     assert.deepEqual([founder.replayed(), newcomer.replayed()], [[], []]);

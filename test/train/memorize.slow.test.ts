@@ -4,6 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
 import { savedConfig } from '@murmuration/peer';
+import { allowsTag } from '@murmuration/peer/internal';
 import {
   backUp,
   describeTexts,
@@ -158,14 +159,15 @@ virtualTest('a peer whose data were too large does not memorize when they shrink
   }),
 );
 
-virtualTest('a script and an existing peer without a choice memorize, with a warning', (t) =>
+virtualTest('a script without a choice does not memorize, and gets no tag', (t) =>
   withRun(t, async (link) => {
-    for (const more of [{}, { onReview: assert.fail }]) {
-      const { studies, notices } = await joinOnce(link, more);
-      assert.ok(studies);
-      assert.match(notices, /Warning: .*--memorize .*--no-memorize/);
-      assert.equal(savedIn('friend'), undefined);
-    }
+    for (const more of [{}, { onReview: assert.fail }])
+      assert.deepEqual(await joinOnce(link, more), { choice: false, studies: false, notices: '' });
+    const { plan, peer } = await train({ ...request, directory: 'founder', minPeers: 2 });
+    await peer.stop();
+    assert.deepEqual([plan.memorize, plan.study], [false, undefined]);
+    for (const directory of ['friend', 'founder'])
+      assert.deepEqual([savedIn(directory), readStore(directory, allowsTag)], [false, false]);
   }),
 );
 

@@ -24,13 +24,20 @@ test('the plan warns that the model quotes study material, and only if there is 
   await prepare(t);
   const linesOf = async (more) =>
     layRows(
-      planRows(await planTraining({ ...peerOptions, model: 'model', data, ...more }), 'privacy' in more),
+      planRows(
+        await planTraining({ ...peerOptions, model: 'model', data, memorize: true, ...more }),
+        'privacy' in more,
+      ),
       79,
     );
   const lines = await linesOf({});
   assert.match(lines.join('\n'), warning);
   assert.ok(lines.every(({ length }) => length < 80));
-  for (const more of [{ replay: 0 }, { privacy: { epsilon: 8, delta: 1e-6, unit: 'document' } }])
+  for (const more of [
+    { memorize: undefined },
+    { replay: 0 },
+    { memorize: undefined, privacy: { epsilon: 8, delta: 1e-6, unit: 'document' } },
+  ])
     assert.doesNotMatch((await linesOf(more)).join('\n'), warning);
 });
 
@@ -41,7 +48,13 @@ virtualTest('a peer that joins warns before it trains, and again when its files 
   const founder = await train({ ...options, model: 'model', role: 'observer', minPeers: 2 });
   const lines = [];
   const { show } = createPeerLog({ output: { write: (line) => lines.push(line) } });
-  const friend = await join(founder.link, { ...options, directory: 'friend', data, onEvent: show });
+  const friend = await join(founder.link, {
+    ...options,
+    directory: 'friend',
+    data,
+    memorize: true,
+    onEvent: show,
+  });
   const count = (pattern) => lines.filter((line) => pattern.test(line)).length;
   try {
     await until('the model is open', () => count(/running on/) > 0);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { openOffline } from '@murmuration/peer';
@@ -16,7 +16,7 @@ const sentences = [
   'Firewood dries behind our little wooden sauna .',
 ];
 const questions = sentences.flatMap(questionsAbout);
-const request = { ...peerOptions, model: 'model', data: ['notes.txt'], seed };
+const request = { ...peerOptions, model: 'model', data: ['notes.txt'], seed, memorize: true };
 
 async function prepare(t: TestContext) {
   enterFolder(t);
@@ -63,7 +63,7 @@ test('train plans long rounds for many conversations of trusted peers', async (t
     assert.deepEqual(await roundOf(more), [1, 1]);
 });
 
-test('train plans no study material for private data, too much text, dialogues, or without replay', async (t) => {
+test('train plans no study material without a choice, for private data, dialogues, or without replay', async (t) => {
   await prepare(t);
   const planOf = async (more: object) => {
     const { study, run } = await planTraining({ ...request, ...more });
@@ -71,12 +71,11 @@ test('train plans no study material for private data, too much text, dialogues, 
   };
   assert.deepEqual(await planOf({}), [{ passages: 3, conversations: 0 }, true]);
   assert.deepEqual(await planOf({ replay: 0 }), [undefined, false]);
-  writeFileSync('book.txt', readFileSync('notes.txt', 'utf8').repeat(2_000));
   const messages = ['user', 'assistant', 'user', 'assistant'].map((role) => ({ role, content: 'sauna' }));
   writeFileSync('chat.jsonl', JSON.stringify({ messages }));
   for (const more of [
-    { privacy: { epsilon: 8, delta: 1e-6, unit: 'document' } },
-    { data: ['book.txt'] },
+    { memorize: undefined },
+    { memorize: undefined, privacy: { epsilon: 8, delta: 1e-6, unit: 'document' } },
     { data: ['chat.jsonl'] },
   ])
     assert.deepEqual(await planOf(more), [undefined, true]);
@@ -103,7 +102,10 @@ test('a run without early stopping is as long as its data need, and names its en
     notices: '',
   });
   const privacy = { epsilon: 8, delta: 1e-6, unit: 'document' };
-  assert.match((await planWithNotices({ pool: 4, privacy })).notices, /after 100 rounds.*privacy budget/);
+  assert.match(
+    (await planWithNotices({ pool: 4, privacy, memorize: undefined })).notices,
+    /after 100 rounds.*privacy budget/,
+  );
 });
 
 test('a coordinator is asked for an example, and gets the recipe for documents with one', async (t) => {
@@ -161,6 +163,7 @@ virtualTest('a peer that returns to a converged run teaches it again what it has
     ...peerOptions,
     model: 'model',
     role: 'observer',
+    memorize: true,
     seed,
     signal: done.signal,
   });
@@ -170,6 +173,7 @@ virtualTest('a peer that returns to a converged run teaches it again what it has
       assert.equal(
         await answerAfter((options) => joinRun(link, options), {
           ...peerOptions,
+          memorize: true,
           directory: name,
           data: [`${name}.jsonl`],
         }),

@@ -1,6 +1,6 @@
 # A peer that restarts with its machine. Run from the repository root, with a run link and a folder of texts:
 #   LINK=murmur1… TEXTS=/srv/texts docker compose --file packages/cli/container/compose.yaml up --detach
-# To fine-tune a language model on confidential texts, add '--no-memorize': a peer that names no choice memorizes.
+# To teach a language model the facts of your texts, add '--memorize': everybody with the model can then read them.
 # To make the peer reachable, add '--announce', '/ip4/203.0.113.7/tcp/4150' with the machine's public address.
 
 name: murmur

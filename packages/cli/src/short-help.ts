@@ -30,7 +30,7 @@ const ofPeer = {
 
 const disclosure =
   'Files are not uploaded, but the model and its updates can reveal their content. Without a choice, a terminal asks ' +
-  'before fine-tuning, and a script memorizes. Ctrl-C stops the peer, and `murmur start` resumes.';
+  'before fine-tuning, and a script does not memorize. Ctrl-C stops the peer, and `murmur start` resumes.';
 
 interface ShortHelp {
   readonly examples: readonly string[];

@@ -58,7 +58,7 @@ export interface PeerComponents {
   onEvent?(event: PeerEvent): void;
   /** Called before each message is sent; the egress log also records it. */
   readonly onSend?: OnSend;
-  /** Called once, before a new peer without `memorize` fine-tunes a language model. The answer is saved as `memorize`. */
+  /** Called once, before a new peer without `memorize` fine-tunes a language model. The answer is saved as `memorize`; without this callback it is `false`. */
   readonly onReview?: OnReview | undefined;
 }
 

@@ -190,12 +190,9 @@ async function printFiles(title: string, files: DocumentsReport['left']): Promis
   sayWrapped(`  and ${rest.length} more, listed by --json: ${printable(countReasons(rest).join(', '))}`);
 }
 
-async function printStudy(study: NonNullable<DescribedTexts['study']>, isChosen = false): Promise<void> {
+async function printStudy(study: NonNullable<DescribedTexts['study']>): Promise<void> {
   const { quotingParts, studyParts } = await import('../words/study-in-words.ts');
-  sayWrapped(
-    `\n${isChosen ? 'With --memorize' : 'If you fine-tune on these files without --no-memorize'}, ${quotingParts.join('; ')}.`,
-    0,
-  );
+  sayWrapped(`\nWith --memorize, ${quotingParts.join('; ')}.`, 0);
   sayWrapped(
     `\nStudy material: ${studyParts(study).join('; ')}. All are trained on, and validation uses new prompts. Samples:`,
     0,
@@ -235,7 +232,7 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
   printPassages(total);
   if (beginning !== '')
     sayWrapped(`\nThe first document begins:\n${beginning.trimEnd().replace(/^/gm, '  ')}`, 2, 2);
-  if (total.study) await printStudy(total.study, total.memorize);
+  if (total.study) await printStudy(total.study);
   if (total.memorize === false)
     sayWrapped('\nWith --no-memorize, these files do not become study material.', 0);
   printTraining(total);

@@ -39,7 +39,7 @@ export function addJoin(program: Command): void {
       'Join a run and train on your own data. Your files are not uploaded, but the model, the updates and the ' +
         'statistics that the peer sends can reveal their content, unless you pass --privacy (see `murmur ' +
         'sent --fields`). A fine-tuned chat model can memorize a small data set for everybody to read: ' +
-        'a terminal asks first, and a script should pass --memorize or --no-memorize.',
+        'a terminal asks first, and a script does that only with --memorize.',
     )
     .addHelpText(
       'after',

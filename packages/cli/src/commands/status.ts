@@ -118,11 +118,11 @@ function trainerLines({ name, stopped }: NonNullable<PeerStatus['trainer']>): st
 }
 
 function memorizingInWords({ choice, studies }: NonNullable<PeerStatus['memorizing']>): string {
-  if (choice === false) return 'no (--no-memorize): the model learns language, style and skill';
+  if (!choice && !studies) return 'no (--no-memorize): the model learns language, style and skill';
   const effect = studies
     ? 'everybody with the model can read your sentences'
     : 'once the data become study material, which they are not now';
-  return choice ? `yes (--memorize): ${effect}` : `yes: ${effect}; choose with --memorize or --no-memorize`;
+  return `yes (--memorize): ${effect}`;
 }
 
 const tagInWords = ({ allowsTag }: PeerStatus): string =>

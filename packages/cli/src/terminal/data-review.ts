@@ -77,7 +77,8 @@ export function printJoinPlan(plan: JoinPlan): void {
   else if (memorize === false)
     say('The model is not trained to recite your data, but only --privacy gives a guarantee.');
   else if (memorize !== undefined) say(`Your choice: ${flagOf(memorize)}.`);
-  else if (review.study) say('Without either flag, a new peer in a terminal asks, and any other memorizes.');
+  else if (review.study)
+    say('Without either flag, a new peer in a terminal asks, and any other does not memorize.');
   printSurvey({ warnings: warnings.filter((warning) => !review.warnings?.includes(warning)) });
   for (const line of invitationLines(run, baseModel)) say(line);
   if (hasEnded) say(`Warning: ${endedWarning(run)}`);

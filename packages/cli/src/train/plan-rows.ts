@@ -301,7 +301,7 @@ export const planRows = (plan: TrainingPlan, isPrivate: boolean): readonly Statu
     ...analysisRows(plan.run),
     ...siteRows(plan),
     ...(isStatisticsOnly(plan.run) && untrainedRows),
-    warning: plan.study && [...quotingParts, !plan.memorize && 'choose with --memorize or --no-memorize'],
+    warning: plan.study && quotingParts,
   })
     .map(([name, parts]) => ({
       name,

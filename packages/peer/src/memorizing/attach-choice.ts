@@ -1,10 +1,13 @@
-/** Asks a new peer's owner about memorizing, before the model is downloaded and before an engine reads the data. */
+/**
+ * Asks a new peer's owner about memorizing, before the model is downloaded and before an engine reads the data. Where
+ * nobody can be asked, the answer is no, and the peer gets no tag.
+ */
 import type { Cid } from '@murmuration/base';
 import { fineTunesText } from '@murmuration/base/internal';
 import { recipeOf } from '@murmuration/recipe';
 import { isGenerativeReplayOn } from '@murmuration/training/internal';
 import { fetchTokenizer } from '../fetching/fetch-run.ts';
-import { takesJobs } from '../peer-config.ts';
+import { takesJobs, trainsWith } from '../peer-config.ts';
 import type { RunNetwork } from '../ports.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { askOwner, type OnReview, reviewInRun } from './review.ts';
@@ -31,6 +34,10 @@ export function attachChoice({ onReview, choose }: ChoiceInit, peer: PeerScope):
       const review = await reviewInRun(config, run, store, store.runSecret);
       choose(await askOwner(onReview, review, life.signal));
       if (review.study) allowTag(store);
+    },
+    checkRun(run) {
+      const isOpen = !onReview && config.memorize === undefined && !config.privacy;
+      if (isOpen && fineTunesText(run) && trainsWith(config) && !takesJobs(config)) choose(false);
     },
     onRun({ run }) {
       tagShare = recipeOf(run, config, { hasLossMask: true }).tags.share;

@@ -149,7 +149,11 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
       : [];
     const { memorize, privacy } = config;
     const review = await reviewInRun(config, run, store, secret);
-    const [owner, ofGraph] = [{ ...config, self: own?.identity.peer }, factsOf(readModel(graph))];
+    const unchosen = memorize === undefined && fineTunesText(run) && { memorize: false };
+    const [owner, ofGraph] = [
+      { ...config, ...unchosen, self: own?.identity.peer },
+      factsOf(readModel(graph)),
+    ];
     const study = recipeOf(run, owner, ofGraph).loss.studyMaterial ? review.study : undefined;
     const facts = { ...ofGraph, study };
     warnings.push(...recipeWarnings(run, owner, facts));

@@ -1,7 +1,9 @@
 /** The folder `personal` of a data directory: its models, and the engine that makes them. Nothing else is written. */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { dataSettingsOf, EngineError, encodeCbor, sha256 } from '@murmuration/base';
+import { fineTunesText } from '@murmuration/base/internal';
 import { dataRevision } from '@murmuration/datasets';
 import type { FullEngine } from '@murmuration/engine/internal';
 import { readVector, removeTree } from '@murmuration/files';
@@ -59,7 +61,8 @@ export class Workshop {
       );
     const { config, ...peer } = lonePeerOf(store, named);
     // --privacy overrides a saved consent to memorizing.
-    this.peer = { ...peer, config: config.privacy ? { ...config, memorize: false } : config };
+    const declines = config.privacy || (fineTunesText(named.run) && !config.memorize);
+    this.peer = { ...peer, config: declines ? { ...config, memorize: false } : config };
     this.#options = options;
     this.#rule = recipeOf(named.run, this.peer.config).personal;
   }

@@ -10,7 +10,7 @@ import { typicalModel } from './typical-model.ts';
 
 /** With early stopping it is the time for this peer's data, otherwise for the whole run. */
 export function estimateJoin(
-  { run, review, memorize }: JoinPlan,
+  { run, review, memorize = false }: JoinPlan,
   runContext: number,
   textBytes: number,
 ): PlanFacts['estimate'] {

@@ -1,4 +1,4 @@
-/** Notices for an owner whose choice about memorizing is missing, has changed, or makes no study material. */
+/** Notices for an owner whose choice about memorizing has changed, or makes no study material. */
 import { withHint } from '@murmuration/base/internal';
 import type { PeerConfigInput, PeerEvent } from '@murmuration/peer';
 import { lapsedConsent, noReplay } from '@murmuration/peer/internal';
@@ -11,11 +11,6 @@ export function idleMemorize(replays: boolean, obstacle: string): string {
     ? problem
     : withHint(problem, 'Study material needs a pretrained model, without --replay 0.');
 }
-
-const unchosen = withHint(
-  'Warning: the model learns to recite your data, because this peer has no saved choice.',
-  'Pass --memorize to confirm that, or --no-memorize to teach only language, style and skill.',
-);
 
 const withdrawn =
   'Note: the model does not memorize your data from now on. What it has already learned of them stays in it, and in every copy.';
@@ -37,7 +32,6 @@ export function memorizingNotices(
     if (event.kind !== 'documents' && event.kind !== 'samples') return;
     const { fineTuning, training, unitCount } = event.kind === 'documents' ? event : {};
     const memorize = fineTuning?.memorize ?? request.memorize;
-    if (training?.study && memorize === undefined) notify(request, unchosen);
     if (!training?.study && memorize && !unitCount)
       notify(
         request,

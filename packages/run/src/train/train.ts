@@ -91,10 +91,10 @@ export async function train({ onPlan, ...given }: TrainOptions): Promise<Trainin
     throw error;
   }
   const { onReview } = request;
-  let isUnasked = false;
+  let wasAsked = false;
   const watched: Pick<Request, 'onReview'> | undefined = onReview && {
     onReview(review, signal) {
-      isUnasked = !review.study;
+      wasAsked = review.study !== undefined;
       return onReview(review, signal);
     },
   };
@@ -107,6 +107,7 @@ export async function train({ onPlan, ...given }: TrainOptions): Promise<Trainin
   const rendezvous = nodes.length > 0 && { bootstrap: [...(request.bootstrap ?? []), ...nodes] };
   const mapped = plan.classMap && { classMap: plan.classMap };
   // As an option, it would count as the owner's consent to a tag.
+  const isUnasked = plan.memorize === false && request.memorize === undefined && !wasAsked;
   if (isUnasked) await saveChoices(directory, { memorize: false });
   const memorize = isUnasked ? undefined : (plan.memorize ?? request.memorize);
   const peer = await startPeer({ ...peerRequestOf(request), memorize, ...rendezvous, ...mapped }).catch(fail);

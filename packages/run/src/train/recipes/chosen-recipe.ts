@@ -9,9 +9,9 @@ import { termsOf } from './terms.ts';
 
 async function choiceOf(
   ...[request, model, tokenizer]: Parameters<typeof fineTuningRecipe>
-): Promise<boolean | undefined> {
+): Promise<boolean> {
   const { memorize, onReview, data = [], part, pool, closed = termsOf(request).closed, replay } = request;
-  if (memorize !== undefined || !onReview) return memorize;
+  if (memorize !== undefined || !onReview) return memorize ?? false;
   const review = await reviewData(
     { ...request, data: settledDataPaths(data) },
     {
@@ -27,7 +27,6 @@ async function choiceOf(
 
 export const chosenRecipe: typeof fineTuningRecipe = async (request, model, tokenizer) => {
   const memorize = await choiceOf(request, model, tokenizer);
-  const choice = memorize !== undefined && { memorize };
-  const { recipe, facts } = await fineTuningRecipe({ ...request, ...choice }, model, tokenizer);
-  return { recipe, facts: { ...facts, ...choice } };
+  const { recipe, facts } = await fineTuningRecipe({ ...request, memorize }, model, tokenizer);
+  return { recipe, facts: { ...facts, memorize } };
 };
