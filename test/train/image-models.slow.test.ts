@@ -83,6 +83,8 @@ test('the exports of trained image models agree with predict', { skip: torchPyth
   for (const [name, job] of Object.entries(jobs)) {
     await writeImageModel(name, models[name]);
     const directory = `${name}-peer`;
+    // The first private job spends the images' budget.
+    process.env.MURMUR_PRIVACY_LEDGER = `${process.cwd()}/${name}-ledger`;
     const request = { ...peerOptions, ...job, directory, model: name, data: ['train'] };
     const enough = new AbortController();
     const onEvent = ({ kind, round }) => kind === 'certified' && round >= 2 && enough.abort();

@@ -40,7 +40,7 @@ export async function play(
       ...words,
       '--data',
       job.data[at] as string,
-      ...(job.options ?? []),
+      ...(job.options ?? ['--memorize']),
       '--no-until-end',
       ...onLoopback,
     ]);

@@ -61,6 +61,7 @@ class Guard:
         return self._version != self._version_now() or _distance(self._last, self._sample()) != 0
 
     def pull(self, adopt: Callable[[], None]) -> None:
+        """Calls `adopt`, which writes the peer's parameters to the weights."""
         before = self._sample()
         self._pull = before, _distance(self._previous, before) if self._previous else 0.0
         adopt()

@@ -53,6 +53,7 @@ def _spans_of(weight: Tensor, dimension: int) -> list[Span]:
 
 
 def local_part(weight: Tensor) -> Tensor:
+    """What this rank holds of a tensor, with at least one dimension."""
     weight = weight.detach()
     local = weight.to_local() if isinstance(weight, DTensor) else weight
     return local if local.ndim else local.view(1)
@@ -115,6 +116,7 @@ class Shard:
 
     @property
     def weights(self) -> list[Tensor]:
+        """The model's tensors that the run has, each once."""
         return self._weights
 
     def read(self, path: Path) -> None:
