@@ -266,7 +266,7 @@ step(
     );
     const found = ['part', 'found', links.keeper, '--name', 'talk', '--data', at('chats.jsonl')];
     // Overfitting shows only on a validation split, which study material does not have.
-    const overfitting = ['--memorize', '--replay', '0', '--rounds', '30', '--steps', '4'];
+    const overfitting = ['--memorize', '--replay', '0', '--rounds', '30', '--steps', '12'];
     await start('talk', ...found, ...overfitting, ...peer)('ended');
     const { stderr } = await murmur('talk', 'chat', '--once', words.trees);
     assert.match(stderr, /part talk/);
