@@ -110,7 +110,7 @@ describe('two peers train a model from a file', () => {
     // The founder trains while it waits for the other. A run that has ended has no speed.
     const speed = new RegExp(`\\S+ ${unit}/s`);
     await until(`status shows ${speed}`, () => speed.test(call('status', '--store', store('founder'))));
-    const joiner = run('other', ['join', `${founded.link}?peer=${encodeURIComponent(address)}`]);
+    const joiner = run('other', ['join', `${founded.link}&peer=${encodeURIComponent(address)}`]);
     await joiner.process.start();
     await Promise.all([founder.ended, joiner.ended]);
     assert.match(founder.process.endRoot ?? '', /^[0-9a-f]{64}$/);

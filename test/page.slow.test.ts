@@ -77,7 +77,7 @@ describe('the page in a browser', { skip: browserFile === undefined && 'no Chrom
     const [first, ...others] = names.map(createPeer);
     const reached = await first?.peer.start();
     writeFileSync(join(storeOf('first'), 'policy.toml'), 'approver = "<b>J. Doe</b>"\n');
-    const linked = `${link}?peer=${encodeURIComponent(reached ?? '')}`;
+    const linked = `${link}&peer=${encodeURIComponent(reached ?? '')}`;
     await Promise.all(others.map(({ peer, options }) => peer.start(['join', linked, ...options])));
     // The page asks only once for what has left.
     await until('a delta has left', () =>

@@ -95,7 +95,7 @@ describe('--tensorboard', { skip }, () => {
     const [exit, ended] = [exitOf(last), lineOf(last, isKind('ended'))];
     const { addresses } = (await lineOf(last, isKind('listening'))) as { addresses: string[] };
     await ended;
-    const link = `${JSON.parse(init.stdout).link}?peer=${addresses[0]}`;
+    const link = `${JSON.parse(init.stdout).link}&peer=${addresses[0]}`;
     const joined = await exitOf(start('join', link, '--store', at('observer'), '--observer', ...logs));
     last.kill('SIGTERM');
     for (const { code, stderr } of [joined, await exit]) {

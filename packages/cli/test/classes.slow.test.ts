@@ -137,6 +137,7 @@ virtualTest(
       'cross-entropy',
       '--steps',
       '2',
+      '--no-closed',
     );
     assert.match(stderr, /no names for its 2 classes/);
     const founder = start('train', ...store, '--data', at('a'));

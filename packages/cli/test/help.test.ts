@@ -62,6 +62,7 @@ test('commands with many options list the common ones first, and the others unde
       '--rounds',
       '--address',
       '--closed',
+      '--no-closed',
       '--json',
       '--help',
     ],

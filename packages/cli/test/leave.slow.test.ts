@@ -35,7 +35,7 @@ describe('murmur leave', () => {
     const { link } = JSON.parse(init.stdout) as { link: string };
     const first = startMurmur(['start', '--store', stays, '--data', text, ...loopback]);
     const { addresses } = (await lineOf(first, isKind('listening'))) as { addresses: string[] };
-    const peerLink = `${link}?peer=${addresses[0]}`;
+    const peerLink = `${link}&peer=${addresses[0]}`;
     const second = startMurmur(['join', peerLink, '--store', leaves, '--data', text, ...loopback]);
     await lineOf(
       second,

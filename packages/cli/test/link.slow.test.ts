@@ -11,11 +11,11 @@ import { runMurmur } from './simulated-murmur.ts';
 const directory = mkdtempSync(join(tmpdir(), 'murmuration-link-'));
 after(() => rmSync(directory, { recursive: true }));
 
-test('init --closed and link print one word, which carries address and secret', async () => {
+test('init and link print one word, which carries address and secret', async () => {
   const store = join(directory, 'founder');
   const tiny = ['--width', '32', '--layers', '1', '--heads', '2', '--context', '32'];
   const address = '/ip4/203.0.113.7/tcp/4150';
-  const init = await runMurmur('init', '--store', store, '--closed', '--address', address, ...tiny);
+  const init = await runMurmur('init', '--store', store, '--address', address, ...tiny);
   assert.equal(init.code, 0, init.stderr);
   const [, founded = ''] = /^link +(murmur1[A-Za-z0-9]+)$/m.exec(init.stdout) ?? [];
   const printed = await runMurmur('link', '--store', store);

@@ -23,7 +23,17 @@ test('murmur without arguments says where the run of the folder stands, and what
 
   const store = join(folder, 'murmuration-peer');
   const sizes = ['--width', '32', '--layers', '1', '--heads', '2', '--context', '32', '--batch', '2'];
-  const founded = await runMurmur('init', '--store', store, '--name', 'birds', '--rounds', '2', ...sizes);
+  const founded = await runMurmur(
+    'init',
+    '--store',
+    store,
+    '--name',
+    'birds',
+    '--rounds',
+    '2',
+    '--no-closed',
+    ...sizes,
+  );
   assert.equal(founded.code, 0, founded.stderr);
   assert.match(overview(folder).stdout, /murmuration-peer: run created[\s\S]*murmur start/);
 

@@ -44,7 +44,7 @@ describe('after the end of a run', () => {
     const { addresses } = (await lineOf(first, isKind('listening'))) as { addresses: string[] };
     const ended = await endOf(first, 4);
 
-    const late = start('join', `${link}?peer=${addresses[0]}`, '--store', sleeper, '--until-end');
+    const late = start('join', `${link}&peer=${addresses[0]}`, '--store', sleeper, '--until-end');
     const closes = exitOf(late);
     const caughtUp = await endOf(late, 4);
     assert.equal(caughtUp.stateRoot, ended.stateRoot);

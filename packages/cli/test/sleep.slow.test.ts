@@ -41,7 +41,7 @@ test(
     const founder = start('start', '--store', store);
     await until('the founder listens', () => founder.all('listening').length > 0);
     const address = founder.all('listening')[0]?.addresses[0];
-    const sleeper = start('join', `${link}?peer=${address}`, '--store', join(folder, 'sleeper'));
+    const sleeper = start('join', `${link}&peer=${address}`, '--store', join(folder, 'sleeper'));
     const contributesAfter = (last: number): boolean =>
       sleeper.all('certified').some(({ round, authors }) => round > last && authors.length > 1);
     await until('both contribute', () => contributesAfter(0));

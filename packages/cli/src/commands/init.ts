@@ -16,7 +16,7 @@ import { wholeNumber, withFileOptions, withJson, withStore } from './options.ts'
 import { initOptions, typedSettings } from './setting-options.ts';
 import { tieText } from './training-options.ts';
 
-interface InitOptions extends FileSettings, Pick<RunSettings, 'name' | 'closed' | 'address'> {
+interface InitOptions extends FileSettings, Pick<RunSettings, 'name' | 'address'> {
   readonly store: string;
   readonly json: boolean;
   readonly pool?: number;
@@ -52,7 +52,7 @@ Examples:
   murmur init --model resnet18.onnx --loss cross-entropy --classes cat,dog
   murmur init --vocabulary 8192 --texts texts/fr --texts texts/hi
   murmur init --earned-after 0          # membership by invitation only
-  murmur init --closed                  # connecting requires the link
+  murmur init --no-closed               # the run's id admits a peer
   murmur init --strangers               # tolerate untrusted peers
   murmur init --pool 64                 # a public run with volunteers
   murmur init --evaluation manners:95%  # gate releases on a prompt test
@@ -112,7 +112,7 @@ const privacyWords = ({ privacy }: FoundedRun['run']): readonly string[] =>
 /** Says what was founded, and what comes next. */
 function print(
   { run, runId, peer, link, tied, costs = [] }: InitializedRun,
-  { name, store, json, closed, address = [] }: InitOptions,
+  { name, store, json, address = [] }: InitOptions,
 ): void {
   const { parameters } = run.initial;
   const classes = classNamesOf(run.data);
@@ -146,7 +146,7 @@ function print(
       tied.map((tie) => `${printable(tieText(tie))}\n`).join('') +
       costs.map(costText).join('') +
       `id           ${runId}\n${(run.spares ?? []).map((spare) => `spare key    ${spare}: keep its file offline, not on a machine that runs a peer\n`).join('')}this peer    ${peer}\nlink         ${formatRunWord(parseRunLink(link))}\n` +
-      (closed
+      (parseRunLink(link).secret
         ? 'closed       the link contains the secret of the run: share it only with those who may join\n'
         : '') +
       `\n` +

@@ -36,8 +36,13 @@ export function settingOption(name: SettingName): Option {
 
 export const initOptions = (): Option[] =>
   Object.entries(settingGroups).flatMap(([heading, group]) =>
-    (Object.keys(group) as SettingName[]).map((name) => {
+    (Object.keys(group) as SettingName[]).flatMap((name) => {
       const option = settingOption(name).helpGroup(heading);
+      if (name === 'closed')
+        return [
+          option,
+          new Option('--no-closed', "create an open run: the run's id admits a peer").helpGroup(heading),
+        ];
       // Only `train` makes the runs that can weight by samples.
       return name === 'weights' ? option.choices(['equal', 'text']) : option;
     }),

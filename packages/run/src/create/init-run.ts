@@ -27,7 +27,8 @@ async function knownModel(request: Request): Promise<Request & TaskSettings> {
 
 /** `murmur init`: creates a run without a task's recipe, and reads no training data. */
 export async function initRun(given: Request): Promise<InitializedRun> {
-  const request = combine(given);
+  const combined = combine(given);
+  const request = { ...combined, closed: combined.closed ?? !combined.strangers };
   if ((request.exclude ?? request.include) && !request.texts)
     throw badOption(
       '--exclude and --include require --texts. For training data, pass them to `murmur start`.',
