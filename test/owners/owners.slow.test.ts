@@ -153,3 +153,11 @@ for (const mutant of ownerMutants) {
     assert.equal(violation?.invariant, mutant.breaks, `Find another sequence: ${search}`);
   });
 }
+
+test('no departure erases a site of a table: the others wait through a crash, a restore and an amendment', async () => {
+  const { exercised, trace } = await holds(
+    'amend+three 1: start founder; start friend; start third; wait 7; backup third; crash third; wait 20; restore third; wait 4; amend founder rate; wait 7',
+  );
+  assert.ok(exercised.includes('departure'));
+  assert.match(trace.join('\n'), /"kind":"rests","reason":"site-absent"/);
+});

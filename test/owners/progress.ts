@@ -41,6 +41,8 @@ function isTrue(finding: Finding, owner: Owner): boolean {
     case 'too-few-peers':
       return owners.some(isAway);
     case 'resting':
+      if (finding.reason === 'site-absent')
+        return owners.some((each) => cannotTrain(each) || each.wasExcluded);
       return finding.reason === 'restored' && owners.some((each) => isAway(each) || each.wasExcluded);
     case 'no-place':
       return cannotTrain(owners[0] as Owner) || owners[0]?.witness.status?.rests?.reason === 'restored';

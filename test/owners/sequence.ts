@@ -40,6 +40,7 @@ export const invariants = [
   'left-out',
   'withdrawal',
   'contribution',
+  'departure',
 ] as const;
 export type Invariant = (typeof invariants)[number];
 

@@ -19,6 +19,9 @@ import { documentsInFile, rawText } from './setting.ts';
 /** Dials of one address by one process, and starts of engines. */
 const retries = { windowMs: 10 * second, max: 12 };
 
+/** Four, and the deltas that were under way. */
+const roundsWithoutMax = 6;
+
 export class Witness {
   readonly #owner: Owner;
   readonly #engineStartsMs: number[] = [];
@@ -48,6 +51,8 @@ export class Witness {
   /** The planner's rules and the founder's overrides, which no amendment changes. */
   #recipe: object | undefined;
   #mergedDeltas = 0;
+  /** Own rounds since each peer's last one. */
+  readonly #roundsWithout = new Map<PeerId | undefined, number>();
   #steps: { readonly fromMs: number; untilMs?: number }[] = [];
   #probe: Extract<PeerEvent, { kind: 'probe' }> | undefined;
   #report: Extract<PeerEvent, { kind: 'documents' }> | undefined;
@@ -147,6 +152,7 @@ export class Witness {
       this.#key ??= this.#readKey();
       this.hasContributed ||= Boolean(event.own);
       this.round = Math.max(this.round, event.round);
+      this.#checkDepartures(event);
     }
     if (event.kind === 'amended') {
       const isKept = event.round > this.round || event.round >= this.forfeitedFrom;
@@ -157,8 +163,23 @@ export class Witness {
       );
       [this.round, this.forfeitedFrom] = [Math.min(this.round, event.round - 1), Number.POSITIVE_INFINITY];
       this.features.add('amend');
+      this.#roundsWithout.clear();
     }
   };
+
+  /** No departure erases a site: a table model forgets one within a few rounds. */
+  #checkDepartures({ authors, own }: Extract<PeerEvent, { kind: 'certified' }>): void {
+    for (const author of authors) this.#roundsWithout.set(author, 0);
+    const { group, options } = this.#owner;
+    const { run } = group.setting;
+    if (!own || !('schema' in run) || 'pool' in run || 'sites' in options) return;
+    for (const { name, wasExcluded, witness } of group.owners) {
+      const rounds = this.#roundsWithout.get(witness.id);
+      if (rounds === undefined || wasExcluded || witness.status?.privacy?.roundsLeft === 0) continue;
+      this.#roundsWithout.set(witness.id, rounds + 1);
+      this.#check('departure', rounds <= roundsWithoutMax, `trains ${rounds} rounds without ${name}`);
+    }
+  }
 
   #noteOpened(): void {
     this.#life.hasOpened = true;

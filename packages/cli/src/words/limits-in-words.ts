@@ -20,6 +20,8 @@ const reasons: Readonly<Record<Rest['reason'], string>> = {
   memory: 'not enough memory for a training step',
   data: 'the data files have changed and cannot be used (the log has the cause); fix them, and training resumes',
   'no-job': 'no job is attached',
+  'site-absent':
+    'waiting for a site whose data the model would otherwise forget. If that site is gone for good, a founder runs `murmur exclude`, or for a founder `murmur amend --without`',
   'deltas-expire':
     "this guest's deltas keep expiring, because the run is full or this peer is too slow for its rounds (ask a founder for an invitation, or for a run with pools)",
   restored:
@@ -40,6 +42,7 @@ const shortReasons: Readonly<Record<Rest['reason'], string>> = {
   memory: 'not enough memory',
   data: 'data unusable',
   'no-job': 'no job',
+  'site-absent': 'a site is absent',
   'deltas-expire': 'deltas keep expiring',
   restored: 'restored, waiting for peers',
   recites: 'the model recites',
@@ -51,11 +54,11 @@ export const restInBrief = ({ reason, until }: Rest): string =>
   `paused${until === undefined ? '' : ` until ${clockTime(until)}`}: ${shortReasons[reason]}`;
 
 /** Why a peer trains nothing at the moment. */
-export function restReason({ reason, until, needs, path }: Rest): string {
+export function restReason({ reason, until, needs, path, peers }: Rest): string {
   const next = reason === 'hours' ? ', which begin' : '; next try';
   const begin = until === undefined ? '' : `${next} at ${clockTime(until)}`;
   const size = needs === undefined ? '' : `: about ${formatBytes(needs)} needed in total`;
-  return `${reasons[reason]}${begin}${size}${path === undefined ? '' : `: ${path}`}`;
+  return `${reasons[reason]}${begin}${size}${path === undefined ? '' : `: ${path}`}${peers ? `. Absent: ${peers.join(', ')}` : ''}`;
 }
 
 /** That, and what the peer does all the same. */

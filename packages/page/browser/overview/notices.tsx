@@ -122,7 +122,11 @@ function remedyOf(finding: Finding, store: string): string | undefined {
     case 'held':
       return `murmur chat ${on}`;
     case 'resting':
-      if (['budget-spent', 'recites', 'deltas-expire', 'file-held', 'restored'].includes(finding.reason))
+      if (
+        ['budget-spent', 'recites', 'deltas-expire', 'file-held', 'restored', 'site-absent'].includes(
+          finding.reason,
+        )
+      )
         return `murmur status ${on}`;
       return `murmur ${finding.reason === 'paused' ? 'resume' : 'limits'} ${on}`;
     default:

@@ -126,6 +126,7 @@ export const en = {
     battery: 'the machine is on battery power',
     'file-held': 'another program has locked one of its files',
     restored: 'this peer was restored or copied, and waits for other peers to send any later rounds',
+    'site-absent': 'the model would forget the data of a site that is not training',
     'deltas-expire': 'its deltas keep expiring; ask a founder for an invitation',
     'in-use': 'the machine is in use',
     disk: 'the disk is nearly full',

@@ -126,6 +126,7 @@ export const fr: Texts = {
     battery: 'la machine est sur batterie',
     'file-held': 'un autre programme a verrouillé un de ses fichiers',
     restored: 'ce pair a été restauré ou copié, et attend que les autres envoient les tours suivants',
+    'site-absent': 'le modèle oublierait les données d’un site qui ne s’entraîne pas',
     'deltas-expire': 'ses deltas expirent sans cesse ; demandez une invitation à un fondateur',
     'in-use': 'la machine est utilisée',
     disk: 'le disque est presque plein',

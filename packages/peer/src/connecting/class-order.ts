@@ -13,7 +13,7 @@ import { fieldsOf } from './read-notices.ts';
 interface ClassOrderInit {
   readonly self: PeerId;
   /** The hash depends on the data, so a peer with differential privacy or secure aggregation only receives. */
-  readonly sends: boolean;
+  sends(): boolean;
 }
 
 interface ClassOrderComponents {
@@ -62,7 +62,7 @@ export class ClassOrderCheck {
   readonly notices: Notices = {
     list: () => {
       const order = this.#own?.classOrder;
-      return order && this.#init.sends ? [encodeCbor({ classOrder: order.hash })] : [];
+      return order && this.#init.sends() ? [encodeCbor({ classOrder: order.hash })] : [];
     },
     take: (from, notices) => {
       const hash = notices.map(hashIn).find(Boolean);

@@ -58,11 +58,15 @@ export interface Rest {
     | 'no-job'
     /** The run's only member looks for the rounds after its backup, and certifies none meanwhile. */
     | 'restored'
+    /** The model would forget the data of a site that has stopped training. */
+    | 'site-absent'
     | 'deltas-expire';
   /** When it ends, in ms since 1970, where that is known. */
   readonly until?: number | undefined;
   /** For `file-held`: the file that another program has locked. */
   readonly path?: string | undefined;
+  /** For `site-absent`: those sites. */
+  readonly peers?: readonly string[] | undefined;
   /** For `memory`: bytes that the peer would need. */
   readonly needs?: number | undefined;
 }

@@ -17,6 +17,7 @@ import { attachBudgets } from '../privacy/spent-budgets.ts';
 import { attachReleases } from '../releases/release-notices.ts';
 import { attachLaterRounds, type LaterRoundsInit } from '../restoring/later-rounds.ts';
 import { attachAbsence } from '../session/absent-peers.ts';
+import { attachAbsentSites } from '../session/absent-sites.ts';
 import { attachEnd } from '../session/attach-end.ts';
 import { attachJobs } from '../session/attach-jobs.ts';
 import { attachEvents } from '../session/engine-events.ts';
@@ -59,6 +60,7 @@ export const attachFeatures = (
   attachSums(init, peer),
   attachReleases(peer),
   attachBudgets(peer),
+  { onRun: attachAbsentSites },
   attachClassOrder(peer),
   new OwnKeeper(peer),
   attachWithdrawals(init.runId, peer),
@@ -72,7 +74,7 @@ function attachClassOrder(peer: PeerScope): ProcessAttachment {
   const { config, store, settings } = peer;
   const [self, heightAtStart] = [store.identity.peer, store.lastHeight() ?? 0];
   return new ClassOrderCheck(
-    { self, sends: trainsWith(config) && !config.privacy && !config.sites && !hasHadPrivacy(store) },
+    { self, sends: () => trainsWith(config) && !config.privacy && !config.sites && !hasHadPrivacy(store) },
     {
       ...peer,
       // An observer's labels train nothing.

@@ -14,7 +14,7 @@ const [first, second, guest, other] = [1, 2, 3, 4].map((byte) => peerIdOf(new Ui
 function site(self: PeerId, digit: string, { isSorted = true, sends = true, hasContributed = false } = {}) {
   const outcomes: string[] = [];
   const check = new ClassOrderCheck(
-    { self, sends },
+    { self, sends: () => sends },
     {
       network: () => undefined,
       founders: () => [first, second],
