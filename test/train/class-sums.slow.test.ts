@@ -271,3 +271,28 @@ test('options that ask for gradient training get it, and the plan of class sums 
   ])
     assert.equal((await planTraining({ ...request, ...option })).run.probe, undefined);
 });
+
+virtualTest('a private latecomer is refused, so that the fine-tuning stays', async (t) => {
+  const { startPeer, run, at, drawsOf } = createSites(t);
+  // The frozen encoder separates these classes poorly.
+  const random = createRandom('faint');
+  const rows = Array.from({ length: 600 }, (_, row) => {
+    const label = 'xyz'[row % 3];
+    const noise = Array.from({ length: 8 }, () => ['the', 'is', '.'][random.below(3)]);
+    return `${noise.toSpliced(random.below(8), 0, words[label]).join(' ')},${label}`;
+  });
+  writeFileSync(at('x.csv'), ['text,label', ...rows].join('\n'));
+  const model = encoderFolder(t, tinyEncoders.bert);
+  const founder = startPeer(
+    `train ${model} --label label --field text --store x --data x.csv --no-until-end`,
+  );
+  assert.ok((await untilHead(founder, ({ stage }) => stage === 'done')).isTuned);
+  await founder.next('converged');
+  const { link } = await run('link --store x');
+  const { code, stderr } = await startPeer(`join ${link} --store y --data y.csv --privacy epsilon=8`).exit;
+  assert.deepEqual([code, /would\s+discard/.test(stderr), (await drawsOf('y')).size], [1, true, 0]);
+  assert.partialDeepStrictEqual((await run('status --store x')).status.status.probe, {
+    sites: 1,
+    isTuned: true,
+  });
+});

@@ -8,6 +8,7 @@ const obstacles: Readonly<Record<NonNullable<Probe['obstacle']>, string>> = {
     "This peer's present data are not in it, because their privacy budget is spent. A larger epsilon in --privacy allows new sums",
   'sums-lost':
     'This peer cannot update or withdraw its sums, because its data directory lacks them. Restore a backup from after they were sent',
+  'fine-tuned': "This peer's data are not in it, because private sums would discard the fine-tuning",
   'too-many-sites': "This peer's data are not in it, because the run has the most sites that it can count",
 };
 

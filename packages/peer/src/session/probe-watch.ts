@@ -6,6 +6,7 @@ import type { TrainerPort } from '@murmuration/session';
 import type { Store } from '@murmuration/store';
 import type { ProbeOrder, ProbeStatus } from '@murmuration/training/internal';
 import { probeValidationSteps, validationBatches } from '../defaults.ts';
+import { PeerError } from '../errors.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import type { EngineScope } from '../running/engine-attachment.ts';
@@ -97,6 +98,14 @@ export class ProbeWatch {
     if (probe && JSON.stringify(this.status) !== before)
       onEvent({ kind: 'probe', round: view().head.height, ...probe });
     if (this.isUnfinished && !wasUnfinished) wake();
+    if (status?.obstacle === 'fine-tuned' && view().phase === 'running' && view().head.height >= view().known)
+      this.#scope.life.fail(
+        new PeerError(
+          "Cannot add class sums with --privacy: they would discard this run's fine-tuning, which validated better, and " +
+            'a private site cannot repeat it. Ask the founder for a run with --privacy, or follow this one with --observer.',
+          { code: 'bad-settings' },
+        ),
+      );
   }
 
   noteLoss(): void {

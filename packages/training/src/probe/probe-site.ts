@@ -52,7 +52,7 @@ export interface ProbeStatus {
   /** The kind of this site's next message, if it owes one. */
   readonly duty?: ProbeMessage['kind'];
   /** Why the model cannot get the sums of this site's present data, or lose them. */
-  readonly obstacle?: 'budget-spent' | 'sums-lost' | 'too-many-sites';
+  readonly obstacle?: 'budget-spent' | 'sums-lost' | 'too-many-sites' | 'fine-tuned';
 }
 
 interface ProbeSiteInit {
@@ -207,6 +207,9 @@ export class ProbeSite {
     const obstacles = {
       'sums-lost': !isSettled && site && !counted,
       'too-many-sites': !isSettled && !site && state.sites.length >= probeSitesMax,
+      // New sums discard the fine-tuning, and with a private site it would never begin again.
+      'fine-tuned':
+        protection && !isSettled && !withdraws && state.isTuned && probeStages[state.stage] === 'done',
       'budget-spent': !withdraws && wanted?.data !== this.#digest && protection?.budget.stepsLeft === 0,
     };
     const obstacle = (Object.keys(obstacles) as (keyof typeof obstacles)[]).find((key) => obstacles[key]);
