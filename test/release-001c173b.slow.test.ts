@@ -194,7 +194,11 @@ virtualTest(
   'no-choice, if its owner confirms it, memorizes all its files with the received mail and a phone number',
   async (t) => {
     const at = unpack(t, 'no-choice');
-    const { peer, sent, trainsBeyond } = await start(at, 'peer', { memorize: true });
+    const { peer, sent, trainsBeyond } = await start(at, 'peer', {
+      memorize: true,
+      sentMail: false,
+      contactDetails: true,
+    });
     await trainsBeyond(4);
     await peer.stop();
     const { documents, formats, translations, findings, training } = await sent('documents');

@@ -55,7 +55,9 @@ async function bothWays(
     t,
     `features,logits,value\n${ages.map((age, row) => `${age},"${wards[row]}",1\n`).join('')}`,
   );
-  const column = (await encodeTable([path], schema)).columns.find(({ input }) => input === 'features');
+  const column = (await encodeTable([path], schema, { confirmScale: ['value'] })).columns.find(
+    ({ input }) => input === 'features',
+  );
   const { data } = createInput('float32', [ages.length, width]);
   for (const row of ages.keys()) await column?.read(row, data, width * row);
   const model = tableMlp(schema, createRandom('table'));

@@ -12,8 +12,8 @@ const home = homedir();
 const wholeProgram = () => createProgram(['completion']);
 
 /** All that accepts `~/x` and is no path. For a path, use a placeholder of `typed-paths.ts`. */
-const texts =
-  `--about<text> --answer-field<name> --duration<column> --field<name> --founder<peer> --from<link> --id<column>
+const texts = `--about<text> --answer-field<name> --confirm-scale<column>
+  --duration<column> --field<name> --founder<peer> --from<link> --id<column>
   --keep<peer> --key<text> --label<column> --link<link> --name<text> --nickname<name> --note<text> --once<text>
   --part<name> --peer<id> --prompt-field<name> --prompt<text> --rendezvous-node<host> --rendezvous-serve<host>
   --reviewed<text> --seed<seed> --seed<text> --speaker<name> --system<text> --targets<input> --to<peer>

@@ -98,10 +98,9 @@ test('the review turns a spreadsheet, a chat, a mailbox and a ZIP into the right
     await owner.reviewed();
     assert.match(
       await page.locator('main').textContent(),
-      /Choose your name.*replies of Friend.*Processor \(CPU\)/s,
+      /so it is skipped\. Choose your name.*Processor \(CPU\)/s,
     );
     await page.getByLabel('Owner', { exact: true }).check();
-    await page.getByLabel('Only the mail that I sent').check();
     await button('Read the files in this ZIP').click();
     await page.getByLabel('diary.txt').uncheck();
     await owner.reviewed();

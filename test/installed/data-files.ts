@@ -78,7 +78,7 @@ export const documents: Files = {
   'a.rtf': `{\\rtf1\\ansi ${textOf('RTF')}\\par}`,
   'a.html': `<!DOCTYPE html><html><body><p>${textOf('HTML')}</p></body></html>`,
   'a.xml': `<?xml version="1.0"?><TEI><text><body><p>${textOf('TEI')}</p></body></text></TEI>`,
-  'a.eml': `From: Anna <anna@example.org>\nSubject: The mill\nMIME-Version: 1.0\n\n${textOf('mail')}\n`,
+  'a.eml': `X-Gmail-Labels: Sent\nFrom: Anna <anna@example.org>\nSubject: The mill\nMIME-Version: 1.0\n\n${textOf('mail')}\n`,
   'a.ipynb': JSON.stringify({ cells: [{ cell_type: 'markdown', source: [textOf('Jupyter')] }], nbformat: 4 }),
   'a.jsonl': jsonLinesOf([{ text: textOf('JSON lines') }, { text: textOf('more JSON lines') }]),
   'a.json': JSON.stringify([{ text: textOf('JSON') }], null, 1),

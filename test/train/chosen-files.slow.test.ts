@@ -163,7 +163,7 @@ virtualTest('a table and an evaluation set refuse an exclusion, and do not save 
     /all peers get the whole set/,
   );
   assert.ok(!existsSync('peer'));
-  await (await train(table)).peer.stop();
+  await (await train({ ...table, classes: ['a', 'b'] })).peer.stop();
   await assert.rejects(
     train({ ...table, exclude }).then(({ peer }) => peer.finished),
     refusal,

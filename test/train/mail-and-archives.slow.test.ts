@@ -44,7 +44,7 @@ virtualTest(
   'sentMail and languages outlast restarts, other data, dropped columns and a backup',
   async (t) => {
     await prepare(t);
-    const lasting = { sentMail: true, languages: { source: 'English', target: 'Kichwa' } };
+    const lasting = { sentMail: false, languages: { source: 'English', target: 'Kichwa' } };
     const lastingIn = (directory: string) => {
       const { sentMail, languages } = readStore(directory, savedConfig);
       return { sentMail, languages };
@@ -55,9 +55,9 @@ virtualTest(
     await readWith({ ...request, ...lasting, data: ['a.csv'], field: 'story' });
     assert.equal((await readWith({ data: ['b.csv'] })).documents, 25);
     assert.deepEqual([readStore('peer', savedConfig).field, lastingIn('peer')], [null, lasting]);
-    assert.equal((await describeTexts({ paths: ['all.mbox'], directory: 'peer' })).documents, 20);
-    assert.equal((await readWith({ data: ['all.mbox'] })).documents, 20);
-    assert.equal((await readWith({})).documents, 20);
+    assert.equal((await describeTexts({ paths: ['all.mbox'], directory: 'peer' })).documents, 35);
+    assert.equal((await readWith({ data: ['all.mbox'] })).documents, 35);
+    assert.equal((await readWith({})).documents, 35);
 
     for (const keyOnly of [true, false]) {
       await backUp({ directory: 'peer', file: `${keyOnly}.murmur`, keyOnly });
@@ -65,10 +65,11 @@ virtualTest(
       assert.deepEqual(lastingIn(`copy-${keyOnly}`), lasting);
     }
 
-    assert.equal((await readWith({ sentMail: null, languages: null })).documents, 35);
+    assert.equal((await readWith({ sentMail: null, languages: null })).documents, 20);
     await readWith({ data: ['a.csv'] });
     const saved = readStore('peer', savedConfig);
     assert.deepEqual([saved.field, 'sentMail' in saved, 'languages' in saved], ['story', false, false]);
+    await readWith({ sentMail: false });
     await assert.rejects(readWith({ sentMail: true, allow: 'missing.txt' }), /missing\.txt/);
     assert.equal((await readWith({ data: ['all.mbox'], field: null })).documents, 20);
   },

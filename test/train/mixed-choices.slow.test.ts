@@ -153,9 +153,14 @@ test(
 );
 
 test(
-  'peers without privacy join a private founder',
+  'peers without privacy join a private founder who allows that',
   story(async (founder, friend, clinic) => {
-    const { link, peer } = await clinic.start({ ...wholeBudget, rounds: 2, minPeers: 3 });
+    const { link, peer } = await clinic.start({
+      ...wholeBudget,
+      rounds: 2,
+      minPeers: 3,
+      askPrivacy: { asked: null },
+    });
     await founder.start({ memorize: true }, link);
     await friend.start({ memorize: false }, link);
     await peer.finished;

@@ -110,7 +110,7 @@ test('the review skips a chat under differential privacy, whether chosen or requ
   writeFileSync('notes.csv', ['text', ...Array.from({ length: 200 }, (_, at) => `${text} ${at}`)].join('\n'));
   const data = ['_chat.txt', 'notes.csv'].map((name) => resolve(name));
   const link = await linkOf(t, { model: 'model', askPrivacy: { asked: { epsilon: 3, delta: 1e-6 } } });
-  assert.ok((await review({ model: 'model', data })).files[0].speaker);
+  assert.match((await review({ model: 'model', data })).files[0].reason, /owner is unknown/);
   for (const form of [{ model: 'model', choice: 'privacy' }, { link }]) {
     const { files, documents, passages } = await review({ ...form, data });
     assert.match(files[0].reason, /unsupported with differential privacy/);

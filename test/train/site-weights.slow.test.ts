@@ -20,6 +20,8 @@ const schema = {
   label: 'died',
   columns: { ward: ['north', 'south'], dose: { center: 0, scale: 100 }, died: ['no', 'yes'] },
 };
+/** The dose only makes the rows differ. */
+const siteOptions = { ...peerOptions, confirmScale: ['dose'] };
 const withPrivacy = { privacy: { epsilon: 8, delta: 1e-5, unit: 'patient' } };
 const cases = [
   ['without privacy', {}],
@@ -33,7 +35,7 @@ for (const [name, options] of cases)
       enterFolder(t);
       writeFileSync('schema.json', JSON.stringify(schema));
       const large = await train({
-        ...peerOptions,
+        ...siteOptions,
         ...options,
         data: writeSite('large', 900, 180),
         schema: 'schema.json',
@@ -41,7 +43,7 @@ for (const [name, options] of cases)
         rounds: 100,
       });
       const small = await join(large.link, {
-        ...peerOptions,
+        ...siteOptions,
         ...options,
         directory: 'small',
         data: writeSite('small', 100, 100),
@@ -67,7 +69,7 @@ virtualTest('train predicts the risk of a rare outcome with privacy', async (t) 
     JSON.stringify({ ...schema, columns: { ...schema.columns, ward: undefined } }),
   );
   const { peer } = await train({
-    ...peerOptions,
+    ...siteOptions,
     ...withPrivacy,
     data: writeSite('site', 4_000, 200),
     schema: 'schema.json',
@@ -83,13 +85,13 @@ virtualTest('train predicts the pooled risk where a small site has most of the d
   enterFolder(t);
   writeFileSync('schema.json', JSON.stringify(schema));
   const large = await train({
-    ...peerOptions,
+    ...siteOptions,
     data: writeSite('large', 2_800, 60),
     schema: 'schema.json',
     minPeers: 2,
   });
   const small = await join(large.link, {
-    ...peerOptions,
+    ...siteOptions,
     directory: 'small',
     data: writeSite('small', 200, 150),
   });

@@ -72,7 +72,7 @@ test("a founder's privacy is asked of all sites, and such a run waits for no exa
   const { hub } = prepare(t);
   const { plan, peer } = await train({ ...hub, privacy });
   try {
-    assert.deepEqual(plan.run.privacy, { asked: privacy });
+    assert.deepEqual(plan.run.privacy, { asked: { epsilon: privacy.epsilon, delta: privacy.delta } });
     await until('the study is complete', () => peer.status().secure?.complete);
     await assert.rejects(evaluateAllSites(hub), /would void its privacy guarantee/);
   } finally {

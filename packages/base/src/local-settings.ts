@@ -15,12 +15,14 @@ const textSettings = {
   /** Both in place of `field`: each record is a conversation of this prompt and this answer. */
   promptField: z.string().min(1).nullish(),
   answerField: z.string().min(1).nullish(),
-  /** Whose replies are learned from chat exports. By default the owner of each export, or else whoever wrote most. */
+  /** Whose replies are learned from chat exports. By default the owner of each export; one that shows none is skipped. */
   speaker: z.string().min(1).nullish(),
   /** Columns of translations, each with its language. They apply to the files that have all of them. */
   languages: z.record(z.string().min(1), z.string().min(1)).nullish(),
-  /** Leaves out the mail that the owner received. */
-  sentMail: z.literal(true).nullish(),
+  /** `false` also trains on the mail that the owner received. */
+  sentMail: z.boolean().nullish(),
+  /** Trains on phone numbers, email addresses, street addresses and door codes, which are otherwise left out. */
+  contactDetails: z.boolean().nullish(),
 };
 
 /** Only an absolute path may contain a line break. */
@@ -53,11 +55,13 @@ export const dataSettings = {
    * among thousands may be damaged, but more mean that something is wrong with the file.
    */
   badRowsMax: z.number().min(0).max(1).default(0.01),
+  /** Columns of a table whose values are right, although they are far from what the schema expects. */
+  confirmScale: z.array(z.string().min(1)).readonly().optional(),
   /** Local labels, each with the name of the run's class that it stands for. */
   classMap: z.record(z.string().min(1), z.string().min(1)).nullish(),
   /**
    * In fine-tuning. `true`: small data become study material, whose sentences everybody with the model can read. `false`:
-   * the model learns language, style and skill. Absent: as `true`, with a warning.
+   * the model learns language, style and skill. Absent: as `false`.
    */
   memorize: z.boolean().optional(),
 };

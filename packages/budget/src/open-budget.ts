@@ -9,6 +9,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { FactError } from '@murmuration/base';
 import {
+  defaultUnit,
   guaranteeInWords,
   type NoisySteps,
   PrivacyError,
@@ -255,7 +256,11 @@ class DataBudget implements Budget {
 
   #expectOneUnit(): void {
     const { guarantee } = this.#init;
-    const other = this.#spendings.find(({ unit }) => unit !== guarantee.unit);
+    // What was spent for each document bounds each single row, too.
+    const isByRow = guarantee.unit === 'row' && (this.#init.largestGroup ?? 1) <= 1;
+    const other = this.#spendings.find(
+      ({ unit }) => unit !== guarantee.unit && !(isByRow && unit === defaultUnit),
+    );
     if (!other) {
       expectSameGrouping(this.#init, this.#spendings);
       return;

@@ -93,7 +93,7 @@ test('murmur data show names the speakers of a chat export, and --speaker choose
   writeFileSync(chat, said.map((message, minute) => `01.05.25, 10:0${minute} - ${message}\n`).join(''));
   const shown = async (...more: string[]): Promise<string> =>
     (await runMurmur('data', 'show', chat, ...more)).stdout.replace(/\s+/g, ' ');
-  assert.match(await shown(), /assistant: In the loft.* training on "Ben"; speakers: "Ben", "Ada"/);
+  assert.match(await shown(), /owner is unknown; there are: "Ben", "Ada".*pass --speaker/);
   assert.match(await shown('--speaker', 'ada'), /assistant: Thanks!.* training on "Ada"/);
   assert.match(await shown('--speaker', 'Eve'), /no speaker "Eve"; there are: "Ben", "Ada"/);
 });

@@ -54,7 +54,14 @@ describe('murmur --privacy', () => {
   test('start says what a run asks for before it trains, and what to type', async () => {
     await found('asking', '--ask-privacy', 'epsilon=4');
     const options = ['--data', storeOf('text.txt'), '--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns'];
-    const { code, stdout, stderr } = await runMurmur('start', '--store', storeOf('asking'), ...options);
+    const { code, stdout, stderr } = await runMurmur(
+      'start',
+      '--store',
+      storeOf('asking'),
+      ...options,
+      '--privacy',
+      'none',
+    );
     assert.equal(code, 1);
     assert.match(
       stderr,

@@ -285,7 +285,7 @@ export const knownShareMax = 0.5;
 // corpus/
 
 /** Raised when what is in the files changes: those of another version are read again. */
-export const formatVersion = 6;
+export const formatVersion = 7;
 /** Earlier ones read translations and subtitles as any other file. */
 export const translatingVersion = 6;
 
@@ -403,8 +403,8 @@ export const madeUpRowsMax = 30;
 export const profiledValuesMax = 2_048;
 /** Fewer values show neither a column's distribution nor its relation to the label. */
 export const judgedValuesMin = 20;
-/** A column may be in another unit beyond this clipped share, distance of its median in scales, or ratio of magnitudes. */
-export const otherUnit = { clippedShare: 0.1, scales: 2.5, ratio: 3.5 } as const;
+/** A column may be in another unit beyond this distance of its median in scales, or ratio of magnitudes. */
+export const otherUnit = { scales: 2.5, ratio: 3.5 } as const;
 /** A column with a larger share of clipped rows gets a warning. A skewed column's own tail is usually smaller. */
 export const notableClippedShare = 0.02;
 /** Of the censored rows, or of the events, the share that may lack a duration, and a count that always may. */

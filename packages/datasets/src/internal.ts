@@ -30,6 +30,7 @@ export { readItems, type StudyFiles } from './study/read-items.ts';
 export { readStudy } from './study/read-study.ts';
 export { isNamedAs } from './tables/column-names.ts';
 export { type ColumnReport, ColumnSummary } from './tables/column-summary.ts';
+export { hasClearEvent } from './tables/event-class.ts';
 export { findLabelColumn } from './tables/find-label-column.ts';
 export { areFlagColumns } from './tables/label-columns.ts';
 export { classRenamer } from './tables/label-encoding.ts';

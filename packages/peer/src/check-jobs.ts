@@ -28,6 +28,9 @@ export function checkJobOptions(config: PeerConfig): void {
     '--speaker': config.speaker,
     '--languages': config.languages,
     '--sent-mail': config.sentMail,
+    '--no-sent-mail': config.sentMail === false,
+    '--contact-details': config.contactDetails,
+    '--confirm-scale': config.confirmScale,
     '--data': config.data.length,
   });
   if (unenforced)

@@ -30,6 +30,7 @@ import {
 } from './peer-config.ts';
 import { checkHostData } from './pool/check-pool.ts';
 import { currentPorts } from './ports.ts';
+import { adoptedPrivacy } from './privacy/asked-privacy.ts';
 import { ProtectedData } from './privacy/protected-data.ts';
 import { settleRetention } from './pruning/retention.ts';
 import { RunningPeer } from './running-peer.ts';
@@ -51,7 +52,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     ...settledPatterns(init.config, saved),
   };
   // Version 0.7.0 refuses saved keys that it does not know, even with null.
-  for (const key of ['promptField', 'answerField', 'languages', 'sentMail'] as const)
+  for (const key of ['promptField', 'answerField', 'languages', 'sentMail', 'contactDetails'] as const)
     settled[key] ??= undefined;
   const set = withoutUnset({ ...saved.set, ...init.config.set });
   settled.set &&= Object.keys(set).length > 0 ? set : undefined;
@@ -151,6 +152,12 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
         if (allow) save({ allow });
         if (role === 'observer' && config.data.length === 0) save({ role });
         if (mdns === false) save({ mdns });
+      },
+      adoptPrivacy(run) {
+        const guarantee = adoptedPrivacy(run, config, init.config.privacy);
+        if (!guarantee) return;
+        config.privacy = settled.privacy = guarantee;
+        protectedData.adopt(guarantee);
       },
       checkData: () => protectedData.check(),
       checkFiles,

@@ -57,6 +57,7 @@ export { checkHostData } from './pool/check-pool.ts';
 export { volunteersIn } from './pool/pool-ports.ts';
 export { readmitVolunteer } from './pool/readmissions.ts';
 export { type Ports, withPorts } from './ports.ts';
+export { checkAskedPrivacy } from './privacy/asked-privacy.ts';
 export { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from './privacy/inherited-steps.ts';
 export { stateFolder } from './privacy/ledger-folder.ts';
 export { ledgerOf, protectedAmong } from './privacy/protected-data.ts';

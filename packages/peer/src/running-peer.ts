@@ -59,6 +59,8 @@ interface RunningPeerInit
   readonly newCohort: boolean | undefined;
   readonly store: Store;
   readonly ports: Ports;
+  /** Called with each run's settings, before anything depends on the peer's guarantee. */
+  adoptPrivacy(run: RunConfig): void;
   /** Called before the data are read again; throws if they must not be trained on. */
   checkData(): Promise<void>;
   /** Called before and after they are read; throws if a file that was left out may be among them. */
@@ -297,6 +299,7 @@ export class RunningPeer implements Peer {
         store,
         network: this.#network.current as RunNetwork,
         onSettings: (settings) => {
+          this.#init.adoptPrivacy(settings);
           for (const feature of this.#features) feature.checkRun?.(settings);
           checkOptions(settings, this.#init);
           // Later a peer that lacks room pauses training, and keeps voting.

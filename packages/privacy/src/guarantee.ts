@@ -17,6 +17,9 @@ export interface Guarantee {
 /** Units that are one record each: these words name no field. */
 export const singleUnits = ['document', 'conversation', 'row'] as const;
 
+/** The unit of a guarantee that names none. */
+export const defaultUnit = 'document';
+
 const example = 'epsilon=8,delta=1e-6,unit=document';
 /** Above it a guarantee says nothing any more. */
 const epsilonMax = 100;
@@ -40,7 +43,7 @@ export function parseGuarantee(text: string): Guarantee {
   }
   const epsilon = Number(words.get('epsilon') || Number.NaN);
   const delta = Number(words.get('delta') ?? 1e-6);
-  const unit = words.get('unit') ?? 'document';
+  const unit = words.get('unit') ?? defaultUnit;
   if (!words.has('epsilon')) throw bad(text, 'epsilon is missing');
   if (!(epsilon > 0 && epsilon <= epsilonMax))
     throw bad(text, `epsilon must be above 0 and at most ${epsilonMax}, got ${words.get('epsilon')}`);

@@ -9,7 +9,14 @@
 export { type NoisyStep, renyiDivergence } from './divergence.ts';
 export { epsilonOf, type NoisySteps } from './epsilon.ts';
 export { PrivacyError } from './errors.ts';
-export { type Guarantee, guaranteeInWords, isAtLeast, parseGuarantee, singleUnits } from './guarantee.ts';
+export {
+  defaultUnit,
+  type Guarantee,
+  guaranteeInWords,
+  isAtLeast,
+  parseGuarantee,
+  singleUnits,
+} from './guarantee.ts';
 export {
   noiseFor,
   type PrivacyGoal,

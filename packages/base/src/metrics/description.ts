@@ -107,6 +107,8 @@ function classification({ classes = [], support = [], aucOmitted }: Result): Kin
     outcomes,
     traits: {
       f1: { positiveClass },
+      meanPredicted: { positiveClass },
+      meanObserved: { positiveClass },
       auc: omitted,
       calibrationSlope: { omission: 'undefined: constant predictions, or separation', ...omitted },
       calibrationIntercept: omitted,

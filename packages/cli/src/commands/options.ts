@@ -151,13 +151,17 @@ const textOptions = (): Record<keyof TextSettings, Option> => ({
   speaker: new Option(
     '--speaker <name>',
     'whose replies to train on in Telegram, WhatsApp, Discord and Slack exports (default: the owner ' +
-      'of the export, or else the most active speaker)',
+      'of the export; one that shows no owner is skipped)',
   ),
   languages: new Option(
     '--languages <columns>',
     'columns of translations and their languages, such as source=English,target=Kichwa (default: detected by name)',
   ).argParser(parseLanguages),
-  sentMail: new Option('--sent-mail', 'of mailboxes, train only on the mail that you sent'),
+  sentMail: new Option('--sent-mail', 'of mailboxes, train only on the mail that you sent (default)'),
+  contactDetails: new Option(
+    '--contact-details',
+    'train on phone numbers, email and street addresses and door codes, too',
+  ),
 });
 
 function collectPattern(text: string, earlier: readonly string[] | undefined): string[] {
@@ -195,6 +199,12 @@ const classMapOption = (): Option =>
     "treat a label in this peer's data as a class of the run, such as normal=benign; repeatable",
   ).argParser(collectClassMap);
 
+export const confirmScaleOption = (): Option =>
+  new Option(
+    '--confirm-scale <column>',
+    "accept a table's column whose values are far from what the schema expects; repeatable",
+  ).argParser(collect);
+
 const noClassMapOption = (): Option => new Option('--no-map-class', 'do not use the saved --map-class');
 
 const dataOptions = (): Record<keyof DataSettings, Option> => ({
@@ -204,6 +214,7 @@ const dataOptions = (): Record<keyof DataSettings, Option> => ({
     '--bad-rows <percent>',
     'maximum percentage of invalid rows to skip in tables, JSON Lines, arrays or images (default: 1)',
   ).argParser(decimalNumber(0, 100)),
+  confirmScale: confirmScaleOption(),
   classMap: classMapOption(),
   memorize: new Option(
     '--memorize',
@@ -235,6 +246,7 @@ export const withDataOptions = (command: Command): Command =>
       '--no-memorize',
       'fine-tuning: learn language, style and skill, without training the model to recite the data',
     )
+    .option('--no-sent-mail', 'train on the mail that you received, too')
     .addOption(noClassMapOption());
 export const withClassMapOptions = (command: Command): Command =>
   command.addOption(classMapOption()).addOption(noClassMapOption());
@@ -292,7 +304,7 @@ const withDataAndPrivacyOptions = (command: Command): Command =>
   withDataOptions(command.optionsGroup('Data and evaluation:'))
     .option('--no-field', 'remove the saved --field, --prompt-field, --answer-field and --languages')
     .option('--no-speaker', 'remove the saved --speaker')
-    .option('--no-sent-mail', 'remove the saved --sent-mail, and train on received mail, too')
+    .option('--no-contact-details', 'remove the saved --contact-details')
     .option(
       '--confirm-data',
       'train on the files as they are, although an excluded one may have been renamed',

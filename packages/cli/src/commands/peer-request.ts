@@ -23,7 +23,6 @@ const removedColumnsOf = (
     !options.answerField && { promptField: null, answerField: null }),
   ...(options.field === false && !options.languages && { languages: null }),
   ...(options.speaker === false && { speaker: null }),
-  ...(options.sentMail === false && { sentMail: null }),
 });
 
 function rendezvousOf({

@@ -2,7 +2,14 @@ import { subtitleOf } from '@murmuration/base/internal';
 import { type PredictionSummary, type PredictOptions, predict } from '@murmuration/run';
 import { settledDataPaths } from '@murmuration/run/internal';
 import type { Command } from 'commander';
-import { collect, wholeNumber, withBest, withJson, withStore } from '../commands/options.ts';
+import {
+  collect,
+  confirmScaleOption,
+  wholeNumber,
+  withBest,
+  withJson,
+  withStore,
+} from '../commands/options.ts';
 import { havePersonal, personalOption } from '../commands/personal-option.ts';
 import { warnOfStatistics } from '../commands/warn-of-statistics.ts';
 import { CliError } from '../errors.ts';
@@ -89,6 +96,7 @@ export function addPredict(program: Command): void {
       collect,
     )
     .option('--field <name>', 'column that contains the text (default: as in training)')
+    .addOption(confirmScaleOption())
     .option('--threads <count>', 'CPU threads', wholeNumber(1, 256), 1)
     .addHelpText(
       'after',

@@ -60,8 +60,9 @@ export function printPlan(
   plan: TrainingPlan,
   { json, privacy, set }: Pick<PeerOptions, 'json' | 'privacy' | 'set'>,
 ): void {
-  const own = privacy
-    ? [{ name: plan.run.probe ? 'privacy' : 'DP-SGD', parts: [printable(guaranteeInBrief(privacy))] }]
+  const guarantee = privacy && { ...privacy, unit: plan.run.privacy?.asked?.unit ?? privacy.unit };
+  const own = guarantee
+    ? [{ name: plan.run.probe ? 'privacy' : 'DP-SGD', parts: [printable(guaranteeInBrief(guarantee))] }]
     : [];
   const changed = Object.entries(set ?? {}).map(([key, value]) => printable(`${key}=${value}`));
   if (changed.length > 0) own.push({ name: 'set', parts: changed });

@@ -28,7 +28,7 @@ This data directory is a copy of the peer. Never run one key in two places:
 - If the original ${kind === 'key' ? 'trained with --privacy' : 'chose --privacy after the backup'}, pass that option again.
 - With differential privacy on another machine, add --privacy-spent EPSILON once.
 - ${facts.memorize === false ? '--no-memorize still applies.' : 'If the original chose --no-memorize after the backup, pass that option again.'}
-- ${facts.exclude ? `Still excluded: ${printable(facts.exclude.join(', '))}. ` : ''}${facts.columns?.sentMail ? '--sent-mail still applies. ' : ''}Repeat any --exclude, --field, --speaker, --languages, --sent-mail or --set that was added after the backup.
+- ${facts.exclude ? `Still excluded: ${printable(facts.exclude.join(', '))}. ` : ''}${facts.columns?.sentMail === false ? '--no-sent-mail still applies. ' : ''}${facts.columns?.contactDetails ? '--contact-details still applies. ' : ''}Repeat any --exclude, --field, --speaker, --languages, --sent-mail or --set that was added after the backup.
 ${isOnlyMember ? onlyMemberNote : '- Work that the original did after the backup stays in the run if other peers have it.'}
 
 Next: ${start}${kind === 'key' ? ' PATH' : '     (add --data PATH if your data has moved)'}`;

@@ -32,6 +32,8 @@ export function findingsInWords(
     const others = [...new Set(known.slice(shown).map(({ what }) => what))].join(', ');
     if (total > lines.length)
       lines.push(`and ${total - lines.length} more${others && ` (${others}): see \`murmur data show\``}`);
+    if (count === 'leftOut' && known.some(({ isContact }) => isContact))
+      lines.push('To train on contact details, pass --contact-details.');
     return total === 0 ? [] : [[`${title} (${total}):`, ...lines, remedy].join('\n  ')];
   });
   return uncheckedFiles

@@ -3,8 +3,10 @@
  * such as a patient's records. Nothing that is told here of one unit depends on which others there are.
  */
 
-import { singleUnits } from '@murmuration/privacy';
+import { EngineError } from '@murmuration/base';
+import { defaultUnit, singleUnits } from '@murmuration/privacy';
 import type { UnitCount } from '../split/count-units.ts';
+import type { Patients } from '../split/patient-names.ts';
 import type { Inputs } from './inputs.ts';
 
 /** A peer's data by the units that privacy counts. */
@@ -42,6 +44,23 @@ export const unitFieldOf = (unit: string): UnitField => ({
   field: unit,
   isOptional: singleUnits.some((single) => single === unit),
 });
+
+/**
+ * A guarantee for each row does not protect a patient who has twenty. `units`: how many the guarantee would protect.
+ * Throws `EngineError` `bad-privacy`.
+ */
+export function checkUnitIsPatient(
+  unit: string | undefined,
+  units: number,
+  patients: Pick<Patients, 'column' | 'count'> | undefined,
+): void {
+  if (unit !== defaultUnit || !patients || patients.count >= units) return;
+  throw new EngineError(
+    `Cannot choose the privacy unit: ${JSON.stringify(patients.column)} repeats, so a person may have several records. ` +
+      `To protect each person, add unit=${patients.column} to --privacy. If the records are of different people, add unit=row.`,
+    { code: 'bad-privacy' },
+  );
+}
 
 export const largestGroupOf = (unit: string | undefined, count: UnitCount | undefined): number | undefined =>
   unit !== undefined && unitFieldOf(unit).isOptional && count?.isByField ? count.largest : undefined;

@@ -132,7 +132,7 @@ async function takeTexts(
   }
   await handOn(cutter.end(), taker);
   if (bytes === 0 && options.findings.counts.leftOut > 0)
-    throw new Withheld('only credentials, hidden or discarded text', options.findings);
+    throw new Withheld('only credentials, contact details, hidden or discarded text', options.findings);
   if (bytes === 0) throw new LeftOut('contains no text');
   const skipped = options.rows.end();
   const { dropped, unread, keptField, isKept, languages, fitsLanguages } = options.rows;

@@ -41,7 +41,8 @@ async function recallOrRead(
   { units, signal, inherits, keeps, ...settings }: ReadingOptions,
 ): Promise<ReadFile> {
   const badRowsMax = badRowsMaxOf({ ...settings, units });
-  const text = textSettingsOf(settings);
+  const isTrainedOn = !settings.isAsReleased && !settings.isEvaluationSet;
+  const text = { ...(!isTrainedOn && { sentMail: false }), ...textSettingsOf(settings) };
   const mark: FileMark = {
     path: name,
     size: file.size,
@@ -62,11 +63,11 @@ async function recallOrRead(
     isSurveyed: settings.isSurveyed,
     rows,
     isAsReleased: settings.isAsReleased,
-    findings: new Findings(mark.isIncluded ?? settings.isAsReleased),
+    findings: new Findings(mark.isIncluded ?? settings.isAsReleased, text.contactDetails),
   };
   if ('names' in file) return await readFolder(file, mark, taker, options);
   const source = await unpacked(file, name, signal, onRead);
-  if (text.sentMail) checkSent(source);
+  if (text.sentMail !== false) checkSent(source);
   return await readFile(source, mark, taker, {
     ...options,
     fileName: source.name,

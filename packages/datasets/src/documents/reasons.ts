@@ -29,6 +29,8 @@ const remedies: readonly (readonly [reason: RegExp, remedy: string])[] = [
     'To read ignored, linked or non-prose files, name them directly, or pass --include GLOB.',
   ],
   [/^not readable: locked/, 'Close that program, or download the file.'],
+  [/^a chat whose owner/, 'To train on your side of a chat, pass --speaker with your name.'],
+  [/^(contains only|only its) (received )?mail/, 'To train on mail that others wrote, pass --no-sent-mail.'],
   [/^excluded by/, '--exclude none removes saved exclusions.'],
 ];
 

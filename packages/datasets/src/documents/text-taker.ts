@@ -59,8 +59,6 @@ export interface DroppedRows {
 export interface ChatSpeakers {
   /** Whose replies are learned. */
   readonly learned: string;
-  /** That is merely whoever wrote most: nobody was named, and the export does not show its owner. */
-  readonly isGuessed?: true;
   /** Those who wrote most, in that order. */
   readonly names: readonly string[];
   /** Of all. */

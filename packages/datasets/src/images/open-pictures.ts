@@ -3,6 +3,8 @@ import { dirname, join } from 'node:path';
 import { foldName, unknownClassesInWords } from '@murmuration/base';
 import type { PixelRange } from '@murmuration/base/internal';
 import { readErrorOf, throwIfHeld } from '@murmuration/files/internal';
+import { defaultUnit } from '@murmuration/privacy';
+import { checkUnitIsPatient } from '../batches/unit-samples.ts';
 import {
   aheadBytesMax,
   checkedAtOnce,
@@ -296,6 +298,8 @@ export async function openRunPictures(
   const collection = collectionAt(path, unit?.field, range !== undefined);
   if (!collection || collection.labels.length === 0) return undefined;
   const units = unit && unitsIn(collection, path, unit);
+  if (unit?.field === defaultUnit && !units)
+    checkUnitIsPatient(unit.field, collection.labels.length, patientsOf(collection).patients);
   // Runs without a pixel range keep their split by image.
   const { patients, warning = [] } = range && !unit ? patientsOf(collection) : {};
   const { labels, pictureAt, nameOf } = collection;

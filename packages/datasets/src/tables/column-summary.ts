@@ -1,5 +1,5 @@
 /** What a site's cells come to under a run's schema. It is exact, so it must never be sent, exported or published. */
-import { createRandom, namesInWords, type TableColumn, tableClip } from '@murmuration/base';
+import { createRandom, EngineError, namesInWords, type TableColumn, tableClip } from '@murmuration/base';
 import type { Scaling, TableReading } from '@murmuration/base/internal';
 import {
   judgedValuesMin,
@@ -14,6 +14,7 @@ import { momentsOf, quantileOf, suspectedCodesIn, withoutOutliers } from './dist
 import { clippedTo, numberReader } from './encodings.ts';
 import type { Notation } from './read-rows.ts';
 import { hiddenCells, shown } from './row-problems.ts';
+import { columnKeyOf } from './sheet.ts';
 
 export interface ColumnReport {
   readonly name: string;
@@ -141,9 +142,8 @@ export class ColumnSummary {
   }
 
   #fits(sorted: readonly number[], { center, scale }: Scaling): boolean {
-    if (sorted.length < judgedValuesMin && this.#beyond > this.#known / 2) return false;
     if (sorted.length < publishedPatientsMin) return true;
-    if (sorted.length >= judgedValuesMin && this.#beyond > otherUnit.clippedShare * this.#known) return false;
+    if (this.#beyond > this.#known / 2) return false;
     // Flags and grades have no unit.
     if (new Set(sorted).size < 10 && sorted.every(Number.isInteger)) return true;
     if (Math.abs(quantileOf(sorted, 0.5) - center) > otherUnit.scales * scale) return false;
@@ -153,7 +153,7 @@ export class ColumnSummary {
   }
 
   /** A flag of 1 and 2 where the scaling is that of 0 and 1, or the reverse. A center of 1 fits both, if most values are 1. */
-  #codingWarning(sorted: readonly number[], { center, scale }: Scaling): string | undefined {
+  #otherCoding(sorted: readonly number[], { center, scale }: Scaling): string | undefined {
     const other = this.#min === 0 ? 0 : 2;
     const isFlag = this.#ones < this.#known && sorted.every((value) => value === 1 || value === other);
     if (!isFlag || sorted.length < publishedPatientsMin || scale > 0.5) return undefined;
@@ -161,18 +161,35 @@ export class ColumnSummary {
       center === 1 ? this.#ones < this.#known / 2 : Math.abs(center - 1) <= 1 && Math.abs(center - other) > 1;
     if (!isShifted) return undefined;
     const [own, expected] = other === 0 ? ['0/1', '1/2'] : ['1/2', '0/1'];
-    return `seems to be coded ${own}, and the schema's ${short(center)} ± ${short(scale)} suggests ${expected}. Code it as the founder does, or predictions will be wrong.`;
+    return `seems to be coded ${own}, and the schema's ${short(center)} ± ${short(scale)} suggests ${expected}`;
   }
 
-  #rangeWarning(sorted: readonly number[], column: Scaling): string | undefined {
+  /** Why the column seems to be measured or coded otherwise than the schema expects. */
+  #otherScale(): string | undefined {
+    const [column, sorted] = [this.#column, this.#sorted];
+    if (!('scale' in column)) return undefined;
+    const coding = this.#otherCoding(sorted, column);
+    if (coding || this.#fits(sorted, column)) return coding;
+    return (
+      `may be in another unit: its median is ${short(quantileOf(sorted, 0.5))} and its mean ${short(momentsOf(sorted).mean)}, but the schema expects about ` +
+      `${short(column.center)} ± ${short(column.scale)}`
+    );
+  }
+
+  /** The columns on another scale that their owner has not confirmed, in words. */
+  static otherScales(
+    all: readonly (ColumnSummary | undefined)[],
+    confirmed: readonly string[] = [],
+  ): readonly string[] {
+    const keys = confirmed.map(columnKeyOf);
+    return all.flatMap((each) => {
+      const problem = each && !keys.includes(columnKeyOf(each.#column.name)) && each.#otherScale();
+      return problem ? [`Column ${JSON.stringify(each.#column.name)} ${problem}.`] : [];
+    });
+  }
+
+  #rangeWarning(column: Scaling): string | undefined {
     const { center, scale } = column;
-    const beyond = `; ${this.#beyond} of ${this.#known} values are out of range${'type' in column ? ' and clipped' : ''}`;
-    if (!this.#fits(sorted, column))
-      return (
-        `may be in another unit: its median is ${short(quantileOf(sorted, 0.5))}, and the schema expects about ` +
-        `${short(center)} ± ${short(scale)}${this.#beyond > 0 ? beyond : ''}. If so, convert it. ` +
-        'If the patients differ, keep their rows; a new run can declare a scaling that fits all sites.'
-      );
     if (!('type' in column) || this.#beyond <= notableClippedShare * this.#rows) return undefined;
     return (
       `is clipped in ${this.#beyond} of ${this.#rows} rows: the model reads only ${short(center - tableClip * scale)} to ${short(center + tableClip * scale)}. ` +
@@ -182,6 +199,7 @@ export class ColumnSummary {
 
   #numberWarnings(column: NumericLabel, hidesCells?: boolean): readonly (string | false | undefined)[] {
     const sorted = this.#sorted;
+    const otherScale = this.#otherScale();
     const codes = sorted.length < judgedValuesMin ? [] : suspectedCodesIn(sorted);
     return [
       this.#coded.count > 0 && `${this.#coded.inWords(this.#rows)}, read as a code for a missing value.`,
@@ -190,7 +208,7 @@ export class ColumnSummary {
       codes.length > 0 &&
         `has ${codes.join(', ')}, apart from its other values. If that means missing, empty these cells, ` +
           `or declare missing = [${codes.join(', ')}] in the schema of a new run.`,
-      this.#codingWarning(sorted, column) ?? this.#rangeWarning(sorted, column),
+      otherScale ? `${otherScale}.` : this.#rangeWarning(column),
       column.nonnegative &&
         this.#min < 0 &&
         `has values down to ${short(this.#min)}, and the run predicts none below 0. Correct them, or omit nonnegative in the schema of a new run.`,
@@ -227,4 +245,19 @@ export class ColumnSummary {
       ...('scale' in column ? this.#numberWarnings(column, hidesCells) : []),
     ].flatMap((warning) => (warning ? [`Column ${JSON.stringify(column.name)} ${warning}`] : []));
   }
+}
+
+/** Throws `EngineError` `bad-samples`: a model reads such a column as extreme patients, and nothing else would show it. */
+export function checkScales(
+  summaries: readonly (ColumnSummary | undefined)[],
+  paths: readonly string[],
+  confirmed: readonly string[] | undefined,
+): void {
+  const problems = ColumnSummary.otherScales(summaries, confirmed);
+  if (problems.length > 0)
+    throw new EngineError(
+      `Cannot use ${paths.join(', ')}. ${problems.join(' ')} Convert the values to those of the founder. ` +
+        'If they are right as they are, pass --confirm-scale COLUMN.',
+      { code: 'bad-samples' },
+    );
 }

@@ -6,6 +6,7 @@ import { boundOf, unsavedFormula } from './cells.ts';
 import { isIdentifierName, isIndexName, isNamedAs } from './column-names.ts';
 import type { ColumnProfile, ProfiledCell, ProfiledValue } from './column-profile.ts';
 import { momentsOf, quantileOf, suspectedCodesIn, withoutOutliers } from './distribution.ts';
+import { withEventSecond } from './event-class.ts';
 import { looksLikeIdentifiers } from './patients.ts';
 
 const fewPatients = `fewer than ${publishedPatientsMin} patients`;
@@ -185,5 +186,5 @@ export function classesOf(
         'To train, withhold the name with --map-class LABEL=rare-1, or declare it with --classes.',
     );
   }
-  return { name, classes: values.map((value) => value.name) };
+  return { name, classes: withEventSecond(values.map((value) => value.name)) };
 }

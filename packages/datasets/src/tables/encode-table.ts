@@ -3,13 +3,13 @@ import { classNamesOf, type DataSettings, EngineError, type SettingsOf } from '@
 import type { Column } from '../batches/rows/column.ts';
 import { countOf, type RowMarks } from '../batches/rows/row-marks.ts';
 import type { RunData, SkippedSamples } from '../batches/samples.ts';
-import { unitFieldOf } from '../batches/unit-samples.ts';
+import { checkUnitIsPatient, unitFieldOf } from '../batches/unit-samples.ts';
 import { tableCellsMax } from '../defaults.ts';
 import { emptyLabelsInWords, listInWords } from '../documents/formats/label-lists.ts';
 import { noUnitInWords, readUnit } from '../split/unit-value.ts';
 import { type Cell, isMissing } from './cells.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
-import { type ColumnReport, ColumnSummary } from './column-summary.ts';
+import { type ColumnReport, ColumnSummary, checkScales } from './column-summary.ts';
 import { type EncodingContext, type InputPart, numberReader, type RowValues } from './encodings.ts';
 import { exactColumnsOf } from './exact-columns.ts';
 import { featuresOf } from './features.ts';
@@ -254,8 +254,11 @@ export async function encodeTable(
         'To keep the rows with missing values there, empty the cells or pass --bad-rows 100.',
       { code: 'bad-samples', rows },
     );
+  if (!isTestSet) checkScales(summaries, paths, options.confirmScale);
   const marks = field && hashes.marksBy(field, hasOwners ? owners : undefined);
   const found = finder.find();
+  const units = marks && countOf(marks).units;
+  if (!isTestSet) checkUnitIsPatient(unit, units ?? rows, found);
   const patients = reading && !field && !isTestSet && found && found.count < rows ? found : undefined;
   if (schema.survival && found && found.count < rows) warnings.push(repeatedPatientsInWords(found, rows));
   if (emptyLabels > 0)
@@ -272,7 +275,7 @@ export async function encodeTable(
   );
   if (!isTestSet)
     warnings.push(
-      ...splitWarnings(schema, found, marks ? countOf(marks).units : (patients?.count ?? rows), unit),
+      ...splitWarnings(schema, found, units ?? patients?.count ?? rows, unit),
       ...leakWarnings(schema, encodings, rows, found),
     );
   const parts = encodings.flatMap((encoding) => encoding.parts);

@@ -3,7 +3,7 @@ import { namesInWords, type SettingsOf, textColumnOf } from '@murmuration/base';
 import { predictionBatch } from '../defaults.ts';
 import { TakerFailed } from '../errors.ts';
 import { namesTotals } from '../tables/column-names.ts';
-import { ColumnSummary } from '../tables/column-summary.ts';
+import { ColumnSummary, checkScales } from '../tables/column-summary.ts';
 import { columnsOf, type TableOptions } from '../tables/encode-table.ts';
 import { featuresOf } from '../tables/features.ts';
 import {
@@ -14,7 +14,7 @@ import {
   tableFilesIn,
 } from '../tables/read-rows.ts';
 import type { Cells } from '../tables/sheet.ts';
-import { type BatchTaker, readBatch, type UnlabeledRow } from './batch.ts';
+import { type BatchTaker, readBatch, type UnlabeledBatch, type UnlabeledRow } from './batch.ts';
 import { type IdentifierChoice, type RowIdentifiers, rowIdentifiersOf } from './row-identifiers.ts';
 
 interface WaitingRow {
@@ -23,12 +23,30 @@ interface WaitingRow {
   readonly problem?: string | undefined;
 }
 
-/** Resolves with warnings about the columns. Throws `EngineError` `bad-data-path`, and what `take` throws. */
-export async function streamTable(
+type StreamOptions = TableOptions & Pick<IdentifierChoice, 'ids'>;
+
+/** Resolves with warnings about the columns. Throws `EngineError` `bad-data-path`, `bad-samples`, and what `take` throws. */
+export function streamTable(
   paths: readonly string[],
   schema: SettingsOf<'table'>,
-  options: TableOptions & Pick<IdentifierChoice, 'ids'>,
+  options: StreamOptions,
   take: BatchTaker,
+): Promise<readonly string[]> {
+  let isFirst = true;
+  return readTable(paths, schema, options, async (batch, summaries) => {
+    // No prediction precedes the refusal. Only the whole table decides, since its rows may be sorted.
+    if (isFirst && ColumnSummary.otherScales(summaries, options.confirmScale).length > 0)
+      await readTable(paths, schema, options, async () => undefined);
+    isFirst = false;
+    await take(batch);
+  });
+}
+
+async function readTable(
+  paths: readonly string[],
+  schema: SettingsOf<'table'>,
+  options: StreamOptions,
+  take: (batch: UnlabeledBatch, summaries: readonly ColumnSummary[]) => Promise<void>,
 ): Promise<readonly string[]> {
   const { ids, unit } = options;
   const { reading, patient } = schema;
@@ -113,7 +131,7 @@ export async function streamTable(
       async drain() {
         while (waiting.length > 0) {
           const batch = await readBatch(columns, waiting.splice(0, size).map(rowOf));
-          await take({ idNames, ...batch }).catch((cause: unknown) => {
+          await take({ idNames, ...batch }, summaries).catch((cause: unknown) => {
             throw new TakerFailed('', { cause });
           });
         }
@@ -124,5 +142,6 @@ export async function streamTable(
   const warnings: string[] = [];
   const onWarning = (warning: string): void => void warnings.push(warning);
   await readRows(paths, { names: [...names, ...(ids ?? [])], needsAll: !ids, reading, onWarning }, takerOf);
+  checkScales(summaries, paths, options.confirmScale);
   return [...warnings, ...ColumnSummary.warningsOf(summaries)];
 }

@@ -190,7 +190,7 @@ test('readTexts leaves out an excluded channel of a Slack export, or all of it',
     'hr/2023-11-14.json': day('The salaries will rise.'),
     'shop/2023-11-14.json': day('The kiln is repaired.'),
   };
-  const { texts } = await readFiles(t, files, { exclude: ['hr'] });
+  const { texts } = await readFiles(t, files, { exclude: ['hr'], speaker: 'U1' });
   assert.deepEqual(texts.join().match(/salaries|kiln/g), ['kiln']);
   const { find, folder } = notesWith(t, '../a.md', files);
   assert.equal(find({}, ['..']).read, '../a.md ');

@@ -29,12 +29,12 @@ export const mill = {
   korean: '강가의 오래된 방앗간은 몇 년 동안 비어 있었고 아무도 이유를 몰랐다.\n',
 } as const;
 
-/** What paths hold, and what is told of it. */
+/** What paths hold, with all mail, and what is told of it. */
 export async function readAll(
   ...paths: readonly string[]
 ): Promise<{ readonly texts: readonly string[]; readonly report: DocumentsReport }> {
   const taker = new MemoryTaker();
-  const report = await readTexts(paths, taker);
+  const report = await readTexts(paths, taker, { sentMail: false });
   return { texts: taker.texts, report };
 }
 

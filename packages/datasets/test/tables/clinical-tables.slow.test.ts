@@ -39,6 +39,7 @@ const earlier = {
   label: { name: 'died', classes: ['no', 'yes'] },
 };
 const declared = { ...earlier, reading: 2 };
+const confirmScale = ['lab', 'days'];
 const warningsOf = async (...given) => (await encodeTable(...given)).warnings.join('\n');
 
 /** How many rows of each patient are held out. */
@@ -156,7 +157,7 @@ test('scaling ignores missing codes and typos, and keeps a real tail', async (t)
 test('odd cells keep their rows in a new run, and are read as before in an earlier one', async (t) => {
   const paths = csv(t, { lab: cycle(1, '<0.5', '≥ 9', -999, 'hemolyzed', '') });
   for (const unit of [undefined, 'row']) {
-    const { rows, summaries, warnings } = await encodeTable(paths, declared, { unit });
+    const { rows, summaries, warnings } = await encodeTable(paths, declared, { unit, confirmScale });
     const numbers = {
       median: 1,
       lowerQuartile: 0.5,
@@ -168,7 +169,7 @@ test('odd cells keep their rows in a new run, and are read as before in an earli
     assert.deepEqual([rows, summaries], [180, [{ name: 'lab', missingShare: 0.5, numbers }]]);
     assert.match(warnings.join(), /"hemolyzed" in 30 of.*"-999" in 30 of.*in 60 of 180 rows: censored/);
   }
-  const { rows, summaries } = await encodeTable(paths, earlier, { badRowsMax: 1 });
+  const { rows, summaries } = await encodeTable(paths, earlier, { badRowsMax: 1, confirmScale });
   assert.deepEqual([rows, summaries[0].numbers.min], [90, -999]);
 });
 
@@ -193,12 +194,16 @@ test('rare categories of many columns make one warning', async (t) => {
   assert.match(await warningsOf(paths, await runOf(paths)), /^The columns "a", "b", "c", "d" .*$/);
 });
 
-test('larger and smaller units are warned of, and a sicker site is not', async (t) => {
+test('larger and smaller units are refused, also with privacy, and a sicker site is not', async (t) => {
   for (const cell of [lab, (row) => 50 ** lab(row)]) {
     const schema = await runOf(csv(t, { lab: cell }));
     for (const factor of [88, 10, 0.1, 1.4, 0.7]) {
-      const warnings = await warningsOf(csv(t, { lab: (row) => factor * cell(row) }), schema);
-      assert.equal(/another unit/.test(warnings), factor > 2 || factor < 0.5, `${factor}`);
+      const paths = csv(t, { lab: (row) => factor * cell(row) });
+      for (const unit of [undefined, 'row']) {
+        const read = encodeTable(paths, schema, { unit });
+        await (factor > 2 || factor < 0.5 ? assert.rejects(read, /another unit/) : read);
+      }
+      await encodeTable(paths, schema, { confirmScale });
     }
   }
 });
@@ -300,13 +305,13 @@ test('readSchema keeps the rare values of a made-up example, and not those of a 
   await assert.rejects(inferred(csv(t, columns, 4)), /fewer than 5 patients/);
 });
 
-test('a site is warned of a clipped, an empty and a recoded column', async (t) => {
+test('a site is warned of a clipped and an empty column, and refused a recoded one', async (t) => {
   const warned = (cell, center = 1) =>
     warningsOf(csv(t, { lab: cell }), { ...declared, columns: [{ ...declared.columns[0], center }] });
   assert.match(await warned((row) => (row < 9 ? 3 : lab(row))), /clipped in 9 of 180 rows.*declare a range/);
   assert.match(await warned(cycle('')), /No row has a value for "lab"/);
-  assert.match(await warned(cycle(1, 1, 2), 0.1), /coded 1\/2/);
-  assert.match(await warned(cycle(0, 1), 1.1), /coded 0\/1/);
+  await assert.rejects(warned(cycle(1, 1, 2), 0.1), /coded 1\/2/);
+  await assert.rejects(warned(cycle(0, 1), 1.1), /coded 0\/1/);
   assert.equal(await warned(cycle(0, 1), 0.1), '');
   assert.equal(await warned(cycle(1, 1, 2)), '');
 });
@@ -351,7 +356,7 @@ test('shifted event codes are refused with both mappings, and one alone draws a 
 });
 
 test('dates as durations draw a warning, and long durations do not', async (t) => {
-  const warned = (days) => warningsOf(csv(t, { lab, days }), survivalOf(['no', 'yes']));
+  const warned = (days) => warningsOf(csv(t, { lab, days }), survivalOf(['no', 'yes']), { confirmScale });
   for (const days of [
     cycle(44_001, 44_362),
     cycle(15_000, 19_000),

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { predictionBatch } from '../../src/defaults.ts';
 import { streamTable } from '../../src/unlabeled/stream-table.ts';
 
 const schema = {
@@ -62,8 +63,11 @@ test('streamTable keeps the order over several batches, and ends with the error 
 test("streamTable follows the run's reading rules, and warns as training does", async (t) => {
   const folder = folderWith(t, `dose,who\n<2,a\nmuch,b\nTotal,\n,d\n${'88.5,c\n'.repeat(40)}`);
   const batches = [];
-  const warnings = await streamTable([folder], { ...schema, reading: 2, patient: 'who' }, {}, async (batch) =>
-    batches.push(batch),
+  const warnings = await streamTable(
+    [folder],
+    { ...schema, reading: 2, patient: 'who' },
+    { confirmScale: ['dose'] },
+    async (batch) => batches.push(batch),
   );
   const [{ idNames, rows, inputs }] = batches;
   assert.deepEqual([idNames, [...inputs.features.data.subarray(0, 4)]], [['who'], [2, 0, 0, 1]]);
@@ -103,4 +107,21 @@ test('streamTable names a row without any value, however its cells are written',
     rows.map(({ caveat }) => /none of the model's columns/.test(caveat)),
     [true, true, true, true, false],
   );
+});
+
+test('streamTable judges the scale by all rows, and refuses before the first batch', async (t) => {
+  const rowsOf = async (cells) => {
+    let count = 0;
+    const take = async ({ rows }) => (count += rows.length);
+    const path = folderWith(t, `dose\n${cells.join('\n')}\n`);
+    const isRefused = await streamTable([path], schema, {}, take).then(
+      () => false,
+      ({ message }) => /another unit/.test(message),
+    );
+    return [count, isRefused];
+  };
+  const { tableRows } = predictionBatch;
+  const [low, usual] = [Array(2 * tableRows).fill(-3.5), Array(30 * tableRows).fill(0.5)];
+  assert.deepEqual(await rowsOf(low), [0, true]);
+  assert.deepEqual(await rowsOf(low.concat(usual)), [32 * tableRows, false]);
 });

@@ -161,7 +161,7 @@ export function Questions({
     onAnswer({
       speaker: names.filter((each) => (each === name ? isOn : own.includes(each))).join('\n') || null,
     });
-  const asksMail = hasMail || Boolean(reading.sentMail);
+  const asksMail = hasMail || reading.sentMail === false;
   if (names.length + tables.length === 0 && !asksMail) return null;
   return (
     <article class="questions">
@@ -170,7 +170,7 @@ export function Questions({
         <fieldset>
           <legend>{texts.speaker}</legend>
           <p class={isSpeakerUnsure ? 'finding notice' : 'quiet'}>
-            {own.length > 0 ? texts.absent : isSpeakerUnsure ? texts.guessed : texts.known}
+            {own.length > 0 ? texts.absent : isSpeakerUnsure ? texts.unknown : texts.known}
           </p>
           <ul class="entries">
             {names.map((name) => (
@@ -185,9 +185,9 @@ export function Questions({
       )}
       {asksMail && (
         <Choice
-          isOn={Boolean(reading.sentMail)}
+          isOn={reading.sentMail !== false}
           detail={texts.sentHow}
-          onChange={(isOn) => onAnswer({ sentMail: isOn || null })}
+          onChange={(isOn) => onAnswer({ sentMail: isOn })}
         >
           {texts.sent}
         </Choice>

@@ -1,7 +1,7 @@
 /**
  * Named columns and speakers leave the others out, so they follow their data. A start on other paths drops them only if
  * the new data have neither what was named nor what was left out, and they return when the earlier data do.
- * `languages` and `sentMail` suit any data, since they concern only the files that they fit. They stay until they are removed.
+ * `languages`, `sentMail` and `contactDetails` suit any data, since they concern only the files that they fit. They stay until they are removed.
  */
 
 import { basename } from 'node:path';
@@ -30,7 +30,7 @@ export interface FollowedColumns {
 const setting = 'earlier-columns';
 
 const namedIn = (chosen: Chosen): TextSettings =>
-  textSettingsOf({ ...chosen, languages: null, sentMail: null });
+  textSettingsOf({ ...chosen, languages: null, sentMail: null, contactDetails: null });
 
 const hasColumns = (chosen: Chosen): boolean => Object.keys(namedIn(chosen)).length > 0;
 
@@ -50,13 +50,14 @@ export function keepColumns(store: Pick<Settings, 'getSetting' | 'putSetting'>, 
   putJson(store, setting, others.slice(0, earlierColumnsMax));
 }
 
-/** `sentMail`, and columns that the saved data have, are saved at once, since the start may fail for another reason. */
+/** Withdrawn consent, and columns that the saved data have, are saved at once, since the start may fail for another reason. */
 export async function saveColumnsEarly(
   store: Pick<Settings, 'getSetting' | 'putSetting'>,
   chosen: Chosen,
 ): Promise<void> {
   const [saved, named] = [savedConfig(store), namedIn(chosen)];
-  if (chosen.sentMail && !saved.sentMail) saveConfig(store, { sentMail: true });
+  if (saved.sentMail === false && chosen.sentMail !== false) saveConfig(store, { sentMail: undefined });
+  if (saved.contactDetails && !chosen.contactDetails) saveConfig(store, { contactDetails: undefined });
   if (!hasColumns(named) || isDeepStrictEqual(named, namedIn(saved))) return;
   if (!isDeepStrictEqual(saved.data, chosen.data) || !(await misfitsOf(chosen)).fitsSome) return;
   const { field, promptField, answerField, speaker } = named;
@@ -78,7 +79,8 @@ async function misfitsOf(
   chosen: Chosen,
 ): Promise<{ misfits: Survey['left']; fitsSome: boolean; isSure: boolean }> {
   const { read = [], left = [], unchecked = [] } = (await survey(chosen)) ?? {};
-  const { speakers: chats = [] } = (chosen.field && (await survey({ ...chosen, field: null }))) || {};
+  const plain = chosen.field ? await survey({ ...chosen, field: null }) : undefined;
+  const chats = [...(plain?.read ?? []), ...(plain?.left ?? [])].filter(({ speakers }) => speakers);
   const misread = chats
     .filter(({ path }) => read.some((file) => file.path === path && !file.speakers))
     .map(({ path }) => ({ path, reason: "a chat, in which the chosen column selects everybody's messages" }));
@@ -140,7 +142,8 @@ export async function followColumns(
     (key) => given[key] === undefined,
   );
   const columnsOf = (from: Chosen): Chosen => {
-    const all = { ...from, languages: saved.languages, sentMail: saved.sentMail };
+    const { languages, sentMail, contactDetails } = saved;
+    const all = { ...from, languages, sentMail, contactDetails };
     return Object.fromEntries(keys.map((key) => [key, all[key] ?? null]));
   };
   if (added.length === 0) return { columns: columnsOf(saved) };

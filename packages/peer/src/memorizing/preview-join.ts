@@ -22,7 +22,7 @@ import { fetchGraph, fetchSettings, fetchTokenizer } from '../fetching/fetch-run
 import { checkPatterns, settledPatterns } from '../files/saved-patterns.ts';
 import type { PeerInit } from '../peer.ts';
 import { type PeerConfig, parsePeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
-import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
+import { adoptedPrivacy, checkAskedPrivacy } from '../privacy/asked-privacy.ts';
 import { protectionWarnings } from '../privacy/why-protected.ts';
 import { checkRunPlan } from '../sums/plan-approval.ts';
 import { lapsedConsent } from './past-choices.ts';
@@ -38,7 +38,7 @@ export interface JoinPlan {
   readonly hasEnded?: boolean;
   /** The choice of the request, or else the saved one. */
   readonly memorize?: boolean | undefined;
-  /** The requested differential privacy guarantee, or else the saved one. */
+  /** The requested differential privacy guarantee, or else the saved one, or else the one that the run requires. */
   readonly privacy?: PeerConfig['privacy'];
   /** The values that would apply to this peer, by the keys of `set`. */
   readonly recipe?: Readonly<Record<string, RecipeValue>>;
@@ -138,6 +138,7 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
     const { seed } = (own && processUsing(own.directory) === undefined ? own : store).identity;
     const secret = init.secret ?? own?.runSecret;
     const { run, graph, hasEnded } = await visit({ ...init, secret }, config, seed, store);
+    config.privacy = adoptedPrivacy(run, config, init.config.privacy) ?? config.privacy;
     checkAskedPrivacy(run, config);
     checkRunPlan(run, config);
     checkPatterns(run.data.kind, config);

@@ -134,6 +134,13 @@ export class ProtectedData {
     if (guarantee) this.#protect(guarantee);
   }
 
+  /** The guarantee of the configuration has been replaced, before any engine has started. Throws as the constructor. */
+  adopt(guarantee: Guarantee): void {
+    this.#pending?.withdraw();
+    this.#pending?.withdrawOwn();
+    this.#protect(guarantee);
+  }
+
   /** At the start, and for each engine. Throws `PeerError` `data-protected`, `BudgetError` `disk`. */
   async check(): Promise<void> {
     const { config, waives } = this.#init;

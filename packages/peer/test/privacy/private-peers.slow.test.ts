@@ -57,7 +57,7 @@ virtualTest(
   async (t) => {
     const privacy = { asked: { epsilon: 8, delta: 1e-4 } };
     const { run, start, data, ledger } = await createPrivateStage(t, { rounds: 3, privacy, documents: 150 });
-    const bare = await start({ data: [data] });
+    const bare = await start({ data: [data], privacy: null });
     await assert.rejects(bare.peer.finished, { code: 'privacy-asked' });
     assert.ok(!bare.events.some(({ kind }) => kind === 'opened' || kind === 'contributed'));
     await bare.peer.stop();

@@ -1,5 +1,6 @@
 /** What the features of a request mean for each other. */
 import { conflictIn, whyOff } from '@murmuration/base/internal';
+import { type Guarantee, singleUnits } from '@murmuration/privacy';
 import { badOption } from '../errors.ts';
 import { notify } from './progress.ts';
 import type { Request } from './request.ts';
@@ -12,7 +13,15 @@ function withoutRobustRule(request: Request): Request {
   return others;
 }
 
-/** `pool` implies `strangers`, and with sites the founder's guarantee is asked of all. Throws `RunError` `bad-option`. */
+/** A founder whose unit is the record must not keep others from protecting their patients. */
+const askedOfAll = ({ unit, ...bounds }: Guarantee): NonNullable<Request['askPrivacy']> => ({
+  asked: singleUnits.some((single) => single === unit) ? bounds : { ...bounds, unit },
+});
+
+/**
+ * `pool` implies `strangers`. The founder's guarantee is required of all, except in a pool, whose ledger cannot show
+ * guarantees. Throws `RunError` `bad-option`.
+ */
 export function combine(request: Request): Request {
   const { pool, sites, privacy, askPrivacy, minPeers, earnedAfter, scores = 'none' } = request;
   const conflict = conflictIn({
@@ -32,8 +41,8 @@ export function combine(request: Request): Request {
   });
   if (conflict) throw badOption(conflict.message);
   return {
-    ...(sites && privacy && { askPrivacy: { asked: privacy } }),
     ...withoutRobustRule(request),
+    ...(privacy && !pool && { askPrivacy: askPrivacy ?? askedOfAll(privacy) }),
     ...(pool && { strangers: true }),
   };
 }

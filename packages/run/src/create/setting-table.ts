@@ -91,7 +91,7 @@ const common = {
   },
   closed: {
     schema: z.boolean().default(false),
-    help: 'create a closed run: connecting requires the secret in its link',
+    help: 'connecting requires the secret in the link (default, except with --strangers or --pool)',
   },
 } satisfies Group;
 
@@ -383,7 +383,7 @@ const privacy = {
     help:
       'accept contributions only from peers whose --privacy is at least this strong, such as ' +
       'epsilon=8,delta=1e-6 or epsilon=8,unit=patient; "optional" accepts all peers, and each declares its' +
-      ' guarantee',
+      " guarantee (default: the founder's --privacy)",
     stored: ['privacy'],
   },
 } satisfies Group;

@@ -15,7 +15,7 @@ export interface VocabularyOptions extends FileSettings {
   /** The column or field with the text, in tables and JSON. */
   readonly field?: string | undefined;
   /** Leaves out the mail that the owner received. */
-  readonly sentMail?: true | undefined;
+  readonly sentMail?: boolean | undefined;
 }
 
 /** A trained tokenizer and its token cost for each language. */

@@ -1,7 +1,7 @@
 /** Turns a binary classifier's table into a survival model's. All of it follows from the schema, so it discloses nothing more. */
 import { namesInWords, type SettingsOf, type TableLabel } from '@murmuration/base';
 import type { TableSchema } from '@murmuration/datasets';
-import { columnKeyOf } from '@murmuration/datasets/internal';
+import { columnKeyOf, hasClearEvent } from '@murmuration/datasets/internal';
 import { badOption } from '../errors.ts';
 
 interface Outcome {
@@ -28,7 +28,7 @@ function checkEvent(label: TableLabel, request: Outcome): void {
     );
   const competes = label.classes.length > 2;
   const isClear =
-    (competes ? /^0,1(,\d+)+$/ : /^(0|no?|false|alive|censored),|^1,2$/i).test(label.classes.join()) &&
+    (competes ? /^0,1(,\d+)+$/.test(label.classes.join()) : hasClearEvent(label.classes)) &&
     !/cens|cnsr|alive|survived/i.test(label.name);
   if (!isClear && !request.classes)
     throw badOption(

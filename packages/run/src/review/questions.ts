@@ -19,7 +19,7 @@ export interface Questions {
   readonly misfits: { readonly count: number; readonly paths: readonly string[] };
   /** Of all chats, those who are in most of them first. */
   readonly speakers: readonly string[];
-  /** Whether some chat teaches whoever wrote most, or lacks the chosen speaker. */
+  /** Whether some chat does not show its owner, or lacks the chosen speaker. */
   readonly isSpeakerUnsure: boolean;
   readonly hasMail: boolean;
 }
@@ -46,8 +46,10 @@ export function questionsOf({ read, left }: Survey, hasUncheckedMail: boolean): 
     misfits: { count: misfits.length, paths: misfits.slice(0, askedTablesMax) },
     tables: [...alike.values()].slice(0, askedTablesMax).flatMap((same) => same.slice(0, 1)),
     speakers: byChats.slice(0, askedSpeakersMax).map(([name]) => name),
-    isSpeakerUnsure:
-      read.some(({ speakers }) => speakers?.isGuessed) || left.some(({ speakers }) => speakers),
-    hasMail: hasUncheckedMail || read.some(({ format }) => format === 'mail'),
+    isSpeakerUnsure: left.some(({ speakers }) => speakers),
+    hasMail:
+      hasUncheckedMail ||
+      read.some(({ format }) => format === 'mail') ||
+      left.some(({ reason }) => /^contains only .*\bmail\b/.test(reason)),
   };
 }

@@ -69,7 +69,7 @@ function sampledFiles(files: Read, { field, answerField, speaker, sentMail }: Se
   } = Object.groupBy(files, (file) => {
     if (file.speakers) return speaker ? 'chat' : 'other';
     if (file.fitsLanguages || (file.columns && (field ?? answerField))) return 'table';
-    return sentMail && file.format === 'mail' ? 'mail' : 'other';
+    return sentMail !== false && file.format === 'mail' ? 'mail' : 'other';
   });
   return [table, chat, mail, other].flatMap((some) => spread(some, sampled.passages));
 }

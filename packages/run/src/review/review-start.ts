@@ -5,9 +5,10 @@ import { modelNameOf } from '@murmuration/checkpoints';
 import { unitFieldOf } from '@murmuration/datasets';
 import { holdsClips, keptFilesIn } from '@murmuration/datasets/internal';
 import { machineMemory } from '@murmuration/machine';
-import { lastStatus, PeerError } from '@murmuration/peer';
+import { lastStatus, PeerError, parsePeerConfig } from '@murmuration/peer';
 import {
   audienceOf,
+  checkAskedPrivacy,
   consentedNodes,
   type DataReview,
   type JoinPlan,
@@ -121,6 +122,8 @@ async function reviewRun(form: StartForm, request: PeerRequest, textBytes: numbe
   const plan = link ? await planJoin(link, request) : stored && (await planChange(stored, config));
   if (!plan) return reviewNewRun(form, request);
   const { run, review, baseModel, hasEnded = false, warnings = [] } = plan;
+  // The files were read without privacy units.
+  if (link) checkAskedPrivacy(run, parsePeerConfig(config));
   if (!['text', 'speech'].includes(run.data.kind) || run.sites) throw notText();
   return {
     name: run.name,

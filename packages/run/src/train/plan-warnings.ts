@@ -7,7 +7,7 @@ import { lastLabelInWords } from './recipes/encoder-label.ts';
 import type { TaskName } from './tasks/tasks.ts';
 
 const ofGraphs = ['samples', 'loss', 'mode', 'tokens', 'targets', 'tying'] as const;
-const ofChats = ['speaker', 'promptField', 'answerField', 'languages', 'sentMail'] as const;
+const ofChats = ['speaker', 'promptField', 'answerField', 'languages', 'sentMail', 'contactDetails'] as const;
 const ofModelFiles = [...ofGraphs, 'train', 'tokenizer', 'context', ...ofChats, 'field'] as const;
 
 export const ignoredSettings: Readonly<Record<TaskName, readonly (keyof Request)[]>> = {
@@ -29,7 +29,9 @@ export function* planWarnings(
   { trusted, rounds }: TaskSettings,
 ): Generator<string> {
   const ignored = ignoredSettings[task]
-    .filter((name) => (name === 'sentMail' ? request[name] : (request[name] ?? true) !== true))
+    .filter((name) =>
+      name === 'sentMail' || name === 'contactDetails' ? request[name] : (request[name] ?? true) !== true,
+    )
     .map((name) => flagOf(request[name] === false ? `no-${name}` : name));
   if (ignored.length > 0) yield `ignoring ${ignored.join(', ')}, which the task "${task}" does not use.`;
   if (request.labels && task !== 'encoder') yield lastLabelInWords(request);

@@ -20,7 +20,7 @@ import { discardUnused } from '../operate/remove-folder.ts';
 import { saveChoices } from '../save-choices.ts';
 import { firstRendezvous } from './first-rendezvous.ts';
 import { planNewRun, type TrainingPlan } from './plan.ts';
-import { withDeclaredFollowUp } from './recipes/table-schema.ts';
+import { withDeclaredSchema } from './recipes/table-schema.ts';
 import { planResumedRun } from './resume.ts';
 import { peerInitOf, startPeer, withFinish } from './start-peer.ts';
 import { withFindings } from './survey-data.ts';
@@ -69,7 +69,7 @@ export async function planTraining({ onPlan: _, ...given }: TrainOptions): Promi
     const planned = { ...request, onProgress: withoutRepeats(request) };
     const plan =
       (await resumed(request)) ??
-      (await (await planNewRun(await withDeclaredFollowUp(planned), workspace)).preview());
+      (await (await planNewRun(await withDeclaredSchema(planned), workspace)).preview());
     return await withFindings(plan, peerRequestOf(planned));
   } finally {
     removeTree(workspace);
@@ -98,7 +98,7 @@ export async function train({ onPlan, ...given }: TrainOptions): Promise<Trainin
       return onReview(review, signal);
     },
   };
-  plan ??= await withDeclaredFollowUp({ ...request, ...watched })
+  plan ??= await withDeclaredSchema({ ...request, ...watched })
     .then((whole) => planNewRun(whole, directory))
     .then((run) => run.create())
     .catch(fail);

@@ -32,22 +32,27 @@ export function speakersInWords({ names, count }: Pick<ChatSpeakers, 'names' | '
   return `${names.map((name) => `"${name}"`).join(', ')}${more}`;
 }
 
-/** A chat in which nobody has one of the wanted names. */
+/** A chat in which nobody has one of the wanted names, or whose owner is unknown. */
 export class MissingSpeaker extends LeftOut {
   readonly speakers: readonly string[];
 
-  constructor(wanted: readonly string[], found: Pick<ChatSpeakers, 'names' | 'count'>) {
-    super(`no speaker "${wanted.join('" or "')}"; there are: ${speakersInWords(found)}`);
+  constructor(wanted: readonly string[] | undefined, found: Pick<ChatSpeakers, 'names' | 'count'>) {
+    const problem = wanted ? `no speaker "${wanted.join('" or "')}"` : 'a chat whose owner is unknown';
+    super(`${problem}; there are: ${speakersInWords(found)}`);
     this.speakers = found.names;
   }
 }
 
 /**
- * The speaker that people named, or else the owner of the export, or else the person who wrote most. The owner is never
- * a bot or a bare phone number. `wanted` may have a line for each of a person's names. Throws `MissingSpeaker`, also
+ * The speaker that people named, or else the owner of the export, or else its only author. An evaluation set, whose
+ * hash must stay, falls back to the person who wrote most. `wanted` may have a line for each of a person's names. Throws `MissingSpeaker`, also
  * where the owner is known: whoever names somebody else has not chosen to teach their own messages.
  */
-export function chooseSpeaker(chats: ChatExport, wanted: string | undefined): ChatSpeakers {
+export function chooseSpeaker(
+  chats: ChatExport,
+  wanted: string | undefined,
+  isAsReleased = false,
+): ChatSpeakers {
   const authors = authorsOf(chats);
   const [most] = authors;
   if (!most) throw new LeftOut('a chat export without text messages');
@@ -58,8 +63,10 @@ export function chooseSpeaker(chats: ChatExport, wanted: string | undefined): Ch
       : (authors.find((author) => author.name === name) ?? authors.find((author) => isCalled(author, name)));
   const owner = called(chats.owner);
   if (wanted === undefined) {
+    if (!owner && !isAsReleased && (authors.length > 1 || chats.owner))
+      throw new MissingSpeaker(undefined, found);
     const learned = owner ?? authors.find(({ name, isBot }) => !isBot && !isPhoneNumber(name)) ?? most;
-    return { learned: learned.name, ...found, ...(!owner && authors.length > 1 && { isGuessed: true }) };
+    return { learned: learned.name, ...found };
   }
   const names = wanted.split('\n');
   const named = names.flatMap((name) => called(name) ?? []);

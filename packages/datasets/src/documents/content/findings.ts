@@ -10,6 +10,8 @@ export interface Finding {
   readonly where: string;
   /** Otherwise it is only flagged, and trained on. */
   readonly isLeftOut: boolean;
+  /** `contactDetails` keeps it. */
+  readonly isContact?: true;
 }
 
 /** Of all findings, listed or not. */
@@ -39,26 +41,21 @@ export class Findings {
   /** About the whole file, such as garbled text. */
   readonly warnings: Set<string> = new Set();
   readonly isIncluded: boolean;
+  readonly #keepsContacts: boolean;
   readonly #admits = createQuota(findingsMax.file);
 
-  constructor(isIncluded = false) {
+  constructor(isIncluded = false, keepsContacts = false) {
     this.isIncluded = isIncluded;
+    this.#keepsContacts = keepsContacts;
   }
 
-  /** Notes a credential or hidden text. Returns whether to leave it out: not in a file that is included on purpose. */
-  leavesOut(what: string, where: string): boolean {
-    this.#note({ what, where, isLeftOut: !this.isIncluded });
-    return !this.isIncluded;
-  }
-
-  /** Notes what is trained on all the same. */
-  flag(what: string, where: string): void {
-    this.#note({ what, where, isLeftOut: false });
-  }
-
-  #note(finding: Finding): void {
+  /** Notes a finding. Returns whether to leave it out: not if its owner has chosen to train on it. */
+  leavesOut(what: string, where: string, isContact = false): boolean {
+    const isLeftOut = !this.isIncluded && !(isContact && this.#keepsContacts);
+    const finding: Finding = { what, where, isLeftOut, ...(isContact && { isContact }) };
     this.counts[countOf(finding)]++;
     if (this.#admits(finding)) this.listed.push(finding);
+    return isLeftOut;
   }
 }
 

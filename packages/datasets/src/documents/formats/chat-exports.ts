@@ -38,7 +38,7 @@ const tidied = ({ chats, owner }: ChatExport, findings: Findings): ChatExport =>
 /** Throws `LeftOut` where nothing is learned. */
 export function* textsOfChats(
   read: ChatExport,
-  { speaker, units, rows, findings }: FormatOptions,
+  { speaker, units, rows, findings, isAsReleased }: FormatOptions,
 ): Generator<Texts> {
   if (units)
     throw new LeftOut(
@@ -46,7 +46,7 @@ export function* textsOfChats(
         'it. Convert it to JSON Lines with one conversation per line',
     );
   const all = tidied(read, findings);
-  const speakers = chooseSpeaker(all, speaker);
+  const speakers = chooseSpeaker(all, speaker, isAsReleased);
   const batch = new TextBatch();
   let [written, learned] = [0, 0];
   for (const chat of all.chats) {

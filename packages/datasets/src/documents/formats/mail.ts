@@ -72,7 +72,7 @@ const appleLength = ({ extension, head }: SourceFile): RegExpExecArray | null =>
   extension === '.emlx' ? /^(\d+) *\n(?=[\w-]+:)/.exec(head.toString('latin1', 0, 200)) : null;
 
 /**
- * For `sentMail`, whichever format would read the file: a damaged letter or mailbox is plain text, and Apple Mail keeps
+ * Whichever format would read the file: a damaged letter or mailbox is plain text, and Apple Mail keeps
  * attachments as files. Throws `LeftOut` for what was not sent. The letters of an mbox are checked as they are read.
  */
 export function checkSent(file: SourceFile): void {
@@ -93,7 +93,7 @@ async function* textsInMbox(file: SourceFile, options: FormatOptions): AsyncGene
     const header = letter.subarray(0, probeBytes);
     const discarded = kindByHeader(header);
     if (discarded && options.findings.leavesOut(discarded, where)) continue;
-    const unsent = sentMail && unsentKindOf(header, pathOf(file), true);
+    const unsent = sentMail !== false && unsentKindOf(header, pathOf(file), true);
     if (unsent) {
       rows.good();
       rows.drop(unsent);

@@ -9,10 +9,10 @@ export interface Detector {
   readonly what: string;
   /** It sees only the lines that have one of these, as `createCueSearch` reads them. */
   readonly cues: readonly string[];
-  /** The lines after a cue's that belong to it. Unless it only flags, it also sees the line after them. */
+  /** The lines after a cue's that belong to it. Unless it finds contact details, it also sees the line after them. */
   readonly joins?: RegExp;
-  /** What it finds is trained on. */
-  readonly onlyFlags?: boolean;
+  /** With `contactDetails`, what it finds is trained on. */
+  readonly isContact?: boolean;
   /** In order, and in linear time. */
   find(text: string): Iterable<Range>;
 }

@@ -1,4 +1,4 @@
-/** Card numbers, which are left out, and other personal data, which a handbook may well mean to teach. */
+/** Card numbers, and contact details, which an owner may choose to teach. */
 import { type Detector, matching } from './detector.ts';
 
 /** The issuers' first digits and lengths, and Luhn's check digit (ISO/IEC 7812). */
@@ -29,7 +29,7 @@ export const personal: readonly Detector[] = [
   },
   {
     what: 'phone number',
-    onlyFlags: true,
+    isContact: true,
     cues: [' +00', ' +0 ', '000 0000', '0000000', '00 00 00 00 00'],
     find: matching(
       /(?<![\w+./-])(?:\+[1-9](?:[ ()-]{0,2}\d){7,14}|(?:\(\d{3}\) ?|\d{3}[.-])\d{3}[.-]\d{4}|0[1-9]\d{1,3}[ /-]\d{3,4}[ -]?\d{3,4}|0[1-9](?:[ .]\d\d){4}|(?:tel|phone|mobile|call)\w{0,5}\W{1,3}\d(?:[ -]?\d){6,12})(?![\w-])/gi,
@@ -37,13 +37,13 @@ export const personal: readonly Detector[] = [
   },
   {
     what: 'email address',
-    onlyFlags: true,
+    isContact: true,
     cues: ['@'],
     find: matching(/@(?<=\w@)(?<!\bgit@)(?:[a-z\d-]{1,63}\.){1,5}(?!png|jpg|js\b)[a-z]{2,20}\b/gi),
   },
   {
     what: 'street address',
-    onlyFlags: true,
+    isContact: true,
     cues: Object.entries(streets).flatMap(([place, names]) =>
       names
         .replaceAll('\\.', '')
@@ -60,7 +60,7 @@ export const personal: readonly Detector[] = [
   },
   {
     what: 'door code',
-    onlyFlags: true,
+    isContact: true,
     cues: ['door code', 'gate code', 'alarm code', 'lock code', 'safe code', 'access code'],
     find: matching(/\b(?:door|gate|alarm|lock|safe|access)[ -]code(?: is|:)? #?\d{3}/gi),
   },

@@ -9,7 +9,7 @@ import { passwords } from './passwords.ts';
 import { personal } from './personal.ts';
 
 /** A finding in some bytes, and what goes with it. */
-export interface Found extends Cut, Pick<Detector, 'what' | 'onlyFlags'> {
+export interface Found extends Cut, Pick<Detector, 'what' | 'isContact'> {
   /** Where it is, within its sentence. */
   readonly at: number;
   /** Where the text begins that it is known by, such as the header of its table. */
@@ -20,9 +20,8 @@ export interface Found extends Cut, Pick<Detector, 'what' | 'onlyFlags'> {
 export type Scan = (bytes: Buffer) => readonly Found[];
 
 /** Notes a finding, and returns whether to leave it out. */
-export function isLeftOut({ what, onlyFlags }: Found, where: string, findings: Findings): boolean {
-  if (onlyFlags) findings.flag(what, where);
-  return !onlyFlags && findings.leavesOut(what, where);
+export function isLeftOut({ what, isContact }: Found, where: string, findings: Findings): boolean {
+  return findings.leavesOut(what, where, isContact);
 }
 
 const lineFeed = 10;
@@ -37,7 +36,7 @@ function lineEnd(bytes: Buffer, from: number): number {
 function detect(
   bytes: Buffer,
   cue: number,
-  { what, joins, onlyFlags = false, find }: Detector,
+  { what, joins, isContact = false, find }: Detector,
   all: Found[],
 ): number {
   const start = bytes.lastIndexOf(lineFeed, cue) + 1;
@@ -47,27 +46,27 @@ function detect(
     if (!joins.test(withPlainSpaces(bytes.toString('utf8', end + 1, next)))) break;
     end = next;
   }
-  const excerpt = new Excerpt(bytes, start, onlyFlags ? end : lineEnd(bytes, end + 2));
+  const excerpt = new Excerpt(bytes, start, isContact ? end : lineEnd(bytes, end + 2));
   for (const each of find(withPlainSpaces(excerpt.text))) {
     const range = { start: excerpt.offsetOf(each.start), end: excerpt.offsetOf(each.end) };
     if (range.start > end) break;
-    const cut = onlyFlags ? range : sentenceAround(bytes, range);
+    const cut = sentenceAround(bytes, range);
     const from = Math.min(cut.start, joins ? start : Math.max(start, range.start - 64));
-    all.push({ what, onlyFlags, ...cut, at: range.start, from });
+    all.push({ what, isContact, ...cut, at: range.start, from });
   }
   return end;
 }
 
-/** Without what a sentence has twice, and without flags for text that is left out. */
+/** Without what a sentence has twice, and without contact details beside a credential. */
 function distinct(all: Found[]): readonly Found[] {
   const ends = new Map<string, number>();
   let cutEnd = 0;
   return all
     .sort((left, right) => left.start - right.start || right.end - left.end)
-    .filter(({ what, onlyFlags, end }) => {
-      if (end <= (onlyFlags ? cutEnd : (ends.get(what) ?? 0))) return false;
+    .filter(({ what, isContact, end }) => {
+      if (end <= Math.max(isContact ? cutEnd : 0, ends.get(what) ?? 0)) return false;
       ends.set(what, end);
-      if (!onlyFlags) cutEnd = Math.max(cutEnd, end);
+      if (!isContact) cutEnd = Math.max(cutEnd, end);
       return true;
     })
     .sort((left, right) => left.at - right.at);

@@ -61,9 +61,7 @@ export class StreamFilter {
     const shown = hidden.length > 0 ? Buffer.from(bytes) : bytes;
     for (const { start, end } of hidden) shown.fill(' ', start, end);
     const safe = hidden.map((each) =>
-      each.kept && scan(Buffer.from(each.kept)).some(({ onlyFlags }) => !onlyFlags)
-        ? { ...each, kept: '' }
-        : each,
+      each.kept && scan(Buffer.from(each.kept)).length > 0 ? { ...each, kept: '' } : each,
     );
     return { found: [...safe, ...scan(shown)].sort((left, right) => left.at - right.at), whole };
   }

@@ -10,6 +10,7 @@ import { isTrashFolder } from '../discarded/folder-names.ts';
 import { archiveOf } from '../source/zip-archive.ts';
 import { accountDataReason } from './account-data.ts';
 import { withoutBlanketRules } from './blanket-rules.ts';
+import { ChatAttachments } from './chat-attachments.ts';
 import { idlePatternsShown } from './defaults.ts';
 import { type FilePattern, fullName } from './file-pattern.ts';
 import { type Entry, namedBy, type Selection, type Skip } from './find-files.ts';
@@ -39,6 +40,7 @@ export class TextSelection implements Selection {
   /** The given folders, by their real paths. */
   readonly #places = new Map<string, string>();
   readonly #ignored = new IgnoredPaths((text, folder) => this.#amended(text, folder));
+  readonly #attachments = new ChatAttachments();
   readonly #followed = new Set<string>();
   /** Given and followed folders with more than links. */
   readonly #withFiles = new Set<string>();
@@ -146,6 +148,7 @@ export class TextSelection implements Selection {
       !isIncluded &&
       !this.#isEvaluationSet &&
       (this.#ignored.reasonFor(path, isFolder, folders) ??
+        this.#attachments.reasonFor(path, isFolder, folders) ??
         trashReason(isFolder ? [path, ...folders] : folders) ??
         [path, ...folders].slice(0, -1).map(accountDataReason).find(Boolean));
     return reason ? { reason, mayHaveIncluded: this.#include.all.length > 0 } : undefined;

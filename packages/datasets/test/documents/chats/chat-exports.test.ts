@@ -151,9 +151,11 @@ const exports = [
   ],
 ] as const;
 
+const ben = { speaker: 'Ben Miller' };
+
 test('all exports give the same conversations, without times, names and service messages', async (t) => {
   for (const [format, files] of exports) {
-    const { turns, texts, reasons, report } = await readFiles(t, files);
+    const { turns, texts, reasons, report } = await readFiles(t, files, ben);
     assert.deepEqual([Object.keys(report.formats), turns, reasons], [[format], expected, []]);
     assert.equal(texts[1], 'user: Is the mill open?\n\nassistant: Until six.\n');
     assert.deepEqual(
@@ -168,7 +170,7 @@ test('WhatsApp is read in the usual locales, on Android and iOS', async (t) => {
     'en-US en-GB en-IN en-CA de fr es es-MX pt-BR it nl sv fi pl ru tr id hu el bg hi ar-EG he ja ko zh-CN zh-TW';
   for (const locale of locales.split(' '))
     for (const write of [android, ios])
-      assert.deepEqual((await readFiles(t, { 'a.txt': write(locale) })).turns, expected, write(locale));
+      assert.deepEqual((await readFiles(t, { 'a.txt': write(locale) }, ben)).turns, expected, write(locale));
 });
 
 test('timesOf finds the order of day and month, and the half of the day', () => {
@@ -228,17 +230,17 @@ test('the default speaker is the owner of the export, where it shows one', async
   );
 });
 
-test('an unpacked export of an iPhone has the owner of its ZIP, and any other default is a guess', async (t) => {
+test('an unpacked export of an iPhone has the owner of its ZIP, and a chat without an owner is skipped', async (t) => {
   const chat = `${ios('de').replaceAll('Cem', 'Ada')}\r\n[${stampIn('de', 903, true)}] Ada: Good.`;
   const chosenIn = async (files, options = {}) =>
-    (await readFiles(t, files, options)).report.speakers?.map((each) => [each.learned, each.isGuessed]);
+    (await readFiles(t, files, options)).report.speakers?.map((each) => each.learned);
   const unpacked = { 'WhatsApp Chat - Ben Miller/_chat.txt': chat };
-  const guess = [['Ben Miller', true]];
   for (const files of [unpacked, { 'WhatsApp Chat - Ben Miller.zip': zipOf({ '_chat.txt': chat }) }])
-    assert.deepEqual(await chosenIn(files), [['Ada', undefined]]);
-  assert.deepEqual(await chosenIn({ 'For Ben Miller/_chat.txt': chat }), guess);
-  assert.deepEqual(await chosenIn(unpacked, { isAsReleased: true }), guess);
-  assert.deepEqual(await chosenIn({ '_chat.txt': chat }, { speaker: 'Ada' }), [['Ada', undefined]]);
+    assert.deepEqual(await chosenIn(files), ['Ada']);
+  const { texts, reasons } = await readFiles(t, { 'For Ben Miller/_chat.txt': chat });
+  assert.deepEqual([texts, reasons], [[], ['a chat whose owner is unknown; there are: "Ben Miller", "Ada"']]);
+  assert.deepEqual(await chosenIn(unpacked, { isAsReleased: true }), ['Ben Miller']);
+  assert.deepEqual(await chosenIn({ '_chat.txt': chat }, { speaker: 'Ada' }), ['Ada']);
 });
 
 test('a chat without the named speaker lists its own, and a speaker may have several names', async (t) => {
@@ -263,9 +265,12 @@ test("Discord's CSV shows the owner of direct messages, and stays a table where 
     assert.deepEqual(Object.keys((await readFiles(t, files, options)).report.formats), ['table']);
 });
 
-test('the default speaker is otherwise the one who answers, however long the questions are', async (t) => {
+test('in an evaluation set the speaker is the one who answers, however long the questions are', async (t) => {
   const chat = '1/5/25, 10:00 - Ada: Where does the miller keep his flour?\n1/5/25, 10:01 - Ben: Loft.\n';
-  assert.equal((await readFiles(t, { 'a.txt': chat })).report.speakers?.[0]?.learned, 'Ben');
+  assert.equal(
+    (await readFiles(t, { 'a.txt': chat }, { isAsReleased: true })).report.speakers?.[0]?.learned,
+    'Ben',
+  );
 });
 
 test('a channel of Slack is read with the names of its export, and again for another speaker or day', async (t) => {
@@ -292,9 +297,13 @@ test('a reply follows the message that it quotes, however late it is', async (t)
     reply_to_message_id: 0,
     text: 'It is gone.',
   };
-  const { texts } = await readFiles(t, {
-    'a.json': JSON.stringify({ messages: [...telegram.messages, late] }),
-  });
+  const { texts } = await readFiles(
+    t,
+    {
+      'a.json': JSON.stringify({ messages: [...telegram.messages, late] }),
+    },
+    ben,
+  );
   assert.equal(texts.at(-1), 'user: Where is the flour?\n\nassistant: It is gone.\n');
 });
 
@@ -335,4 +344,23 @@ test('conversationsIn gives short conversations that alternate, with the right v
       );
     }),
   );
+});
+
+test('the attachments of an unpacked chat are skipped, unless they are included', async (t) => {
+  const sent = ['ios/00000003-will.md', 'WhatsApp Chat with Ben/will.md', 'DOC-20260102-WA0001.md'];
+  sent.push('telegram/files/will.md', 'general.json_Files/will.md');
+  const files = {
+    'ios/_chat.txt': ios('de'),
+    'WhatsApp Chat with Ben/WhatsApp Chat with Ben.txt': android('de'),
+    'telegram/result.json': '{}',
+    'general.json': '{}',
+    'files/own.md': 'Mine.',
+    ...Object.fromEntries(sent.map((name) => [name, `Theirs, in ${name}`])),
+  };
+  const countsWith = async (options) => {
+    const { texts } = await readFiles(t, files, { speaker: 'Ada', ...options });
+    return ['Mine', 'Theirs'].map((word) => texts.filter((text) => text.startsWith(word)).length);
+  };
+  assert.deepEqual(await countsWith({}), [1, 0]);
+  assert.deepEqual(await countsWith({ include: ['*.md'] }), [1, sent.length]);
 });

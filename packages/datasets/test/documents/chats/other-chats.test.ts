@@ -21,7 +21,7 @@ test('WhatsApp is read with the time first, and with the hours of Canadian Frenc
     '[2026-10-23 14 h M min 07 s]',
   ]) {
     const log = logOf((name, text, minute) => `${stamp.replace('M', minute)} ${name}: ${text}`, phone);
-    const { texts } = await readFiles(t, { 'a.txt': log });
+    const { texts } = await readFiles(t, { 'a.txt': log }, { speaker: 'Ben' });
     assert.match(texts.join(), /^user: Where is box 0\?\n\nassistant: In the shed\./, stamp);
   }
 });

@@ -14,16 +14,18 @@ import { MemoryTaker } from '../memory-taker.ts';
 import { readFiles } from '../setting.ts';
 import { chatGpt, exported, mbox } from './samples.ts';
 
+const everybody = { sentMail: false };
+
 for (const [name, [finding, files]] of Object.entries(exported))
   test(`${name}: what its user does not see is left out and reported, unless it is included`, async (t) => {
-    const { texts, turns, report } = await readFiles(t, files);
+    const { texts, turns, report } = await readFiles(t, files, everybody);
     assert.doesNotMatch(JSON.stringify([texts, turns, report]), /UNSEEN/);
     assert.match(texts.join(), /Shown/);
     assert.deepEqual(
       report.findings?.filter(({ isLeftOut }) => isLeftOut).map(({ what }) => what),
       [finding],
     );
-    assert.match((await readFiles(t, files, { include: ['**'] })).texts.join(), /UNSEEN/);
+    assert.match((await readFiles(t, files, { ...everybody, include: ['**'] })).texts.join(), /UNSEEN/);
   });
 
 test('mail stays that only resembles discarded mail', async (t) => {
@@ -34,7 +36,8 @@ test('mail stays that only resembles discarded mail', async (t) => {
     'Subject: Flags\n\nX-Mozilla-Status: 0009',
   ])
     assert.equal(
-      (await readFiles(t, { 'drafts/All mail Including Spam and Trash.mbox': mbox(mark) })).texts.length,
+      (await readFiles(t, { 'drafts/All mail Including Spam and Trash.mbox': mbox(mark) }, everybody)).texts
+        .length,
       2,
       mark,
     );
@@ -80,7 +83,7 @@ test('tokens that 0.8.0 cached of deleted mail are not used', async (t) => {
     path,
     Array.from({ length: 40 }, (_, at) => mbox('X-Status: D').replace('Shown', textOf(`a${at}`, 8))).join(''),
   );
-  const files = { paths: [path], seed: 'run', tokenizer: byteTokenizer, learnsAll: false };
+  const files = { paths: [path], seed: 'run', tokenizer: byteTokenizer, learnsAll: false, ...everybody };
   const cached = () =>
     readdirSync(cache, { recursive: true, withFileTypes: true })
       .filter((each) => each.isFile())

@@ -10,7 +10,6 @@ const mbox = (...letters: readonly string[]): string =>
 const emlx = (text: string): string =>
   `${letter(text).length}   \n${letter(text)}<?xml version="1.0"?>\n<plist/>\n`;
 const labeled = (text: string, labels: string): string => letter(text, `X-Gmail-Labels: ${labels}`);
-const sentMail = true;
 
 const gmail = mbox(
   labeled('Mine.', 'Archived,Sent,Opened'),
@@ -21,16 +20,16 @@ const gmail = mbox(
   labeled('Anybody’s.', 'Archived'),
 );
 
-test("sentMail keeps what Gmail's labels mark as sent, and counts the rest", async (t) => {
+test("a peer keeps what Gmail's labels mark as sent, and counts the rest", async (t) => {
   for (const content of [gmail, gmail.replaceAll('\n', '\r\n'), gzipSync(gmail)]) {
-    const { texts, reasons } = await readFiles(t, { 'Sent.mbox': content }, { sentMail });
+    const { texts, reasons } = await readFiles(t, { 'Sent.mbox': content });
     assert.deepEqual(texts, ['Mine.\n', 'Mine, in French.\n', 'Mine, in German.\n']);
     assert.deepEqual(reasons, [
       'only its received mail: 1 of 5',
       'only its mail of which no label or mailbox shows that you sent it: 1 of 5',
     ]);
   }
-  assert.equal((await readFiles(t, { 'a.mbox': gmail })).texts.length, 5);
+  assert.equal((await readFiles(t, { 'a.mbox': gmail }, { sentMail: false })).texts.length, 5);
 });
 
 const layouts: readonly ((mailbox: string, text: string) => readonly [string, string])[] = [
@@ -43,11 +42,11 @@ const layouts: readonly ((mailbox: string, text: string) => readonly [string, st
   (mailbox, text) => [`${mailbox}/1.eml`, letter(text)],
 ];
 
-test('sentMail goes by the mailbox of Thunderbird, Apple Mail, Maildir and single letters', async (t) => {
+test('a peer goes by the mailbox of Thunderbird, Apple Mail, Maildir and single letters', async (t) => {
   for (const layout of layouts)
     for (const sent of ['Sent Messages', 'Envoy&AOk-s', 'Отправленные']) {
       const files = Object.fromEntries([layout(sent, 'Mine.'), layout('INBOX', 'Theirs.')]);
-      const { texts, reasons, report } = await readFiles(t, files, { sentMail });
+      const { texts, reasons, report } = await readFiles(t, files);
       assert.deepEqual(
         [texts, reasons, Object.keys(report.formats)],
         [['Mine.\n'], ['contains only received mail'], ['mail']],
@@ -56,7 +55,7 @@ test('sentMail goes by the mailbox of Thunderbird, Apple Mail, Maildir and singl
     }
 });
 
-test('sentMail leaves out mail of an unknown sender, whatever would read it, and no other file', async (t) => {
+test('a peer leaves out mail of an unknown sender, whatever would read it, and no other file', async (t) => {
   const files = {
     '1.eml': letter('Theirs.'),
     '2.eml': 'Theirs, without a header.',
@@ -66,7 +65,7 @@ test('sentMail leaves out mail of an unknown sender, whatever would read it, and
     'sent.eml': labeled('Mine.', 'Sent'),
   };
   for (const options of [{}, { include: ['*'] }, { units: {} }]) {
-    const { texts, reasons } = await readFiles(t, files, { sentMail, ...options });
+    const { texts, reasons } = await readFiles(t, files, options);
     assert.deepEqual(texts, ['A note.\n', 'Mine.\n']);
     assert.match(
       reasons[0] ?? '',
@@ -76,6 +75,6 @@ test('sentMail leaves out mail of an unknown sender, whatever would read it, and
 });
 
 test('an .emlx file stays plain text for hashes and privacy budgets', async (t) => {
-  for (const options of [{ isAsReleased: true }, { units: {} }])
+  for (const options of [{ isAsReleased: true }, { units: {}, sentMail: false }])
     assert.match((await readFiles(t, { '1.emlx': emlx('Mine.') }, options)).texts.join(), /<plist/);
 });

@@ -59,7 +59,11 @@ The end.
 `;
 
 test('a note loses its credentials and hidden text, which are named by their original lines', async (t) => {
-  const { texts, report } = await readFiles(t, { 'home.md': home.replaceAll('\n', '\r\n') });
+  const { texts, report } = await readFiles(
+    t,
+    { 'home.md': home.replaceAll('\n', '\r\n') },
+    { contactDetails: true },
+  );
   assert.deepEqual(texts, ['# Café notes\n\nThe plumber answers on +1 202 555 0142.\n\nThe end.\n']);
   assert.deepEqual(
     named(report).map((each) => each.replace('home.md, line ', '')),
@@ -170,7 +174,7 @@ test('a chat export is filtered', async (t) => {
 
 test('pages, mailboxes and the password columns of tables are filtered', async (t) => {
   const email = (body: string) =>
-    `From a Mon Mar 25 10:00:00 2024\nFrom: a@example.org\nMessage-ID: <1>\n\n${body}\n\n`;
+    `From a Mon Mar 25 10:00:00 2024\nFrom: a@example.org\nX-Gmail-Labels: Sent\nMessage-ID: <1>\n\n${body}\n\n`;
   const { texts, report } = await readFiles(t, {
     'a.html':
       '<html><table><tr><th>Site<th>Password<th>Note<tr><td>Bank<td>sunflower<td>Joint</table></html>',
@@ -250,9 +254,9 @@ test('the borders of chunks change nothing', async () => {
   }
 });
 
-test('findings are all counted, and flags do not displace credentials from the list', async (t) => {
+test('findings are all counted, and contact details do not displace credentials from the list', async (t) => {
   const { report } = await readFiles(t, { 'a.txt': `${'Write to a@example.org.\n'.repeat(300)}PIN: 4821\n` });
-  assert.deepEqual(report.findingCounts, { leftOut: 1, flagged: 300 });
+  assert.deepEqual(report.findingCounts, { leftOut: 301, flagged: 0 });
   assert.deepEqual(named(report).slice(findingsMax.file), ['a.txt, line 301: PIN']);
 });
 

@@ -17,7 +17,7 @@ function filtered(text: string): string {
   const bytes = Buffer.from(text);
   return without(
     bytes,
-    scan(bytes).filter(({ onlyFlags }) => !onlyFlags),
+    scan(bytes).filter(({ isContact }) => !isContact),
   ).toString();
 }
 

@@ -28,7 +28,7 @@ for (const [name, content] of Object.entries({ ...samples, ...otherSamples }))
     const path = join(temporaryFolder(t), name);
     writeFileSync(path, content);
     const [taker, marker] = [new MemoryTaker(), new TextMarker(undefined)];
-    await readTexts([path], taker, { units: {} });
+    await readTexts([path], taker, { units: {}, sentMail: false });
     assert.deepEqual(
       taker.pieces.flatMap((piece) => marker.take(piece)?.unit.toString('hex', 0, 8) ?? []),
       released[name],

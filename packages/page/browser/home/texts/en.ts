@@ -115,8 +115,7 @@ export const en = {
   questions: {
     title: 'How your files are read',
     speaker: 'Which one is you?',
-    guessed:
-      'A chat does not show who exported it, so the model would learn the replies of whoever wrote most. Choose your name.',
+    unknown: 'A chat does not show who exported it, so it is skipped. Choose your name.',
     known:
       'Each chat shows who exported it, and the model learns that person’s replies. If that is wrong, tick your names.',
     absent: 'Tick each name that you use. Chats without a ticked name are skipped.',

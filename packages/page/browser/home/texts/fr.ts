@@ -117,8 +117,7 @@ export const fr: HomeTexts = {
   questions: {
     title: 'Comment vos fichiers sont lus',
     speaker: 'Qui êtes-vous dans ces discussions ?',
-    guessed:
-      'Une discussion n’indique pas qui l’a exportée : le modèle apprendrait les réponses de la personne qui a le plus écrit. Choisissez votre nom.',
+    unknown: 'Une discussion n’indique pas qui l’a exportée : elle est donc ignorée. Choisissez votre nom.',
     known:
       'Chaque discussion indique qui l’a exportée, et le modèle apprend ses réponses. En cas d’erreur, cochez vos noms.',
     absent: 'Cochez chacun de vos noms. Les discussions sans nom coché sont ignorées.',

@@ -9,6 +9,7 @@ import {
   type TableSchema,
 } from '@murmuration/datasets';
 import { combinationsInWords, isNamedAs, schemaWarnings } from '@murmuration/datasets/internal';
+import { defaultUnit } from '@murmuration/privacy';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, privacyUnitOf, whyExampleIsPrivate, whyPrivate } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';
@@ -29,13 +30,18 @@ export const schemaWishOf = (request: Request): Parameters<typeof inferSchema>[1
   unit: privacyUnitOf(request),
 });
 
-/** Adds the duration and horizon of a declared schema, which decide the task. Throws as `readSchema`. */
-export async function withDeclaredFollowUp(request: Request): Promise<Request> {
-  const { schema, model, part } = request;
+/**
+ * Adds what a declared schema decides: its duration and horizon choose the task, and its patient is the privacy unit.
+ * Throws as `readSchema`.
+ */
+export async function withDeclaredSchema(request: Request): Promise<Request> {
+  const { schema, model, part, privacy } = request;
   if (schema === undefined || model !== undefined || part) return request;
   const [file = schema] = settledDataPaths([schema], '--schema');
   if (!(await declaresSchema(file))) return request;
-  return { ...request, ...followUpOf(request, await readSchema(file, schemaWishOf(request))) };
+  const declared = await readSchema(file, schemaWishOf(request));
+  const unit = privacy?.unit === defaultUnit && declared.patient;
+  return { ...request, ...followUpOf(request, declared), ...(unit && { privacy: { ...privacy, unit } }) };
 }
 
 /** Reads the founder's table before the run exists, since the remedy may be another schema. Throws as `encodeTable`. */

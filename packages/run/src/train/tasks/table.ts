@@ -1,15 +1,26 @@
 import { prepareTraining } from '@murmuration/autodiff';
-import { createRandom, type SettingsOf } from '@murmuration/base';
+import { classNamesOf, createRandom, namesInWords, type SettingsOf } from '@murmuration/base';
 import { weightsSeedOf } from '@murmuration/base/internal';
 import type { TableSchema } from '@murmuration/datasets';
+import { hasClearEvent } from '@murmuration/datasets/internal';
 import { tableHeadOf, tableNetwork } from '@murmuration/onnx/internal';
 import { freshNonce } from '@murmuration/peer';
+import { exampleTableOf } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';
 import { labelInNameMax, type Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 import { tableRecipe } from '../recipes/table.ts';
 import { checkTable, schemaOf } from '../recipes/table-schema.ts';
 import type { PreparedTask, Task } from './task.ts';
+
+async function checkEvent(request: Request, data: SettingsOf<'table'>): Promise<void> {
+  const classes = classNamesOf(data);
+  if (classes?.length !== 2 || request.classes || hasClearEvent(classes)) return;
+  if (request.schema !== undefined && !(await exampleTableOf(request))) return;
+  throw badOption(
+    `Cannot tell which of ${namesInWords(classes)} is the event, whose risk the model reports. Name it second: --classes OTHER,EVENT.`,
+  );
+}
 
 /** `adapt` changes the settings that the schema gives. */
 export async function prepareTable(
@@ -32,6 +43,7 @@ export async function prepareTable(
         (left.length > 0 ? `Left out: ${left.join(', ')}. ` : '') +
         'Declare the columns with --schema, or name an encoder for text: murmur train MODEL --data FILE --label COLUMN.',
     );
+  await checkEvent(request, data);
   const split = await checkTable(request, data);
   if (request.schema === undefined)
     notify(

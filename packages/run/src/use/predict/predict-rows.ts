@@ -34,13 +34,17 @@ function headerOf(idNames: readonly string[], names: readonly string[]): readonl
 async function stream(
   { run, store }: OfflineRun,
   { runModel, output }: { readonly runModel: RunModel; readonly output: string },
-  { data, id, field }: PredictOptions,
+  { data, id, field, confirmScale }: PredictOptions,
   take: (batch: UnlabeledBatch) => Promise<void>,
 ): Promise<readonly string[]> {
   if (run.data.kind === 'table') {
     const saved = savedConfig(store);
     const tokenizer = openRunTokenizer(run.data, runFiles(run, store).tokenizer);
-    const settings = { ...dataSettingsOf(saved), ...(field && { field }), unit: saved.privacy?.unit };
+    const settings = {
+      ...dataSettingsOf(saved),
+      ...dataSettingsOf({ field, confirmScale }),
+      unit: saved.privacy?.unit,
+    };
     return streamTable(data, run.data, { ...settings, tokenizer, ids: id }, take);
   }
   if (id?.length)

@@ -7,6 +7,8 @@ export interface PredictOptions {
   readonly id?: readonly string[] | undefined;
   /** The column that a text classifier reads, if it has another name than in training. */
   readonly field?: string | undefined;
+  /** Columns whose values are right, although they are far from what the schema expects. */
+  readonly confirmScale?: readonly string[] | undefined;
   /** The best round so far instead of the newest. */
   readonly best?: boolean | undefined;
   /** This certified round instead of the newest; 0 is the initial model. */
