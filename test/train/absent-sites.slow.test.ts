@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { createRandom } from '@murmuration/base';
-import { evaluate, exclude, join, train } from '@murmuration/run';
+import { amend, evaluate, exclude, join, train } from '@murmuration/run';
 import { virtualTest } from '../virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -59,4 +59,28 @@ virtualTest('a site with new rows waits for an absent one, until that returns or
   }
   await converged(founder);
   await founder.stop();
+});
+
+virtualTest('an amendment to equal weights ends the wait', async (t) => {
+  enterFolder(t);
+  writeFileSync('schema.json', JSON.stringify(schema));
+  for (const ward of Object.keys(wards))
+    writeFileSync(`${ward}.csv`, `glucose,ward,diagnosis\n${rowsOf(ward, 100, 0)}`);
+  const site = (name) => ({ ...peerOptions, directory: name, data: [`${name}.csv`], serves: true });
+  const { link, peer: founder } = await train({
+    ...site('lung'),
+    schema: 'schema.json',
+    minPeers: 2,
+    rounds: 1_000,
+    steps: 1,
+  });
+  t.after(() => founder.stop());
+  const { peer: other } = await join(link, site('cardiac'));
+  await next(founder, ({ kind }) => kind === 'certified');
+  await Promise.all([paused(founder), other.pause()]);
+  await other.stop();
+  const resumed = next(founder, ({ kind }) => kind === 'trains-on');
+  await amend({ directory: 'lung', weights: 'equal', confirm: () => true });
+  await resumed;
+  await next(founder, ({ kind, own }) => kind === 'certified' && own);
 });

@@ -9,10 +9,11 @@ import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import type { RunAttachment } from '../running/attachment.ts';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 
-function watchSites(scope: EngineScope, spent: ReadonlySet<PeerId>): EngineAttachment | undefined {
+function watchSites(scope: EngineScope, spent: ReadonlySet<PeerId>): EngineAttachment {
   const { run, self, store, rest, life } = scope;
-  // Class sums and secure aggregation wait for every site by their own rules.
-  if (!scope.trains || run.aggregation.weights !== 'samples' || run.probe || run.sites) return undefined;
+  // Class sums and secure aggregation wait by their own rules, and an amendment may have ended the weights by samples.
+  if (!scope.trains || run.aggregation.weights !== 'samples' || run.probe || run.sites)
+    return { onStarted: () => rest.note({ reason: 'site-absent' }, false) };
   function look(): void {
     const { roster, converged, phase, head, schedule }: RosterView = scope.view();
     const { samples = [] } = roster ?? {};
