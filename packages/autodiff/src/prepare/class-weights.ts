@@ -18,10 +18,10 @@ const weightsTensor = (weights: readonly number[]): Tensor => ({
 });
 
 /** `attachLoss` passes the log-probabilities on as the first input of each node up to the loss. */
-function logSoftmaxOf({ graph }: Model): Node | undefined {
+export function beforeLoss({ graph }: Model, operator: string): Node | undefined {
   const producers = new Map(graph.nodes.map((node) => [node.outputs[0], node]));
   let node = producers.get('loss');
-  while (node && node.operator !== 'LogSoftmax') node = producers.get(node.inputs[0]);
+  while (node && node.operator !== operator) node = producers.get(node.inputs[0]);
   return node;
 }
 
@@ -31,7 +31,7 @@ function logSoftmaxOf({ graph }: Model): Node | undefined {
  */
 export function withClassWeights(model: Model, weights: readonly number[]): Model {
   const classes = classesOf(model);
-  const found = classes && !classes.weights ? logSoftmaxOf(model) : undefined;
+  const found = classes && !classes.weights ? beforeLoss(model, 'LogSoftmax') : undefined;
   if (!classes || !found)
     throw badRequest('Cannot weight classes: the loss must be a cross-entropy without class weights.', {});
   if (!areClassWeights(weights, classes.count))

@@ -52,6 +52,8 @@ export interface FineTuneInit {
   readonly starts: readonly LocalModel[];
   /** Otherwise it stops before the model recites the peer's text. */
   readonly mayMemorize: boolean;
+  /** The data lack some classes. Even without a gradient, longer training lets the others' logits outgrow theirs. */
+  readonly lacksClasses?: boolean;
   /** Where the result is written. */
   readonly path: string;
   readonly signal?: AbortSignal | undefined;
@@ -81,7 +83,8 @@ export async function fineTune(
 
   const samples = state.documents?.training?.samples ?? state.samples?.count ?? 1;
   const wanted = Math.ceil((rule.epochsMax * samples) / (run.batch * run.inner.accumulate));
-  const steps = wanted && Math.min(personalSteps.max, Math.max(personalSteps.min, wanted));
+  const stepsMax = init.lacksClasses ? personalSteps.min : personalSteps.max;
+  const steps = wanted && Math.min(stepsMax, Math.max(personalSteps.min, wanted));
   const every = Math.ceil(steps / personalSteps.validations);
   // At the peak rate the loss may rise above that of the start, so the patience counts from the lowest loss since then.
   let lowest = { loss: Number.POSITIVE_INFINITY, steps: 0 };

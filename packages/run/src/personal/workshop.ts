@@ -15,7 +15,11 @@ import { generationThreads } from '../chat/chosen-model.ts';
 import { badOption, RunError } from '../errors.ts';
 import { type LonePeer, lonePeerOf, openLoneEngine } from '../monitor/baseline/lone-engine.ts';
 import { type FineTuneInit, fineTune, personalRunOf } from './fine-tune.ts';
+import { graphForOwnClasses } from './own-classes.ts';
 import type { PersonalOptions } from './personal.ts';
+
+/** Raise it when the same inputs give another model, so that stored ones are outdated. */
+const method = 2;
 
 interface Tuned {
   /** A hash of all that the model follows from. */
@@ -74,6 +78,8 @@ export class Workshop {
     if (stored?.inputs === inputs && this.isIntact(stored)) return stored;
     const { signal, onProgress } = this.#options;
     onProgress?.({ kind, share: 0 });
+    const graph =
+      kind === 'personal' ? await graphForOwnClasses(this.peer).catch(nameTrainingData) : undefined;
     return this.withEngine(async (engine, { scratch, ...opened }) => {
       // The outdated model may contain records that the owner has erased.
       removeTree(`${path}.json`);
@@ -83,6 +89,7 @@ export class Workshop {
           rule: this.#rule,
           starts: await starts(scratch),
           mayMemorize: this.peer.config.memorize !== false,
+          lacksClasses: graph !== undefined,
           path,
           signal,
           onProgress: (share) => onProgress?.({ kind, share }),
@@ -92,7 +99,7 @@ export class Workshop {
       const model = { ...facts, ...made, inputs, path };
       recordLocalModel(model);
       return model;
-    });
+    }, graph);
   }
 
   isIntact({ path, tensors }: LocalModel): boolean {
@@ -105,7 +112,7 @@ export class Workshop {
   }
 
   /** A fresh engine, whose folder is removed afterwards: it holds the tokens of the data. */
-  async withEngine<Result>(work: Work<Result>): Promise<Result> {
+  async withEngine<Result>(work: Work<Result>, graph?: Uint8Array): Promise<Result> {
     const { threads = generationThreads(), signal, onProgress } = this.#options;
     const scratch = join(personalFolder(this.peer.store.directory), 'engine');
     const run = personalRunOf(this.peer.run, this.#rule);
@@ -120,6 +127,7 @@ export class Workshop {
           signal,
           onReading: (progress) => onProgress?.({ kind: 'reading', progress }),
         },
+        graph,
       ).catch(nameTrainingData);
       return await work(engine, { run, state, scratch }).finally(() => engine.close());
     } catch (error) {
@@ -154,7 +162,7 @@ export class Workshop {
       text: run.data.kind === 'text' ? config : undefined,
     });
     const { data, privacy, set } = config;
-    const all = [from, runId, revision, data, dataSettingsOf(config), privacy, set, this.#rule];
+    const all = [method, from, runId, revision, data, dataSettingsOf(config), privacy, set, this.#rule];
     return Buffer.from(sha256(encodeCbor(JSON.stringify(all)))).toString('hex');
   }
 }

@@ -1,4 +1,5 @@
-import { createLayout, type DataSettings, samplesSchema } from '@murmuration/base';
+import { classNamesOf, createLayout, type DataSettings, samplesSchema } from '@murmuration/base';
+import { isMultiLabel } from '@murmuration/base/internal';
 import type { RunModel } from '@murmuration/peer';
 
 /** Samples that are read at once. */
@@ -6,7 +7,7 @@ const batch = 64;
 
 /** Counts the targets of each class in data for a classifier, by class index. Throws as reading the data does. */
 export async function countClasses(
-  { graph: model, data }: RunModel,
+  { graph: model, data }: Pick<RunModel, 'graph' | 'data'>,
   paths: readonly string[],
   settings: DataSettings,
 ): Promise<readonly number[]> {
@@ -22,7 +23,8 @@ export async function countClasses(
   const inputs = model.graph.inputs.filter(({ name }) =>
     samples.kind === 'table' ? name === 'targets' : !weights.has(name),
   );
-  const { count = 0, ignore } = classesOf(model) ?? {};
+  const labels = isMultiLabel(parsed) ? classNamesOf(parsed)?.length : undefined;
+  const { count = labels ?? 0, ignore } = classesOf(model) ?? {};
   const source = await readerOf(samples).read(
     {
       ...settings,
@@ -45,7 +47,9 @@ export async function countClasses(
     batch,
     bytesMax: undefined,
   }))
-    for (const target of Array.from(inputs.targets?.data ?? [], Number))
-      if (target !== ignore) counts[target] = (counts[target] as number) + 1;
+    for (const [at, target] of Array.from(inputs.targets?.data ?? [], Number).entries()) {
+      const index = labels ? at % labels : target;
+      if (labels ? target > 0 : target !== ignore) counts[index] = (counts[index] as number) + 1;
+    }
   return counts;
 }

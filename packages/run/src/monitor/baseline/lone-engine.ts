@@ -43,8 +43,9 @@ export async function openLoneEngine(
     threads,
     ...own
   }: Pick<EngineInit, 'directory' | 'threads' | 'signal'> & Required<Pick<EngineInit, 'onReading'>>,
+  otherGraph?: Uint8Array,
 ): Promise<{ readonly engine: FullEngine; readonly state: EngineState }> {
-  const graph = await store.getBlob(run.model.graph);
+  const graph = otherGraph ?? (await store.getBlob(run.model.graph));
   if (!graph) throw noData(store.directory);
   const lone = { ...config, privacy: null, trainer: null, device: 'cpu', threads, niceness } as const;
   const engine = await createFullEngine({
