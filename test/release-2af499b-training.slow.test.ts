@@ -60,8 +60,13 @@ virtualTest('both founders of a run for strangers train on after `murmur recover
   for (const name of ['a', 'b']) await assertVerifiesBeyond(at(name), strangers.round);
 });
 
-async function assertTrainsPrivately(t: TestContext, directory: string, data: string): Promise<void> {
-  const peer = ['--store', directory, '--data', data, '--field', 'text', ...listening(0)];
+async function assertTrainsPrivately(
+  t: TestContext,
+  directory: string,
+  data: string,
+  ...more: string[]
+): Promise<void> {
+  const peer = ['--store', directory, '--data', data, '--field', 'text', ...listening(0), ...more];
   await runUntil(t, [peer], ownWorkAfter(privateRun.round + 1));
   await assertVerifiesBeyond(directory, privateRun.round);
   const { guarantee, spent = 0 } = (await statusOf(directory)).status?.status.privacy ?? {};
@@ -80,5 +85,5 @@ test('a peer with differential privacy trains on, from the budget that it had sp
 virtualTest('its backup trains on with a new privacy ledger, from the same budget', async (t) => {
   const at = unpack(t, 'private', 'new-ledger');
   await jsonOf('restore', backupFile, '--store', at('restored'));
-  await assertTrainsPrivately(t, at('restored'), at('data'));
+  await assertTrainsPrivately(t, at('restored'), at('data'), '--fork');
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { readFileSync, renameSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { saveConfig } from '@murmuration/peer/internal';
-import { describeTexts, verify } from '@murmuration/run';
+import { backUp, describeTexts, restore, verify } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
 import { assertOpensAndExports, assertReplaysBeyond } from './releases/assertions.ts';
@@ -92,3 +92,16 @@ virtualTest("the study's sums verify, and give its results", async (t) => {
   for (const column of [0, -1]) delete released.tableOne.columns.at(column).pValue;
   assert.deepEqual(undated(stdout), released);
 });
+
+virtualTest(
+  'a restored backup asks before it trains on a table, which the release may have skipped',
+  async (t) => {
+    const at = unpack(t, 'cf2d5aa2/replay');
+    writeFileSync(at('data-a/pairs.tsv'), 'en\tfr\nThe train is late.\tLe train est en retard.\n');
+    await backUp({ directory: at('a'), file: at('backup') });
+    await restore({ directory: at('restored'), file: at('backup') });
+    const peer = { store: 'restored', data: 'data-a', until: 'opened', fork: true } as const;
+    await assert.rejects(resume(at, peer), /pairs\.tsv would be trained on.*--confirm-data/s);
+    await resume(at, { ...peer, confirmData: true });
+  },
+);

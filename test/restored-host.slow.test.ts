@@ -122,12 +122,15 @@ test('with `fork`, a volunteer keeps the rounds that its restored host has lost,
     assert.equal(peer.status().round, round);
   }));
 
-test('the restored founder of a trusted run continues if nobody comes', () =>
-  inWorld(async ({ folder }) => {
+test('the restored founder of a trusted run waits for as long as nobody comes', () =>
+  inWorld(async (world) => {
+    const { folder } = world;
     const { peer, directory } = await loseHost(folder, { settings: {} });
     const { round } = peer.status();
     await peer.stop();
     const founder = await start(directory);
-    await until('it waits', () => founder.status().rests?.reason === 'restored');
-    await reaches(founder, round);
+    await world.wait(2 * laterRounds.graceMs);
+    assert.equal(founder.status().rests?.reason, 'restored');
+    await start(`${folder}/other`);
+    await reaches(founder, round + 1);
   }));

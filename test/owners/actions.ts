@@ -17,6 +17,7 @@ import { savedIn } from '../../packages/run/src/train/start-peer.ts';
 import { diskBytes } from '../world/machine.ts';
 import type { Owner } from './owner.ts';
 import type { Action } from './sequence.ts';
+import { diverging } from './trainer.ts';
 
 const holdMs = 10_000;
 const stayMs = 4_000;
@@ -76,6 +77,7 @@ export const actions: Record<
       spent: { ...setting.privacy, privacySpent: 7.99 },
       memorize: { memorize: true },
       'no-memorize': { memorize: false },
+      discard: { discardUnsent: true },
       again: { data: [owner.data.path] },
       answer: setting.peer.exclude && { exclude: [owner.data.diary], confirmData: true },
     };
@@ -176,6 +178,12 @@ export const actions: Record<
     }),
   /** Trains on the owner's data without noise, of which nothing may reach the run. */
   personalize: (owner) => owner.command(() => trainPersonal({ directory: owner.directory, threads: 1 })),
+  diverge({ peer, machine, options, witness }) {
+    if (!peer || !options.trainer) return false;
+    diverging.add(join(machine.home, 'state'));
+    witness.hasDiverged = true;
+    return true;
+  },
   /** The data directory is lost; the machine's privacy ledger is not. */
   async restore(owner) {
     const { directory, witness, machine, group } = owner;

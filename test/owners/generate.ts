@@ -70,6 +70,8 @@ export function generate(seed: number): Sequence {
   if (features.includes('study') && seed % 8 === 2) episodes.push([`reconsider ${pick(owners)}`]);
   if (seed % 9 === 1) episodes.push([`move ${pick(owners)} folder`]);
   if (seed % 13 === 2) episodes.push([`start ${pick(owners)} again`]);
+  if (features.includes('trainer') && seed % 2 === 1) episodes.push([`diverge ${pick(owners)}`]);
+  if (seed % 31 === 17) episodes.push([`start ${pick(owners)} discard`]);
   if (seed % 29 === 13) episodes.push([`personalize ${pick(owners)}`]);
   if (seed % 17 === 4) {
     const who = pick(owners);

@@ -65,8 +65,9 @@ test('a friend who changes the choice is not replayed, after a crash of the foun
 });
 
 test("a private friend's personal model stays out of the run, through a crash and a roll-back", async () => {
+  // This seed also seeds the run, and gives the friend a validation split.
   const { exercised } = await holds(
-    'privacy+amend+mixed 1: start founder; start friend; wait 14; personalize friend; crash friend; start friend; amend founder back; wait 14; personalize friend',
+    'privacy+amend+mixed 5: start founder; start friend; wait 14; personalize friend; crash friend; start friend; amend founder back; wait 14; personalize friend',
   );
   for (const name of ['personalize', 'epsilon', 'noise', 'secrets'])
     assert.ok(exercised.includes(name), name);
@@ -160,4 +161,12 @@ test('no departure erases a site of a table: the others wait through a crash, a 
   );
   assert.ok(exercised.includes('departure'));
   assert.match(trace.join('\n'), /"kind":"rests","reason":"site-absent"/);
+});
+
+test("no single peer's change ruins the model, also after a crash, a restore and an amendment", async () => {
+  const { exercised, trace } = await holds(
+    'trainer+amend 2: start founder; start friend; wait 14; diverge friend; wait 10; backup friend; stop founder; diverge friend; wait 4; crash friend; start founder; restore friend; wait 7; amend founder rate; wait 10; diverge founder; wait 10; start friend discard; wait 7',
+  );
+  assert.ok(exercised.includes('ruin'));
+  assert.match(trace.join('\n'), /"kind":"training-reset"/);
 });

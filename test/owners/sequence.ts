@@ -3,7 +3,7 @@ import { type Feature, type FeaturePair, featureNames, featurePairs } from '@mur
 
 /** Each action, with the ways to do it. All but `wait` name an owner first. */
 export const actionVariants = {
-  start: ['', 'private', 'spent', 'memorize', 'no-memorize', 'form', 'again', 'answer'],
+  start: ['', 'private', 'spent', 'memorize', 'no-memorize', 'form', 'again', 'answer', 'discard'],
   move: ['folder', 'diary'],
   join: ['far'],
   reconsider: [''],
@@ -24,6 +24,7 @@ export const actionVariants = {
   backup: [''],
   restore: [''],
   personalize: [''],
+  diverge: [''],
 } as const;
 export type Action = keyof typeof actionVariants;
 
@@ -41,6 +42,7 @@ export const invariants = [
   'withdrawal',
   'contribution',
   'departure',
+  'ruin',
 ] as const;
 export type Invariant = (typeof invariants)[number];
 

@@ -4,6 +4,9 @@ import { createInterface } from 'node:readline';
 import type { RunMessage } from '../../packages/trainer/src/messages.ts';
 import type { Program } from '../world/children.ts';
 
+/** The state folders of machines whose trainer's next reply is huge, but finite. */
+export const diverging = new Set<string | undefined>();
+
 /** An external trainer that follows the protocol, with random gradients in place of PyTorch's. */
 export const randomTrainer =
   (gradientMs: number): Program =>
@@ -42,7 +45,8 @@ export const randomTrainer =
         } catch {
           return exit(1);
         }
-        parameters = parameters.map((value) => value + order.learningRate * (Math.random() - 0.5));
+        const rate = diverging.delete(env.XDG_STATE_HOME) ? 1e6 : order.learningRate;
+        parameters = parameters.map((value) => value + rate * (Math.random() - 0.5));
         setTimeout(answer, gradientMs * steps, parameters, {
           kind: 'trained',
           id,

@@ -7,6 +7,7 @@ import { type PeerId, second } from '@murmuration/base';
 import type { EngineInit } from '@murmuration/engine';
 import { createFullEngine, type FullEngine } from '@murmuration/engine/internal';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
+import { readLedgerEntry } from '@murmuration/protocol';
 import type { PeerRequest } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { diskBytes } from '../world/machine.ts';
@@ -21,6 +22,9 @@ const retries = { windowMs: 10 * second, max: 12 };
 
 /** Four, and the deltas that were under way. */
 const roundsWithoutMax = 6;
+
+/** The weights of these models have a norm below 100. */
+const normMax = 1e3;
 
 export class Witness {
   readonly #owner: Owner;
@@ -43,6 +47,7 @@ export class Witness {
   declines = false;
   declinesInBackup = false;
   mayBePrivate = false;
+  hasDiverged = false;
   /** The variant of `start` that follows the advice of a rightful refusal. */
   remedy: string | undefined;
 
@@ -301,10 +306,21 @@ export class Witness {
 
   checkStore(): void {
     if (this.#key === undefined) return;
+    if (this.#owner.group.owners.some(({ witness }) => witness.hasDiverged)) this.#checkNorms();
     const hasKey = this.#readKey() === this.#key;
     this.#check('key', hasKey, 'has lost its key');
     const kept = Math.min(this.round, this.forfeitedFrom - 1);
     if (hasKey) this.#check('rounds', this.storedRound() >= kept, `no longer has round ${kept}`);
+  }
+
+  /** No single peer's change ruins the model. */
+  #checkNorms(): void {
+    const store = openStore({ directory: this.#owner.directory, readOnly: true });
+    const norms = [...store.everyEntry(1)].flatMap(({ bytes }) =>
+      readLedgerEntry(bytes, store.runId!).contributions.map(({ norm }) => norm),
+    );
+    store.close();
+    this.#check('ruin', Math.max(...norms) < normMax, `has certified a delta of norm ${Math.max(...norms)}`);
   }
 
   storedRound(): number {

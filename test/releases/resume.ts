@@ -2,7 +2,7 @@ import { createPeer, type PeerEvent, type PeerInit } from '@murmuration/peer';
 import { statusOf } from '@murmuration/run';
 import { loopback } from '../../packages/peer/test/tiny-run.ts';
 
-interface Resuming extends Pick<PeerInit, 'privacySpent'> {
+interface Resuming extends Pick<PeerInit, 'privacySpent' | 'confirmData' | 'fork'> {
   readonly store?: string;
   readonly data?: string;
   /** By default, until new work of the peer is certified. */

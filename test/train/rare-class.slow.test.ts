@@ -5,6 +5,8 @@ import { encodeTable } from '@murmuration/datasets';
 import { join, planTraining, train } from '@murmuration/run';
 import { collectEvents } from '../../packages/peer/test/tiny-run.ts';
 import { schemaOf } from '../../packages/run/src/train/recipes/table-schema.ts';
+import { dicomFile } from '../dicom-files.ts';
+import { writeFiles } from '../image-files.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 const bounded = { timeout: 240_000 };
@@ -69,4 +71,24 @@ test('numbered classes with a rare one stay classes where the request needs clas
   );
   await assert.rejects(schemaOf({ ...numbered, model: 'encoder' }), /fewer than 5 patients with "6"/);
   assert.ok('scale' in (await schemaOf(numbered)).label);
+});
+
+test('images of a rare class are refused unless it is renamed or declared, and CT scans without a window', async (t) => {
+  enterFolder(t);
+  const scans = (folder, modality) =>
+    Array.from({ length: 18 }, (_, at) => [
+      `${folder}/${at < 6 ? 'high' : 'low'}/IM${at}`,
+      dicomFile(8, new Int16Array(64).fill(at), {
+        '0008,0060': ['CS', modality],
+        '0010,0020': ['LO', `${at >> 1}`],
+      }),
+    ]);
+  await writeFiles('.', Object.fromEntries([...scans('mr', 'MR'), ...scans('ct', 'CT')]));
+  const plan = async (folder, more = {}) =>
+    (await planTraining({ ...peerOptions, data: [folder], ...more })).run.data;
+  await assert.rejects(plan('mr'), /1 of them has fewer than five patients.*--map-class.*--classes/);
+  assert.deepEqual((await plan('mr', { classMap })).classes, ['low', 'rare-1']);
+  await assert.rejects(plan('ct', { classes }), /CT scans.*--pixel-range/);
+  const pixelRange = { min: -160, max: 240 };
+  assert.partialDeepStrictEqual(await plan('ct', { classes, pixelRange }), { classes, pixelRange });
 });

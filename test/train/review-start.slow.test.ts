@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { noteProtected } from '@murmuration/budget';
@@ -191,4 +191,29 @@ test('what a form withdraws is saved before its peer starts, and what it adds is
   assert.deepEqual(savedForm('peer').data, [resolve('notes.txt')]);
   saveWithdrawals({ ...form, choice: 'privacy' }, { directory: 'peer', privacy });
   await assert.rejects(train(peerOptions), /no training data/);
+});
+
+test('unticked files stay unticked when their folder is renamed and moved into another', async (t) => {
+  await prepare(t);
+  const files = ['notes/letter.txt', 'notes/private/diary.txt', 'notes/private/plans.txt'];
+  mkdirSync('notes/private', { recursive: true });
+  for (const [at, file] of files.entries()) writeFileSync(file, `${text} `.repeat(at + 1));
+  const exclude = files.slice(1).map((file) => resolve(file));
+  const { peer } = await train({ ...peerOptions, model: 'model', data: ['notes'], exclude });
+  await until('the peer has saved its data', () => savedForm('peer').data.length > 0).finally(() =>
+    peer.stop(),
+  );
+  mkdirSync('parent');
+  renameSync('notes/private', 'notes/old');
+  renameSync('notes', 'parent/papers');
+  const reviewOf = (form) =>
+    reviewStart({ ...savedForm('peer'), data: [resolve('parent')], ...form }, 'peer', { onRead() {} });
+  const first = await reviewOf({});
+  assert.deepEqual(
+    first.exclude,
+    ['diary', 'plans'].map((name) => resolve(`parent/papers/old/${name}.txt`)),
+  );
+  assert.deepEqual([first.documents, first.moved], [1, []]);
+  const ticked = await reviewOf({ exclude: first.exclude.slice(1) });
+  assert.deepEqual([ticked.exclude, ticked.documents], [undefined, 2]);
 });

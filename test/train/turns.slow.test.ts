@@ -102,14 +102,34 @@ test(
 );
 
 test(
-  'R353 a restored founder that never had a friend continues at once',
+  'R353 a backup from before the first friend waits for it, and forks nothing',
+  story(async (world, founder, friend) => {
+    const link = await founder.start();
+    await founder.contributes(2);
+    await founder.backUp();
+    await friend.start(link);
+    await friend.contributes(3);
+    await friend.stop();
+    await founder.stop();
+    const { round } = await founder.restore();
+    await founder.start();
+    await world.wait(120 * second);
+    assert.partialDeepStrictEqual(await founder.status(), { round, rests: { reason: 'restored' } });
+    await friend.start(link);
+    await Promise.all([founder.contributes(2), friend.contributes(2)]);
+    await Promise.all([founder.stop(), friend.stop()]);
+  }),
+);
+
+test(
+  'R353 a restored founder that never had a friend continues with --fork',
   story(async (world, founder) => {
     await founder.start();
     await founder.contributes(2);
     assert.equal(await founder.stop(), 'none');
     await founder.backUp();
     const { round } = await founder.restore();
-    await founder.start();
+    await founder.start(undefined, { fork: true });
     await world.wait(20 * second);
     assert.ok((await founder.status()).round > round);
     await founder.stop();

@@ -1,6 +1,7 @@
 import { hasDigestLists } from './blob.ts';
 import type { RunConfig, RunConfigInput } from './run-schema.ts';
 import {
+  bestRoundVersion,
   claimsVersion,
   fineTuningVersion,
   protocolVersion,
@@ -34,7 +35,7 @@ type FormatSettings = {
   readonly model?: Partial<RunConfigInput['model']>;
   readonly initial?: Partial<RunConfigInput['initial']>;
   readonly aggregation?: {
-    readonly [Key in 'rule' | 'before' | 'liars' | 'weights']?: unknown;
+    readonly [Key in 'rule' | 'before' | 'liars' | 'weights' | 'clipHistory']?: unknown;
   };
 };
 
@@ -59,6 +60,7 @@ const isLaterTable = (data: FormatSettings['data']): boolean =>
 
 /** The format that a run is founded with: that of the newest thing in its settings. */
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
+  if (settings.aggregation?.clipHistory || 'restoreBest' in Object(settings.trusted)) return bestRoundVersion;
   if ('pixelRange' in Object(settings.data) || 'ordered' in Object(settings.study)) return scalesVersion;
   if ('resize' in Object(settings.data) || 'multiLabel' in Object(settings.data)) return scalesVersion;
   if (settings.data?.kind === 'table' && 'multiLabel' in settings.data.label) return scalesVersion;

@@ -10,6 +10,7 @@ import { runSamplesSchema } from './sample-kinds.ts';
 import { cid, count, largeCount, peerId } from './schemas.ts';
 import { studySchema } from './study-settings.ts';
 import {
+  bestRoundVersion,
   claimsVersion,
   fineTuningVersion,
   protocolVersion,
@@ -158,6 +159,7 @@ export const runConfigSchema = z.strictObject({
     fineTuningVersion,
     studyVersion,
     scalesVersion,
+    bestRoundVersion,
   ]),
   /** 128 random bits in hex: two runs with the same settings are still two runs. */
   nonce: z.string().regex(/^[0-9a-f]{32}$/, 'expected 32 hex digits'),
@@ -277,6 +279,8 @@ export const runConfigSchema = z.strictObject({
     liars: positive.lt(0.5).exactOptional(),
     /** `text`: a contribution counts for the text behind it. `samples`: for its author's samples, as in FedAvg. Absent: members' count alike. */
     weights: z.literal(['text', 'samples']).exactOptional(),
+    /** A block's norm is clipped before it enters the history that bounds later ones (R120). Absent: it enters as it is. */
+    clipHistory: z.literal(true).exactOptional(),
   }),
   /**
    * Members score each other's deltas by the effect on their own validation loss; `weigh` down-weights harmful peers.
@@ -314,13 +318,14 @@ export const runConfigSchema = z.strictObject({
    * All peers trust each other: a guest's delta counts as much as a member's, none is clipped, and the voters are chosen
    * among those who train. `earlyStopping`: training pauses while no peer's validation loss improves. `minPeers`:
    * training starts once so many training peers are online. Absent: 1. `alwaysOn`: peers that are always on hold the
-   * votes, where there are any.
+   * votes, where there are any. `restoreBest`: a converged run's model is that of the best round (R157).
    */
   trusted: z
     .strictObject({
       earlyStopping: z.boolean(),
       minPeers: count.exactOptional(),
       alwaysOn: z.literal(true).exactOptional(),
+      restoreBest: z.literal(true).exactOptional(),
     })
     .exactOptional(),
   /** Blocks compute the output layer from the sites' class sums (R160). Absent: it is trained by gradients alone. */

@@ -12,7 +12,7 @@ export interface Release {
 }
 
 /** This program; `version` is that of the root's `package.json`. */
-export const thisRelease: Release = { version: '0.10.0-dev', runFormat: 9 };
+export const thisRelease: Release = { version: '0.10.0-dev', runFormat: 10 };
 
 /** The format of a peer's folder: ledger, records, settings, blobs, snapshots, the engine's checkpoints. */
 export const storeFormat = 1;
@@ -51,3 +51,6 @@ export const studyVersion = 8;
 
 /** The format of runs with a seed, a recipe, a probe, speech, k above 1,024, scaled images of more than 8 bits, several labels for a sample, or a study with ordered levels. */
 export const scalesVersion = 9;
+
+/** The format of runs that end on their best round, or whose history of norms is clipped. */
+export const bestRoundVersion = 10;

@@ -10,8 +10,14 @@ export { notableClippedShare, shownNamesMax } from './defaults.ts';
 export { combinationsInWords } from './documents/formats/label-lists.ts';
 export { readFound } from './documents/read-texts.ts';
 export { isUnread, remediesFor } from './documents/reasons.ts';
+export { loadScan } from './documents/secrets/scanner.ts';
 export { pathOfFound } from './documents/selection/find-files.ts';
-export { type FoundTexts, findTexts, firstOpenedArchive } from './documents/selection/find-texts.ts';
+export {
+  type FoundTexts,
+  findTexts,
+  firstOpenedArchive,
+  firstTableAmong,
+} from './documents/selection/find-texts.ts';
 export { isWithin } from './documents/selection/folders.ts';
 export { compareSelection, type Lapse, type SelectedFiles } from './documents/selection/lapsed-exclusions.ts';
 export { type ChosenFiles, movedExclusions } from './documents/selection/moved-exclusions.ts';

@@ -109,6 +109,8 @@ export function encodeTrained(
     /** Keeps that so many steps are given away, before they are; gives ε of all so far. Throws `budget-spent`. */
     readonly pay?: ((steps: number) => number) | undefined;
     readonly probe?: ProbeMessage | undefined;
+    /** Throws if the delta must not leave. What was trained must then be given up. */
+    readonly check?: ((norm: number, steps: number) => void) | undefined;
   },
 ): EncodedDelta {
   const { run, runDigest, self, kept, k, moments, pay, pool = [], probe } = from;
@@ -140,6 +142,7 @@ export function encodeTrained(
     const decoded = reader.read(blob, bytes, self, base);
     const { norm } = decoded;
     const steps = counters.stepsSinceEncode;
+    from.check?.(norm, steps);
     const tokens = Math.max(1, steps * tokensPerStep(run) + (counters.moreTokens ?? 0));
     const told = spent === undefined ? { loss: counters.lossSum / steps } : { loss: 0, spent };
     const delta = {

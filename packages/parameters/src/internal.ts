@@ -5,3 +5,4 @@ export { handOver } from './parameters.ts';
 export type { PooledDelta } from './pool/merge.ts';
 export { poolWeights } from './pool/weights.ts';
 export { encodeMessage, probeValuesOf } from './probe-values.ts';
+export { normOfVector } from './shards/whole-vectors.ts';

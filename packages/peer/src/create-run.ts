@@ -115,7 +115,7 @@ export interface RunOptions {
   /** The aggregation rule; the mean by default. */
   readonly aggregation?: AggregationRuleName;
   /** Robust-aggregation settings for a run with untrusted peers. */
-  readonly defence?: Pick<RunConfigInput['aggregation'], 'before' | 'liars' | 'weights'>;
+  readonly defence?: Pick<RunConfigInput['aggregation'], 'before' | 'liars' | 'weights' | 'clipHistory'>;
   readonly scores?: RunConfigInput['scores'];
   /** For mutually trusted peers: guests have the same weight as members. */
   readonly trusted?: RunConfigInput['trusted'];

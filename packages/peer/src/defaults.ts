@@ -379,3 +379,6 @@ export const absentRoundsMin = 5;
 
 /** How much of the validation split a text classifier's final model is compared on: 256 rows at the usual context. */
 export const comparedBytesMax = 2 ** 20;
+
+/** A smaller rise of the validation loss is not worth an earlier round, which has less of the other peers' data. */
+export const notableRise = 1.02;

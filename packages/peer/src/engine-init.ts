@@ -3,9 +3,16 @@ import type { EngineInit } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { trainerCommand } from '@murmuration/trainer';
 import { inheritedPaths } from './inherited-data.ts';
+import { getJson, putJson } from './json-settings.ts';
 import { type PeerConfig, type PeerConfigInput, trainsWith } from './peer-config.ts';
 import { ledgerOf } from './privacy/protected-data.ts';
 import { runFiles } from './session/run-files.ts';
+
+const discardsSetting = 'discards';
+
+/** The next engine discards its unsent work. It is a count, so that a crash neither loses nor repeats the request. */
+export const discardUnsent = (store: Store): void =>
+  putJson(store, discardsSetting, (getJson<number>(store, discardsSetting) ?? 0) + 1);
 
 /**
  * Maps a peer's configuration, or a part of it, to the options of an engine on its store. The caller adds callbacks and
@@ -25,6 +32,7 @@ export function engineInitOf(
     ...runFiles(run, store),
     directory: `${store.directory}/engine`,
     data,
+    discards: getJson<number>(store, discardsSetting),
     inherited: inheritedPaths(store, config),
     ...dataSettingsOf(config),
     ...computeSettingsOf(config),

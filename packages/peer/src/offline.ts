@@ -23,13 +23,14 @@ import { openStore, type Store, StoreError } from '@murmuration/store';
 import { engineInitOf } from './engine-init.ts';
 import { PeerError } from './errors.ts';
 import { settledPatterns } from './files/saved-patterns.ts';
+import { agreedModel } from './history/agreed-round.ts';
 import { chosenRound } from './history/chosen-round.ts';
 import type { RebuiltRound } from './history/read-round.ts';
 import { blocksAfter, isCertified } from './ledger/blocks-after.ts';
 import { runOrTrunkOf } from './parts/part-state.ts';
 import { savedConfig } from './peer-config.ts';
 import { bestReplay } from './releases/best-replay.ts';
-import { type KeptState, keptState, type StateChoice } from './releases/kept-state.ts';
+import { isDefaultChoice, type KeptState, keptState, type StateChoice } from './releases/kept-state.ts';
 
 /** A data directory opened without networking, for evaluation, generation and export. */
 export interface OfflineRun {
@@ -170,7 +171,9 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
     if (run.delta.localFrom && store.lastHeight() && !checkpointPosition(init.directory, runId))
       throw noLocalPart(init.directory);
     const { isReader, best, release, modelPart } = options;
-    const rebuilt = await chosenRound(store, run, options);
+    const rebuilt =
+      (await chosenRound(store, run, options)) ??
+      (isDefaultChoice(options) ? await agreedModel(store, run) : undefined);
     const isOtherState =
       isReader || rebuilt !== undefined || best || release || modelPart !== undefined || !store.runId;
     const engine = await createEngine({

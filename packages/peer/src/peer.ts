@@ -50,6 +50,8 @@ export interface PeerInit {
    * Those with later rounds must join again with a new data directory.
    */
   readonly fork?: boolean | undefined;
+  /** For this start only: discards what was trained and not sent, with the optimizer's state. */
+  readonly discardUnsent?: boolean | undefined;
 }
 
 /** The callbacks of a peer. */

@@ -12,7 +12,7 @@ export {
 } from './amendment/successions.ts';
 export { type Fork, successorOf } from './amendment/successor.ts';
 export { keepAtMost } from './collections.ts';
-export { normHistory } from './defaults.ts';
+export { improvingHeights, normHistory } from './defaults.ts';
 export { createWalk } from './ledger/audit.ts';
 export { firstEntryAt } from './ledger/checkpoint.ts';
 export { EpochChain, type KnownEpoch, renewalRecordsOf } from './ledger/epoch-chain.ts';

@@ -33,6 +33,10 @@ export function medianNorm(
   return lowerMedian([...newest.values()].map(({ norm }) => norm));
 }
 
+/** R120: τ, from the median norm of a block's members and those of earlier blocks. */
+export const clipBound = (norm: number, norms: readonly number[]): number =>
+  clipFactor * Math.min(norm, lowerMedian(norms) ?? norm);
+
 /** What the ledger knows of those who contribute. */
 export interface KnownAuthors {
   /** Certified tokens. */
@@ -158,7 +162,7 @@ export function executionOf(
   const members = new Set(context.members);
   const ofMembers = contributions.filter(({ author }) => members.has(author));
   const normOfMembers = medianNorm(contributions, (author) => members.has(author)) ?? 0;
-  const threshold = clipFactor * Math.min(normOfMembers, lowerMedian(norms) ?? normOfMembers);
+  const threshold = clipBound(normOfMembers, norms);
   const voices = voicesOf(context, contributions);
   const share = shareOf(context, ofMembers, voices);
   const weightOf = ({ author }: Contribution): number => voices.of(author);

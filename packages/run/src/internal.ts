@@ -40,7 +40,6 @@ export { bagOfWordsWarnings, outcomeWarnings } from './monitor/outcome-warnings.
 export { stopHolder } from './operate/stop-peer.ts';
 export { replayOf } from './operate/withdraw.ts';
 export { checkHasClassSums } from './operate/withdraw-sums.ts';
-export { notableRise } from './personal/defaults.ts';
 export { describeRecordings } from './prepare/describe-recordings.ts';
 export type { OfferedModel } from './review/offered-models.ts';
 export type { AskedTable } from './review/questions.ts';
@@ -52,5 +51,5 @@ export { savedData } from './train/saved-data.ts';
 export { resultSections } from './use/all-sites/result-sections.ts';
 export { checkMayExport } from './use/export/exported-state.ts';
 export { metricRows } from './use/metrics-in-words.ts';
-export { outcomeRows } from './use/outcome-in-words.ts';
+export { driftInWords, outcomeRows } from './use/outcome-in-words.ts';
 export type { SpeechModel, Transcript } from './use/speech/speech-model.ts';

@@ -2,4 +2,5 @@
 
 export type { Change } from './job-change.ts';
 export { JobFolder } from './job-folder.ts';
+export { nextPace } from './job-pace.ts';
 export { attachPrefix, jobFolderOf } from './trainer-command.ts';

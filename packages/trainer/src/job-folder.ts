@@ -10,7 +10,7 @@ import * as z from 'zod';
 import { jobSilenceMs, pieceBytes } from './defaults.ts';
 import { diskError, TrainerError } from './errors.ts';
 import { addChange, type Change } from './job-change.ts';
-import { nextPace } from './job-pace.ts';
+import { nextPace, squaresOf } from './job-pace.ts';
 import { onOneLine, type TensorPlace } from './messages.ts';
 
 /** What a job must know of the run. */
@@ -166,7 +166,8 @@ export class JobFolder {
     this.#isAhead ||= this.#isOffered(taken);
     try {
       const change = addChange(files, this.#init.run.tensors, local, (norm, steps) => {
-        this.#state = { ...this.#state, pace: nextPace(this.#state.pace ?? 0, norm, steps, local) };
+        const pace = nextPace(this.#state.pace ?? 0, norm, steps, () => Math.sqrt(squaresOf(local)));
+        this.#state = { ...this.#state, pace };
       });
       if (change.isLast) this.#dismiss(job);
       return change;

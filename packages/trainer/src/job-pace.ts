@@ -9,11 +9,11 @@ export const squaresOf = (values: Float32Array): number => {
 };
 
 /** Returns the reference for later changes. `pace` is 0 before the first. Throws `TrainerError` `diverged`. */
-export function nextPace(pace: number, norm: number, steps: number, weights: Float32Array): number {
+export function nextPace(pace: number, norm: number, steps: number, weightsNorm: () => number): number {
   const { weightsShare, paceFactor, paceGrowth, firstFactor } = divergence;
   const own = norm / Math.sqrt(Math.max(1, steps));
   if (own > paceFactor * pace) {
-    const share = norm / Math.sqrt(squaresOf(weights));
+    const share = norm / weightsNorm();
     if (pace > 0 ? share > weightsShare : Number.isFinite(share) && share > firstFactor)
       throw new TrainerError(
         `The job has diverged: its last ${steps} steps moved the weights by ${share.toPrecision(2)} times their norm, ` +

@@ -13,9 +13,11 @@ import {
   isTrainingHead,
   type SaidMoments,
 } from '@murmuration/parameters';
-import { handOver } from '@murmuration/parameters/internal';
+import { handOver, normOfVector } from '@murmuration/parameters/internal';
 import type { Recipe } from '@murmuration/recipe';
+import { TrainerError } from '@murmuration/trainer';
 import type { JobFolder } from '@murmuration/trainer/internal';
+import { nextPace } from '@murmuration/trainer/internal';
 import { staleDelta } from './defaults.ts';
 import type { RunModel } from './graph/run-model.ts';
 import type { PoolTrainer, TrainProgress } from './local-trainer.ts';
@@ -45,7 +47,7 @@ import type { TrainingInit } from './training-init.ts';
 import type { TrainingTrouble } from './trouble.ts';
 
 export interface TrainerParts {
-  readonly init: Pick<TrainingInit, 'run' | 'runId' | 'self' | 'directory' | 'dataRevision'>;
+  readonly init: Pick<TrainingInit, 'run' | 'runId' | 'self' | 'directory' | 'dataRevision' | 'discards'>;
   readonly recipe: Recipe;
   readonly runModel: RunModel;
   readonly data: RunData;
@@ -233,6 +235,8 @@ export class ServedTrainer {
             : 1,
         pool: from.pool,
         probe,
+        // The built-in optimizers bound their steps. The deltas of sites all come from the same sums.
+        check: this.#parts.trainer && !summed ? (norm, steps) => this.#checkPace(norm, steps) : undefined,
         pay: protection && (summed ? () => protection.budget.spent : protection.pay),
       });
     } catch (error) {
@@ -362,6 +366,12 @@ export class ServedTrainer {
     const { head, counters } = this.#state;
     const { init, runModel, protection, tell } = this.#parts;
     const earlier = counters.terms ?? '';
+    if ((init.discards ?? 0) > (counters.discards ?? 0)) {
+      this.#reset(true, runModel.kept);
+      const unchargedSteps = earlier ? unchargedStepsOf(counters) : 0;
+      const given = { ...nothingUnsent, stepLossSum: 0, unchargedSteps, resets: counters.resets + 1 };
+      Object.assign(counters, given, { discards: init.discards });
+    }
     if (earlier === terms && !counters.isProtected && !counters.unchargedSteps) return;
     const hasPart = init.run.delta.localFrom !== undefined && counters.step > 0;
     const keepsPart = hasPart && protection?.adopt(earlier, unchargedStepsOf(counters));
@@ -377,6 +387,18 @@ export class ServedTrainer {
       stepLossSum: 0,
     };
     Object.assign(counters, fresh satisfies Partial<TrainingCounters>);
+  }
+
+  #checkPace(norm: number, steps: number): void {
+    const { head, counters } = this.#state;
+    try {
+      counters.pace = nextPace(counters.pace ?? 0, norm, steps, () =>
+        normOfVector(head.runner, head.parameters),
+      );
+    } catch (error) {
+      if (!(error instanceof TrainerError)) throw error;
+      throw new EngineError(error.message, { code: 'not-finite' }, { cause: error });
+    }
   }
 
   /** Back to the certified parameters, with a fresh optimizer. */

@@ -40,6 +40,8 @@ export interface TrainingInit extends DataSettings, Omit<ComputeSettings, 'devic
    * Unless given, `data`.
    */
   readonly trainedOn?: readonly string[] | undefined;
+  /** How often the owner has asked to discard what was trained and not sent. */
+  readonly discards?: number | undefined;
   /** Paths that the peer used before an upgrade: rules that would refuse them only warn. */
   readonly inherited?: readonly string[] | undefined;
   /**

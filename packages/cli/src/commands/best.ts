@@ -30,6 +30,7 @@ function print(found: BestRound): void {
     ? missedBestInWords(found)
     : 'the parameters of the best round are no longer on disk';
   if (missed) console.log(missed);
+  if (found.agreed) console.log(`commands use round ${found.agreed}, which the run's peers agree on`);
 }
 
 export function addBest(program: Command): void {

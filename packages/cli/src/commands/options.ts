@@ -520,6 +520,7 @@ export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings 
   readonly privacyNewCohort?: boolean;
   readonly privacySpent?: number;
   readonly fork?: boolean;
+  readonly discardUnsent?: boolean;
   /** `false`: none; absent, as `launch`: that of the last time. */
   readonly trainer?: string[] | false;
   readonly launch?: string[];
@@ -548,13 +549,9 @@ export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings 
 export const withBest = (command: Command): Command =>
   command
     .hook('preAction', warnOfMissedBest)
-    .option(
-      '--best',
-      'use the round with the lowest validation loss instead of the latest (see `murmur best`)',
-      false,
-    )
+    .option('--best', "use the round with this peer's lowest validation loss (see `murmur best`)", false)
     .addOption(
-      new Option('--round <number>', 'use this round instead of the latest; 0 is the initial model')
+      new Option('--round <number>', 'use the model after this round; 0 is the initial model')
         .argParser(wholeNumber(0, Number.MAX_SAFE_INTEGER))
         .conflicts(['best', 'release', 'model', 'part', 'allSites']),
     );

@@ -62,6 +62,7 @@ export const peerRequestOf = (options: PeerOptions): PeerRequest => ({
   privacyNewCohort: options.privacyNewCohort,
   privacySpent: options.privacySpent,
   ...(options.fork && { fork: true }),
+  ...(options.discardUnsent && { discardUnsent: true }),
   ...computeSettingsOf(options),
   set: options.set,
   trainer: orNone(options.trainer),

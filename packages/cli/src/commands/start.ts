@@ -14,7 +14,11 @@ export const withPatience = (command: Command): Command =>
 
 export function addStart(program: Command): void {
   withPatience(withPeerOptions(program.command('start')))
-    .optionsGroup('After a restore:')
+    .optionsGroup('After a fault or a restore:')
+    .option(
+      '--discard-unsent',
+      'discard what this peer has trained and not sent yet, and resume from the shared model (not saved)',
+    )
     .option(
       '--fork',
       "as the run's only member, continue from the backup without waiting for other peers; those with later rounds must join again (not saved)",

@@ -3,8 +3,9 @@
 import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import { isStatisticsOnly, taskTraitsOf } from '@murmuration/base/internal';
 import type { Peer, PeerStatus } from '@murmuration/peer';
-import { settingsOf } from '@murmuration/run';
-import { bagOfWordsWarnings, notableRise, outcomeWarnings } from '@murmuration/run/internal';
+import { notableRise } from '@murmuration/peer/internal';
+import { bestRound, settingsOf } from '@murmuration/run';
+import { bagOfWordsWarnings, outcomeWarnings } from '@murmuration/run/internal';
 import { defaultStore } from '../default-store.ts';
 import { absenceParts } from '../words/absence-in-words.ts';
 import { commandLine } from '../words/command-line.ts';
@@ -77,9 +78,9 @@ export function betterRoundInWords({ outcome, heldOut, privacy }: PeerStatus): s
   return `round ${heldOut.best.round} had a ${formatShare(1 - heldOut.best.loss / heldOut.loss)} lower loss on your validation split: to use that model, pass --best`;
 }
 
-/** A volunteer's deltas are not in the ledger, and a local part is personal already. A personal classifier forgets the classes of other sites. */
-const hasBaseline = ({ delta, probe }: RunConfig, { trains, volunteer, heldOut }: PeerStatus): boolean =>
-  trains === true && heldOut !== undefined && !volunteer && delta.localFrom === undefined && !probe;
+/** A volunteer's deltas are not in the ledger, and a local part is personal already. */
+const hasBaseline = ({ delta }: RunConfig, { trains, volunteer, heldOut }: PeerStatus): boolean =>
+  trains === true && heldOut !== undefined && !volunteer && delta.localFrom === undefined;
 
 const untilSummed = (peer: Peer): Promise<void> =>
   new Promise((resolve) => {
@@ -145,7 +146,10 @@ export function tellNextSteps(
     if (outcome && privacy)
       view.tell('with --privacy, only `murmur eval --data PATH` measures answers and recitation');
     for (const warning of warnings) view.tell(warning, 'warning');
-    const better = betterRoundInWords(peer.status());
+    const { agreed } = await bestRound(store).catch(() => ({ agreed: undefined }));
+    const better = agreed
+      ? `commands use round ${agreed}: later rounds overfitted. For another one, pass --round`
+      : betterRoundInWords(peer.status());
     if (better) view.tell(better);
     const next =
       warnings.length > 0 || outcome?.recitation?.hasStopped

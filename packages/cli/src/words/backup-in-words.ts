@@ -9,9 +9,9 @@ export function peerInWords({ kind, peer, run, round }: Omit<BackupFacts, 'link'
   return `${peer}${place}${round === null ? '' : `, after round ${round}`}`;
 }
 
-const onlyMemberNote = `- This peer is the run's only member. Start it while other peers of the run are connected: it waits for those that
-  it knows, and downloads the rounds after the backup. If it continues without them, as with \`murmur start --fork\`,
-  peers with later rounds must join again with a new data directory.`;
+const onlyMemberNote = `- This peer is the run's only member. It waits for another peer, and downloads the rounds after the backup.
+  If nobody else has joined, pass --fork to continue alone. Peers with later rounds must then join again with a new
+  data directory.`;
 
 /** What somebody must know who has made a folder of a backup. */
 export function restoredInWords(directory: string, facts: Restored): string {

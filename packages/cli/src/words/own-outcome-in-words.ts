@@ -1,4 +1,4 @@
-/** Gain and recitation, beside recall and kept. Only the peer's owner sees them. */
+/** Gain and recitation, beside recall and drift. Only the peer's owner sees them. */
 import type { Outcome } from '@murmuration/peer/internal';
 import { outcomeRows } from '@murmuration/run/internal';
 import { counted, formatBytes, formatShare } from './format.ts';

@@ -1,6 +1,7 @@
 /** Where a peer is, in rows that have a name and some parts. */
 
 import type { PeerStatus } from '@murmuration/peer';
+import { driftInWords } from '@murmuration/run/internal';
 import { absenceParts, lacksQuorum, trainsAlone } from './absence-in-words.ts';
 import { formatBytes, formatCount, formatDuration, formatShare } from './format.ts';
 import { restInBrief } from './limits-in-words.ts';
@@ -156,7 +157,7 @@ function newestMetrics({ heldOut, sets = [], outcome }: PeerStatus): readonly st
   if (outcome)
     return [
       ...(recall ? [`recall ${formatShare(recall.share)}`] : []),
-      ...(kept ? [`kept ${formatShare(kept.share)}`] : []),
+      ...(kept ? [`drift ${driftInWords(kept.share)}`] : []),
       ...(passages ? [`${completed} of ${passages} passages completed word for word`] : []),
     ];
   const [set] = heldOut ? [] : sets;

@@ -1,5 +1,7 @@
 /** What keeps the model from learning: problem, cause and remedy. */
+
 import type { Warning } from '@murmuration/run';
+import { driftInWords } from '@murmuration/run/internal';
 import { formatShare } from './format.ts';
 import { lossInWords } from './loss-in-words.ts';
 import { shortName } from './peer-names.ts';
@@ -32,7 +34,7 @@ function warningInWords(warning: Warning, unit: string): string {
       );
     case 'damaged':
       return (
-        `The model is damaged: it kept only ${formatShare(warning.share)} of the base model's predictions on ` +
+        `The model is damaged: it has drifted ${driftInWords(warning.share)} nats a token from the base model on ` +
         'general prompts. Create a new run with a higher --replay, or a lower --learning-rate.'
       );
     case 'low-recall':

@@ -1,10 +1,14 @@
 /** The classes of a founder's images, read without a model. */
 import { statSync } from 'node:fs';
 import { type ClassMap, foldName } from '@murmuration/base';
+import { isNeutralClass } from '@murmuration/base/internal';
+import { publishedPatientsMin } from '../defaults.ts';
 import { labelSplitterOf } from '../documents/formats/label-lists.ts';
 import { isMissing } from '../documents/formats/table-cell.ts';
 import { readClassNames, wholeNumber } from './class-numbers.ts';
+import { isComputedTomography } from './dicom/dicom-file.ts';
 import { classifyByName, collectionAt, foldersOf, hasMostlyPictures, tableName } from './open-pictures.ts';
+import { patientsOf } from './picture-patients.ts';
 import { idxPictures } from './read-idx.ts';
 
 export interface ImageClassesInit {
@@ -23,6 +27,10 @@ export interface ImageClasses {
   readonly names: readonly string[];
   /** Present with `readsLists`, if the labels list several classes. */
   readonly isMultiLabel?: true;
+  /** How many of the names only the labels give, and fewer than five patients or images have. Numbers reveal nothing. */
+  countRare(): number;
+  /** Whether the first image is a CT scan. */
+  readonly isCt: boolean;
   /** Throws `ImagesError` `unknown-classes` where a peer of a run with these classes would. */
   check(classes: readonly string[], isMultiLabel?: boolean): void;
 }
@@ -54,10 +62,21 @@ export function listImageClasses(
   const known = cells.filter((cell) => !isMissing(cell));
   const split = readsLists ? labelSplitterOf(known) : undefined;
   const names = listed ? mapped(listed) : sorted(split ? mapped(known.flatMap(split)) : cells);
+  const first = collection.labels.length > 0 && collection.pictureAt(0);
   return {
     images: collection.labels.length,
     names: [...Map.groupBy(names, foldName).values()].map(([first]) => first as string),
     ...(split && { isMultiLabel: true }),
+    countRare() {
+      if (listed || names.every((name) => wholeNumber.test(name))) return 0;
+      const { marks } = patientsOf(collection).patients ?? {};
+      const patients = new Map(names.map((name) => [foldName(name), new Set<bigint | number>()]));
+      for (const [at, label] of collection.labels.entries())
+        for (const name of mapped(split ? mapped([label]).flatMap(split) : [label]))
+          if (!isNeutralClass(name)) patients.get(foldName(name))?.add(marks?.[at] ?? at);
+      return [...patients.values()].filter(({ size }) => size > 0 && size < publishedPatientsMin).length;
+    },
+    isCt: typeof first === 'string' && isComputedTomography(first),
     check: (classes, isMultiLabel = false) =>
       void classifyByName(collection, path, { names: classes, map, isMultiLabel }),
   };

@@ -2,6 +2,7 @@
 import { speechRate } from '@murmuration/base/internal';
 import { type Clip, findClips, type SkippedClip } from './find-clips.ts';
 import { readClips } from './read-clips.ts';
+import { withoutSecretClips } from './secret-clips.ts';
 
 export interface DescribedClips {
   /** Those that a peer trains or validates on, each with its length in seconds. */
@@ -19,7 +20,7 @@ export async function describeClips(
   field?: string,
   onShare?: (share: number) => void,
 ): Promise<DescribedClips> {
-  const found = findClips(paths, field);
+  const found = await withoutSecretClips(findClips(paths, field));
   const [wanted, skipped] = [found.clips.filter(({ isTest }) => !isTest), [...found.skipped]];
   const clips: DescribedClips['clips'][number][] = [];
   for await (const { clip, samples } of readClips(wanted, (each) => skipped.push(each))) {

@@ -12,6 +12,7 @@ import { type CachedClip, cacheClips, samplesOf } from './clip-cache.ts';
 import { clipTokensMax } from './defaults.ts';
 import { type Clip, findClips, nameOfClip, type SkippedClip } from './find-clips.ts';
 import { type HeardClip, noClips, readClips, skippedInWords } from './read-clips.ts';
+import { withoutSecretClips } from './secret-clips.ts';
 import { splitClips } from './sentences.ts';
 import { drawWindow, sampleShapes, writeWindow } from './windows.ts';
 
@@ -42,7 +43,7 @@ async function readSpeech(from: SampleFiles, { marks }: SettingsOf<'speech'>): P
   }
 
   async function openOwn() {
-    const found = findClips(paths, from.field);
+    const found = await withoutSecretClips(findClips(paths, from.field));
     const skipped = [...found.skipped];
     const wanted = found.clips.filter((clip) => !clip.isTest && fits(clip, skipped));
     const [totalBytes, pace] = [wanted.length * 1e5, createPace()];
@@ -75,7 +76,7 @@ async function readSpeech(from: SampleFiles, { marks }: SettingsOf<'speech'>): P
       for (const clip of clips.slice(0, count)) yield { clip, samples: samplesOf(clip) };
       return;
     }
-    const found = findClips(data, field);
+    const found = await withoutSecretClips(findClips(data, field));
     const skipped = [...found.skipped];
     const chosen = spreadOver(
       part === 'all' ? found.clips : splitClips(found.clips, splitSeed).heldOut,

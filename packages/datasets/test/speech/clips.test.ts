@@ -9,6 +9,7 @@ import { toneOf, wavOf } from '../../../../test/tones.ts';
 import { cacheClips, samplesOf } from '../../src/speech/clip-cache.ts';
 import { describeClips } from '../../src/speech/describe-clips.ts';
 import { findClips, holdsClips } from '../../src/speech/find-clips.ts';
+import { withoutSecretClips } from '../../src/speech/secret-clips.ts';
 import { plainText, splitClips } from '../../src/speech/sentences.ts';
 
 const [first, second] = ['"Ñuka" mana, shamuni', 'मैं ठीक हूँ'];
@@ -240,4 +241,19 @@ test('plainText keeps combining marks, and a sentence is on one side of the spli
   const held = new Set(heldOut.map(({ text }) => plainText(text)));
   assert.ok(held.size > 15 && held.size < 45 && heldOut.length === 2 * held.size);
   assert.ok(training.every(({ text }) => !held.has(plainText(text))));
+});
+
+test('a clip whose transcript has a password or a phone number is skipped, without quoting it', async (t) => {
+  const texts = ['The train is late.', 'The wifi password is Xk7#mQ2p!v', 'Call me on +44 7700 900123.'];
+  const files = texts.flatMap((text, at) => [
+    [`${at}.wav`, one],
+    [`${at}.txt`, text],
+  ]);
+  const { clips, skipped } = await withoutSecretClips(
+    findClips([await folderOf(t, Object.fromEntries(files))]),
+  );
+  assert.deepEqual(
+    [clips.map(({ text }) => text), skipped.map(({ reason }) => reason)],
+    [[texts[0]], ['password', 'phone number'].map((what) => `its transcript is confidential (${what})`)],
+  );
 });

@@ -1,5 +1,5 @@
 import type { StartReview } from '@murmuration/run/internal';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { ActionError } from '../connection.ts';
 import { Facts } from '../facts.tsx';
 import { Terms } from '../views/terms.tsx';
@@ -96,11 +96,15 @@ export function Review(props: StepProps): preact.JSX.Element {
   const { accessKey, texts, words } = useSession();
   const { form, edit, go, end } = props;
   const { review, questions, id, activity, error } = useReview(form);
+  const followed = id && review?.exclude;
+  useEffect(() => {
+    if (followed) edit({ exclude: followed });
+  }, [followed, edit]);
   const starting = useWork();
   const [drafts, onDrafts] = useState<Drafts>({});
   const unapplied = questions?.tables.find(({ path }) => drafts[path]);
   const start = async (): Promise<unknown> =>
-    id && !unapplied && end((await request(accessKey, 'confirm', { review: id })).run);
+    id && !unapplied && !followed && end((await request(accessKey, 'confirm', { review: id })).run);
   // Files that are skipped until the owner answers are no fault.
   const lacksText = error instanceof ActionError && error.code === 'text';
   const waitsForAnswer = lacksText && questions?.tables.some(({ question }) => question);

@@ -156,6 +156,7 @@ function warningInWords(warning: Warning, { heard: { picture }, words }: ViewPro
     case 'large-peer-absent':
       return say(warnings[warning.kind], { peer: listed([warning.peer], picture.peers) });
     case 'damaged':
+      return warnings.damaged;
     case 'low-recall':
       return say(warnings[warning.kind], { share: share(warning.share) });
     case 'below-baseline':

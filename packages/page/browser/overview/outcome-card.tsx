@@ -3,7 +3,7 @@ import type { ViewProps } from '../view-props.ts';
 const change = (before: number | undefined, now: number, format: (value: number) => string): string =>
   `${before === undefined ? '' : `${format(before)} → `}${format(now)}`;
 
-/** What a fine-tuned model has gained, recites, recalls and has kept. A public dashboard has no status, so none. */
+/** What a fine-tuned model has gained, recites, recalls, and how far it has drifted. A public dashboard has no status, so none. */
 export function OutcomeCard({ heard, words }: ViewProps): preact.JSX.Element | null {
   const {
     texts: { outcome: texts },
@@ -74,7 +74,7 @@ export function OutcomeCard({ heard, words }: ViewProps): preact.JSX.Element | n
         {retained && stat(texts.retained, retained, share(retained.share), texts.retainedMeans)}
         {recitation && recited(recitation)}
         {recall && stat(texts.recall, recall, change(recall.before, recall.share, share), texts.recallMeans)}
-        {kept && stat(texts.kept, kept, share(kept.share), texts.keptMeans)}
+        {kept && stat(texts.kept, kept, decimal(Math.log(1 / kept.share)), texts.keptMeans)}
       </dl>
     </article>
   );

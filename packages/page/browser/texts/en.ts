@@ -265,7 +265,7 @@ export const en = {
     'long-conversations':
       '{count} of your {of} conversations do not fit the context of {context} tokens, so the model does not see them whole. Shorten them, or create a run with a larger `--context`.',
     damaged:
-      "The model is damaged: it kept only {share} of the base model's predictions. Create a new run with a higher `--replay`, or a lower `--learning-rate`.",
+      'The model is damaged: it has drifted far from the base model. Create a new run with a higher `--replay`, or a lower `--learning-rate`.',
     'large-peer-absent':
       'The model hardly changes: {peer} has far more data than the active peers, and is not training. Start that peer.',
     'below-baseline':
@@ -383,9 +383,9 @@ export const en = {
     recall: 'Recall of your data, round {round}',
     recallMeans:
       'New prompts whose answer begins exactly right, before and after training. They are generated from your training data. The validation loss uses them too.',
-    kept: 'Kept of the base model, round {round}',
+    kept: 'Drift from the base model, round {round}',
     keptMeans:
-      'Agreement with its next-token predictions, exp(−KL), on general prompts that were not trained on.',
+      'KL divergence in nats a token, on general prompts that were not trained on. Higher means more forgetting.',
   },
   metrics: {
     title: 'Validation metrics',
@@ -646,7 +646,7 @@ export const enAtHome = {
     'long-conversations':
       '{count} of your {of} conversations do not fit the context of {context} tokens, so the model does not see them whole. Shorten them, then stop the run and start it again.',
     damaged:
-      "The model is damaged: it kept only {share} of the base model's predictions. Try a new run with another model, or with gentler training settings. Changing those settings needs a terminal: see docs/guides/learning-from-documents.md in the manual.",
+      'The model is damaged: it has drifted far from the base model. Try a new run with another model, or with gentler training settings. Changing those settings needs a terminal: see docs/guides/learning-from-documents.md in the manual.',
     'low-recall':
       'The model has learned little of your data: its recall is only {share}. Check the sample passages under “Change files”, or start a new run with a larger model.',
     'loss-rising':

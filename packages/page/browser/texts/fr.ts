@@ -268,7 +268,7 @@ export const fr: Texts = {
     'long-conversations':
       '{count} de vos {of} conversations dépassent le contexte de {context} tokens : le modèle ne les voit pas en entier. Raccourcissez-les, ou créez un entraînement avec un `--context` plus grand.',
     damaged:
-      'Le modèle est dégradé : il ne conserve que {share} des prédictions du modèle de base. Créez un entraînement avec un `--replay` plus élevé ou un `--learning-rate` plus bas.',
+      'Le modèle est dégradé : il s’est fortement écarté du modèle de base. Créez un entraînement avec un `--replay` plus élevé ou un `--learning-rate` plus bas.',
     'large-peer-absent':
       "Le modèle ne change presque plus. {peer} a bien plus de données que les pairs actifs, et ne participe pas à l'entraînement. Démarrez ce pair.",
     'below-baseline':
@@ -388,9 +388,9 @@ export const fr: Texts = {
     recall: 'Rappel de vos données, tour {round}',
     recallMeans:
       "Nouvelles questions dont la réponse commence exactement comme attendu, avant et après l'entraînement. Elles sont générées à partir de vos données d'entraînement. La perte de validation les utilise aussi.",
-    kept: 'Conservé du modèle de base, tour {round}',
+    kept: 'Écart au modèle de base, tour {round}',
     keptMeans:
-      'Accord avec ses prédictions du prochain token, exp(−KL), sur des questions générales hors entraînement.',
+      'Divergence KL en nats par token, sur des questions générales hors entraînement. Plus elle est élevée, plus le modèle a oublié.',
   },
   metrics: {
     title: 'Métriques de validation',
@@ -651,7 +651,7 @@ export const frAtHome: HomeWording = {
     'long-conversations':
       '{count} de vos {of} conversations dépassent le contexte de {context} tokens : le modèle ne les voit pas en entier. Raccourcissez-les, puis arrêtez et redémarrez l’entraînement.',
     damaged:
-      'Le modèle est dégradé : il ne conserve que {share} des prédictions du modèle de base. Essayez un nouvel entraînement avec un autre modèle, ou des réglages plus doux. Modifier ces réglages demande un terminal : voir docs/guides/learning-from-documents.md dans le manuel.',
+      'Le modèle est dégradé : il s’est fortement écarté du modèle de base. Essayez un nouvel entraînement avec un autre modèle, ou des réglages plus doux. Modifier ces réglages demande un terminal : voir docs/guides/learning-from-documents.md dans le manuel.',
     'low-recall':
       'Le modèle a peu appris de vos données : son rappel n’est que de {share}. Vérifiez les extraits dans « Modifier les fichiers », ou créez un entraînement avec un modèle plus grand.',
     'loss-rising':

@@ -131,6 +131,10 @@ export const tasks = {
     'to',
   ),
 
+  squares: task([], ({ from }: Views<'from'>, _: true) =>
+    from.reduce((sum, value) => sum + value * value, 0),
+  ),
+
   pick: task([], ({ from }: Views<'from'>, indices: Uint32Array) => gather(from, indices)),
 
   assign: task(['to'], ({ to }: Views<'to'>, values: SparseVector) => assign(to, values)),

@@ -32,6 +32,9 @@ export const mergeTrained = (
   vectors: { readonly local: Vector; readonly trained: Vector; readonly start: Vector },
 ): boolean => runPass(runner, 'merge', vectors, () => true).every(Boolean);
 
+export const normOfVector = (runner: ShardRunner, from: Vector): number =>
+  Math.sqrt(runPass(runner, 'squares', { from }, () => true).reduce((sum, each) => sum + each, 0));
+
 /** The name of a vector of `length` values, from the results of the task `hash`. */
 export function nameShards(digests: readonly Uint8Array[], length: number): NamedBlob {
   const chunks = digests.flatMap((shard) =>

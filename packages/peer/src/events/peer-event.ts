@@ -100,6 +100,7 @@ export type PeerEvent =
   | ({ readonly kind: 'reading' } & ReadingProgress)
   /**
    * The peer has read its text data; `left` lists the skipped files. Sent before the `opened` that starts training.
+   * `beginning` is not enumerable, so that a log of events has none of the text.
    */
   | ({
       readonly kind: 'documents';

@@ -32,12 +32,14 @@ export function checkLeftOut(
 }
 
 /** The same for a preview, which records nothing. */
+export const previewLeftOut = (
+  store: Pick<Settings, 'getSetting'>,
+  chosen: ChosenFiles,
+): ReturnType<typeof compareSelection> =>
+  compareSelection({ ...chosen, saved: savedConfig(store) }, getJson(store, setting), false);
+
 export function leftOutWarnings(store: Pick<Settings, 'getSetting'>, chosen: ChosenFiles): string[] {
-  const { lapse } = compareSelection(
-    { ...chosen, saved: savedConfig(store) },
-    getJson(store, setting),
-    false,
-  );
+  const { lapse } = previewLeftOut(store, chosen);
   return lapse ? [inWords(lapse)] : [];
 }
 

@@ -24,6 +24,7 @@ import type { PeerInit } from '../peer.ts';
 import { type PeerConfig, parsePeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
 import { adoptedPrivacy, checkAskedPrivacy } from '../privacy/asked-privacy.ts';
 import { protectionWarnings } from '../privacy/why-protected.ts';
+import { checkCombination } from '../running/check-entry.ts';
 import { checkRunPlan } from '../sums/plan-approval.ts';
 import { lapsedConsent } from './past-choices.ts';
 import { checkMemorize, type DataReview, reviewInRun, tokenizerIn } from './review.ts';
@@ -140,6 +141,7 @@ export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
     const { run, graph, hasEnded } = await visit({ ...init, secret }, config, seed, store);
     config.privacy = adoptedPrivacy(run, config, init.config.privacy) ?? config.privacy;
     checkAskedPrivacy(run, config);
+    checkCombination(config, run);
     checkRunPlan(run, config);
     checkPatterns(run.data.kind, config);
     const warnings = init.config.data

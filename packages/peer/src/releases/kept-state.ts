@@ -4,7 +4,7 @@ import { PeerError } from '../errors.ts';
 import { type OfferedState, partState } from '../parts/part-state.ts';
 import { releasesIn } from './stored-releases.ts';
 
-/** Selects a version of the shared model; the latest certified round by default. */
+/** Selects a version of the shared model. The default is the latest round, or the best one that a converged run has agreed on. */
 export interface StateChoice {
   /** The round with this peer's lowest validation loss so far. */
   readonly best?: boolean | undefined;
@@ -17,6 +17,9 @@ export interface StateChoice {
   /** This peer's personal model, as `trainPersonal` stored it last. */
   readonly personal?: boolean | undefined;
 }
+
+export const isDefaultChoice = ({ best, round, release, modelPart, personal }: StateChoice): boolean =>
+  !best && !release && !personal && (round ?? modelPart) === undefined;
 
 /** A file with the shared model's parameters after a round. */
 export interface KeptState {

@@ -34,7 +34,8 @@ export function attachLaterRounds(
       const { sites, pools } = scope.run;
       // A round of a study needs every site. A pool may have found its first volunteer after the backup.
       const takesTurns = peer.handsOver && hasHandOvers(scope.run);
-      if (fork || sites || !(point.hadFollowers || takesTurns || (pools && peer.config.pool))) return end();
+      const mayLack = point.isBackup || point.hadFollowers || takesTurns || (pools && peer.config.pool);
+      if (fork || sites || !mayLack) return end();
       rest.note({ reason: 'restored' }, true);
       const search = new RoundSearch(point, takesTurns, scope, peer);
       return { look: () => point && search.look() === 'over' && end() } satisfies RunAttachment;
@@ -79,10 +80,11 @@ class RoundSearch {
   }
 
   #hasHeardEnough(nowMs: number): boolean {
-    const { height, followers, hadFollowers } = this.#point;
+    const { height, followers, hadFollowers, isBackup } = this.#point;
     const { pools, trusted } = this.#scope.run;
     const [hasNews, hasWitness] = [this.#known > height, this.#witnesses.size > 0];
-    if (this.#takesTurns && !hadFollowers) return true;
+    if (isBackup && !hasNews && !hasWitness) return false;
+    if (this.#takesTurns && !hadFollowers && !isBackup) return true;
     // A pool that has continued has other volunteers than its backup knows.
     if (hasWitness && followers.every((peer) => this.#witnesses.has(peer)) && !(pools && hasNews))
       return true;

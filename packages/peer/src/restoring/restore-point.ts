@@ -11,6 +11,8 @@ export interface RestorePoint {
   readonly followers: readonly PeerId[];
   /** Hosts of 0.7.0 counted their volunteers' work, but did not list them. */
   readonly hadFollowers: boolean;
+  /** Anybody may have joined since. A directory that was only moved is its own newest state. */
+  readonly isBackup?: true;
 }
 
 const setting = 'restore-point';
@@ -45,4 +47,10 @@ export function openRestorePoint(store: Store): RestorePoint | undefined {
   const point = { height: store.lastHeight() ?? 0, followers, hadFollowers };
   store.putSetting(setting, encodeCbor(point));
   return point;
+}
+
+/** For a directory that has just been restored from a backup. */
+export function noteBackup(store: Store): void {
+  const point = openRestorePoint(store);
+  if (point) store.putSetting(setting, encodeCbor({ ...point, isBackup: true }));
 }

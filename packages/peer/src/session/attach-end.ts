@@ -1,9 +1,11 @@
 import { second } from '@murmuration/base';
 import { eventOfReport } from '../events/event-of-report.ts';
+import { keepAgreedModel, restoresBest } from '../history/agreed-round.ts';
 import { recordWithdrawal } from '../memorizing/past-choices.ts';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 import { earlyStoppingOf } from './early-stopping.ts';
 import { EndWatch } from './end-watch.ts';
+import { namedBest } from './named-best.ts';
 import { OfflineTraining, trainsOffline } from './offline-training.ts';
 import { watchOwnText } from './own-text-watch.ts';
 import { plannedStoppingOf } from './planned-stopping.ts';
@@ -21,12 +23,17 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
   };
   const ownText = watchOwnText(scope, state, { ...scope, onReciting });
   const offline = trainsOffline(scope) ? new OfflineTraining({ ...scope, stopping, ownText }) : undefined;
+  const studies = state.documents?.training?.study !== undefined;
+  // Memorizing raises the validation loss, and a private peer's must not leave.
+  const goesByLoss = !studies && !config.memorize && !config.privacy;
   const end = new EndWatch(
-    { config, run, measures, samples: run.data, studies: state.documents?.training?.study !== undefined },
+    { config, run, measures, samples: run.data, studies },
     {
       ...scope,
       stopping,
       ownText,
+      // With a full disk, commands recompute it.
+      keepResult: restoresBest(run) ? () => keepAgreedModel(store, run).catch(() => undefined) : undefined,
       isBusy: () => loop().isBusy || probe?.isStale === true,
       post: (event) => loop().post(event),
       // A measurement may outlast the session.
@@ -67,9 +74,10 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
       if (speed) end.measureStart((stepsPerSecond ? steps / stepsPerSecond : tokens / speed) * second);
       offline?.noteDelta(delta);
       const improving = end.announce(delta);
-      return improving === undefined
-        ? undefined
-        : { improving, ...(probe?.withdraws && { text: withdrawnCount }) };
+      if (improving === undefined) return undefined;
+      const now = { improving, round: view().head.height + 1, revision: scope.data?.revision };
+      const best = goesByLoss ? namedBest(scope, now) : undefined;
+      return { improving, ...(best && { best }), ...(probe?.withdraws && { text: withdrawnCount }) };
     },
   };
 }

@@ -54,6 +54,8 @@ interface EndWatchComponents {
   /** Of a peer that trains in a run with early stopping. */
   readonly stopping?: Stopping | undefined;
   readonly ownText?: OwnTextWatch | undefined;
+  /** Called before the run counts as converged. */
+  readonly keepResult?: (() => Promise<void>) | undefined;
   view(): ReplicaView;
   /** Whether calls to the engine are still to come. */
   isBusy?(): boolean;
@@ -215,7 +217,7 @@ export class EndWatch {
 
   /** An engine that rests has saved the model, so `murmur chat` finds the last round. */
   async #lookAtConvergence({ phase, head, final, waiting }: ReplicaView): Promise<void> {
-    const { resting, isBusy, onEvent } = this.#components;
+    const { resting, isBusy, keepResult, onEvent } = this.#components;
     const isDone = phase === 'running' && head.height === final.height && waiting.length === 0;
     if (this.isIdle && isDone && !isBusy?.() && (await this.#measureFinal(head.height)) && this.isIdle)
       await resting.restAfter(0);
@@ -223,6 +225,12 @@ export class EndWatch {
     const saved = resting.engine.pid === 0 ? head.height : this.#convergedAfter;
     const after = this.isIdle ? saved : undefined;
     if (after === this.#convergedAfter) return;
+    if (after !== undefined && keepResult) {
+      this.#isMeasuringFinal = true;
+      await keepResult();
+      this.#isMeasuringFinal = false;
+      if (!this.isIdle) return;
+    }
     this.#convergedAfter = after;
     onEvent({ kind: after === undefined ? 'resumed' : 'converged', round: head.height });
   }

@@ -6,6 +6,10 @@ import type { TrainerStatus } from '../events/peer-status.ts';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 import { noteDataRead } from './data-read.ts';
 
+/** A program that logs or serializes its events must not record the text. A terminal asks for it by name. */
+const withHiddenText = <const Event extends object>(event: Event): Event =>
+  Object.defineProperty(event, 'beginning', { enumerable: false });
+
 function emitOpened({ run, config, state, store, onEvent }: EngineScope): void {
   const { name, data, fineTuning } = run;
   const { memorize } = config;
@@ -13,17 +17,19 @@ function emitOpened({ run, config, state, store, onEvent }: EngineScope): void {
   noteDataRead(store, state);
   const hasChatTemplate = tokenizerFileOf(data)?.chat !== undefined;
   if (state.documents)
-    onEvent({
-      kind: 'documents',
-      ...state.documents,
-      ...(fineTuning && {
-        fineTuning: {
-          replay: recipeOf(run, config).replay.weight,
-          hasChatTemplate,
-          ...(memorize !== undefined && { memorize }),
-        },
+    onEvent(
+      withHiddenText({
+        kind: 'documents',
+        ...state.documents,
+        ...(fineTuning && {
+          fineTuning: {
+            replay: recipeOf(run, config).replay.weight,
+            hasChatTemplate,
+            ...(memorize !== undefined && { memorize }),
+          },
+        }),
       }),
-    });
+    );
   if (state.samples) onEvent({ kind: 'samples', ...state.samples });
   onEvent({
     kind: 'opened',

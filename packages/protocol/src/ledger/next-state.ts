@@ -7,7 +7,7 @@ import { normHistory } from '../defaults.ts';
 import { memberOf } from '../roster.ts';
 import type { Hash } from '../rules.ts';
 import { type Guest, keepGuests, type LedgerState, openEpoch, type RecentBlock } from '../state.ts';
-import { medianNorm } from '../weights.ts';
+import { clipBound, medianNorm } from '../weights.ts';
 import { nextImproving } from './convergence.ts';
 import { nextEvaluations } from './evaluations.ts';
 import { applyChange, type Change } from './roster-change.ts';
@@ -45,7 +45,9 @@ export function nextState(
 ): LedgerState {
   const tokensOf = new Map<PeerId, number>();
   for (const { author, tokens } of contributions) tokensOf.set(author, (tokensOf.get(author) ?? 0) + tokens);
-  const norm = medianNorm(contributions, (author) => memberOf(state, author) !== undefined);
+  const median = medianNorm(contributions, (author) => memberOf(state, author) !== undefined);
+  const norm =
+    median && run.aggregation.clipHistory ? Math.min(median, clipBound(median, state.norms)) : median;
   const recent: RecentBlock = {
     height,
     contributions: contributions.map(({ cid }) => cid),

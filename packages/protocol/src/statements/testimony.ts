@@ -30,6 +30,8 @@ export interface Testimony {
   readonly results: Results | null;
   /** Whether the author's validation loss still improves; only in runs with early stopping. */
   readonly improving?: boolean;
+  /** R157: The round of the author's lowest validation loss, if it is done and its newest loss is clearly higher. */
+  readonly best?: number;
 }
 
 const heightMax = 2 ** 31;
@@ -71,14 +73,17 @@ function readResults(value: unknown, where: string): Results | null {
 /** The field `testimony` of a contribution; runs of earlier formats have no such field. */
 export function testimonyField({ where, values }: Fields): Testimony | undefined {
   if (values.testimony === undefined) return undefined;
-  const { improving } = Object(values.testimony) as { readonly improving?: unknown };
-  const keys = ['text', 'scores', 'results', ...(typeof improving === 'boolean' ? ['improving'] : [])];
+  const { improving, best } = Object(values.testimony) as Readonly<Record<string, unknown>>;
+  const keys = ['text', 'scores', 'results'];
+  if (typeof improving === 'boolean') keys.push('improving');
+  if (best !== undefined) keys.push('best');
   const fields = readFields(values.testimony, `${where}.testimony`, keys);
   return {
     text: integerField(fields, 'text', 1),
     scores: readScores(fields.values.scores, `${fields.where}.scores`),
     results: readResults(fields.values.results, `${fields.where}.results`),
     ...(typeof improving === 'boolean' && { improving }),
+    ...(best !== undefined && { best: integerField(fields, 'best', 1, heightMax) }),
   };
 }
 
@@ -101,6 +106,7 @@ export function problemOfTestimony(
   if (testimony.scores && !scores) return 'contribution with scores in a run without them';
   if ((testimony.improving !== undefined) !== (trusted?.earlyStopping ?? false))
     return 'contribution that must have `improving` in a run with early stopping, and only there';
+  if (testimony.best && !trusted?.restoreBest) return 'contribution with `best` in a run without it';
   const { results } = testimony;
   if (!results) return undefined;
   const isAsked =

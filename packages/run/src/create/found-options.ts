@@ -57,7 +57,7 @@ export async function foundOptions(
     ...round,
     ...delta,
     aggregation: rule,
-    defence,
+    defence: { ...defence, ...(!options.trusted && { clipHistory: true }) },
     directory: options.directory,
     ...(trunk && { trunk }),
     ...(options.founder && { coFounders: options.founder }),

@@ -25,7 +25,14 @@ export interface PeerRequest
     Following,
     Pick<
       PeerInit,
-      'serves' | 'handsOver' | 'limits' | 'confirmData' | 'privacyNewCohort' | 'privacySpent' | 'fork'
+      | 'serves'
+      | 'handsOver'
+      | 'limits'
+      | 'confirmData'
+      | 'privacyNewCohort'
+      | 'privacySpent'
+      | 'fork'
+      | 'discardUnsent'
     > {}
 
 /** The settings of a run, and the options of its first peer. */

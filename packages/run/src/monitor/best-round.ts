@@ -16,6 +16,8 @@ export interface BestRound {
   readonly rounds: readonly MeasuredRound[];
   /** The round that the option `best` gives: the best one that is saved or can be recomputed. */
   readonly available?: MeasuredRound | undefined;
+  /** The round that commands use by default, if the run has converged and its peers agree on an earlier one. */
+  readonly agreed?: number | undefined;
   /** The parameters of the best saved round, if the file exists. */
   readonly state: BestState | undefined;
   /** The run weights several peers by samples, so one peer's split cannot choose the round. */
@@ -28,7 +30,7 @@ export interface BestRound {
  */
 export async function bestRound(directory: string): Promise<BestRound> {
   const { bestOf, measuredRounds } = await import('@murmuration/peer');
-  const { bestReplay } = await import('@murmuration/peer/internal');
+  const { agreedRound, bestReplay } = await import('@murmuration/peer/internal');
   return readStore(directory, async (store) => {
     const { run } = await runOf(store);
     const rounds = measuredRounds(store);
@@ -51,6 +53,7 @@ export async function bestRound(directory: string): Promise<BestRound> {
       rounds,
       state,
       available,
+      agreed: agreedRound(store, run),
       ...(participants.arePooled && { isPooled: true }),
     };
   });

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { unitOf } from '@murmuration/base';
 import type { LocalModel } from '@murmuration/files/internal';
-import { personalFolder, personalModelCaveat } from '@murmuration/peer/internal';
+import { agreedModel, personalFolder, personalModelCaveat } from '@murmuration/peer/internal';
 import { generationThreads } from '../chat/chosen-model.ts';
 import { RunError } from '../errors.ts';
 import { baselineCheckpoints } from '../monitor/baseline/train-alone.ts';
@@ -69,7 +69,8 @@ export const compareModels = (options: CompareOptions): Promise<ModelComparison>
     const { chosen, base } = await baseSamples(workshop, options);
     // If the peer is still training, this order gives the baseline the later steps.
     const own = await personalModel(workshop);
-    const round = workshop.peer.store.lastHeight() ?? own.round;
+    const { store, run: settings } = workshop.peer;
+    const round = (await agreedModel(store, settings))?.round ?? store.lastHeight() ?? own.round;
     const lone = await aloneModel(workshop, options);
     const caveat = await personalModelCaveat(options.directory);
     return workshop.withEngine(async (engine, { run, scratch }) => {

@@ -11,6 +11,3 @@ export const compared: typeof validated = { textBytes: 32 * KiB, rows: 1_024 };
 
 /** With two, a gain would have to exceed 13 standard errors. */
 export const comparedSamplesMin = 3;
-
-/** A smaller rise of the validation loss is not worth an earlier round, which has less of the other peers' data. */
-export const notableRise = 1.02;

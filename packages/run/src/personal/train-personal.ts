@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { type LocalModel, saveVector } from '@murmuration/files/internal';
 import { measuredRounds, PeerError } from '@murmuration/peer';
 import {
+  notableRise,
   type PersonalFacts,
   personalModelCaveat,
   personalPath,
@@ -11,7 +12,6 @@ import {
 import type { Store } from '@murmuration/store';
 import { readStore } from '@murmuration/store/internal';
 import { runOf } from '../run-of.ts';
-import { notableRise } from './defaults.ts';
 import type { PersonalModel, PersonalOptions } from './personal.ts';
 import { Workshop } from './workshop.ts';
 

@@ -32,6 +32,7 @@ import { columnsFor, peerInitOf, savedIn } from '../train/start-peer.ts';
 import { taskNameOf } from '../train/tasks/tasks.ts';
 import { usualGuarantee } from './defaults.ts';
 import { estimateJoin } from './estimate-join.ts';
+import { followedExclusions } from './followed-exclusions.ts';
 import type { Questions } from './questions.ts';
 import { reviewClips } from './review-clips.ts';
 import { reviewDevice } from './review-device.ts';
@@ -60,6 +61,8 @@ export interface ReviewQuestions extends Questions {
 export interface StartReview extends FilesReview, RunReview {
   /** The form's, on top of the saved choices that follow the data. */
   readonly reading: Reading;
+  /** Replaces the form's, if unticked files have moved. */
+  readonly exclude?: readonly string[] | undefined;
   /** Also present against the form's choice, if the run requires it or the data are protected already. */
   readonly privacy: PeerRequest['privacy'];
   readonly requiresPrivacy: boolean;
@@ -155,7 +158,8 @@ export async function reviewStart(
 ): Promise<StartReview> {
   const { columns, problem, notice } = await columnsFor(peerInitOf(requestOf(given, { directory })).config);
   const reading = { ...columns, ...given.reading };
-  const form = { ...given, reading };
+  const exclude = followedExclusions(given, settledConfig(requestOf(given, { directory })));
+  const form = { ...given, reading, ...(exclude && { exclude }) };
   const config = settledConfig(requestOf(form, { directory }));
   const settings = { ...dataSettingsOf(config), keeps: keptFilesIn(join(directory, 'engine', 'texts')) };
   const device = reviewDevice(directory);
@@ -187,6 +191,7 @@ export async function reviewStart(
       ...files,
       ...run,
       reading,
+      exclude,
       privacy,
       requiresPrivacy: Boolean(required),
       isTooSmallForPrivacy: files.documents < privateExamplesMin && !files.uncheckedFiles,

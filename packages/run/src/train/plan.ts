@@ -29,7 +29,7 @@ import { balancedWeights } from './recipes/balanced-weights.ts';
 import { maskedRecipe } from './recipes/masked.ts';
 import type { PlanFacts } from './recipes/plan-facts.ts';
 import { checkSitesModel, checkSitesRequest, studyOf } from './recipes/sites.ts';
-import { termsOf } from './recipes/terms.ts';
+import { termsOf, withBestRound } from './recipes/terms.ts';
 import { type TaskName, taskNameOf, tasks } from './tasks/tasks.ts';
 
 /** What `train` does with a request. Only `planTraining` adds the findings. */
@@ -113,7 +113,7 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
   };
   refuseIdleSettings(request, withDefaults(chosen));
   for (const warning of planWarnings(task, request, chosen)) notify(request, `Warning: ${warning}`);
-  const options = { ...(await foundOptions(chosen, model, trunk)), study };
+  const options = { ...withBestRound(await foundOptions(chosen, model, trunk), model), study };
   request.signal?.throwIfAborted();
   const ownerIn = ({ founders: [self] }: RunConfig): Request & Owner => ({
     ...request,

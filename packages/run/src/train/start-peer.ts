@@ -56,6 +56,7 @@ const unchecked = z
   .object({
     limits: z.partialRecord(z.enum(limitKeys), z.unknown()),
     fork: z.boolean(),
+    discardUnsent: z.boolean(),
     handsOver: z.boolean(),
     signal: z.instanceof(AbortSignal),
     onProgress: z.function(),
@@ -76,6 +77,7 @@ export function peerInitOf(request: PeerRequest): PeerInit {
     privacyNewCohort,
     privacySpent,
     fork,
+    discardUnsent,
     signal,
     onProgress,
     onEvent,
@@ -113,6 +115,7 @@ export function peerInitOf(request: PeerRequest): PeerInit {
     privacyNewCohort,
     privacySpent,
     fork,
+    discardUnsent,
     config,
   };
 }

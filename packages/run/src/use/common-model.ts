@@ -8,7 +8,14 @@ import { openStoredModel } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
 import type { Model } from '@murmuration/onnx';
 import { type KeptState, keptState, runFiles, runOrTrunkOf, type StateChoice } from '@murmuration/peer';
-import { chosenRound, noRound, recordedRound, storedChain } from '@murmuration/peer/internal';
+import {
+  agreedModel,
+  chosenRound,
+  isDefaultChoice,
+  noRound,
+  recordedRound,
+  storedChain,
+} from '@murmuration/peer/internal';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { hashBytes, openStore, type Store } from '@murmuration/store';
 import type { Tokenizer, TokenizerSource } from '@murmuration/tokenizer';
@@ -44,6 +51,8 @@ export interface CommonModel {
    * only the rounds since. `mayLag` has no effect; `modelPart` replaces the choice that it was opened with.
    */
   newest(how?: { readonly mayLag?: boolean } & Pick<StateChoice, 'modelPart'>): CertifiedModel;
+  /** Makes `newest` return the best round if the run has since converged on one. */
+  refresh?(): Promise<void>;
   /** The model before the first round: the pretrained weights, or the random initialization. */
   base(): CertifiedModel;
   close(): void;
@@ -160,7 +169,19 @@ export async function readCommonModel(
       stored = stored.amended?.({ run, runId, ...runFiles(run, store) }) ?? stored;
       states = new CertifiedStates({ run, runId }, store, stored);
     }
+    let agreed: { readonly at: string; readonly model: CertifiedModel | undefined } | undefined;
+    const position = (): string => `${store.runId} ${store.lastHeight()}`;
+    async function refresh(): Promise<void> {
+      followAmendments();
+      const at = position();
+      if (!isDefaultChoice(choice) || agreed?.at === at) return;
+      const found = await agreedModel(store, run);
+      const model = found && modelOf({ height: found.round, parameters: found.parameters }, found.stateRoot);
+      agreed = { at, model };
+    }
+    await refresh();
     return {
+      refresh,
       get run() {
         return run;
       },
@@ -173,7 +194,8 @@ export async function readCommonModel(
       tokenizer: stored.tokenizer,
       newest({ modelPart } = {}) {
         followAmendments();
-        if (chosen && modelPart === undefined) return chosen;
+        const fixed = chosen ?? (agreed?.at === position() ? agreed.model : undefined);
+        if (fixed && modelPart === undefined) return fixed;
         const isBest = choice.best && !choice.release && (modelPart ?? choice.modelPart) === undefined;
         const replayed = isBest ? states.best() : undefined;
         const kept = !replayed && keptState(store, run, modelPart === undefined ? choice : { modelPart });

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { evaluationSetsMax } from '@murmuration/base';
 import { DocumentsError } from '@murmuration/datasets';
+import { loadScan } from '@murmuration/datasets/internal';
 import {
   bitsPerByteMax,
   type EvaluationSet,
@@ -81,6 +82,9 @@ export interface ChosenSet {
   readonly limit?: number | `${number}%`;
 }
 
+const textsIn = (value: unknown): readonly string[] =>
+  typeof value === 'string' ? [value] : Object.values(value ?? {}).flatMap(textsIn);
+
 export async function readChosenSets(
   chosen: readonly ChosenSet[],
 ): Promise<NonNullable<RunOptions['evaluation']>['sets']> {
@@ -92,6 +96,7 @@ export async function readChosenSets(
       code: 'bad-option',
     });
   const opened = await openNamedSets(paths);
+  const scan = await loadScan();
   return opened.map(({ name, set }, index) => {
     const file = encodeSet(set);
     if (file.length > setBytesMax)
@@ -99,6 +104,14 @@ export async function readChosenSets(
         name,
         `too large (${file.length} bytes). ` +
           `The limit is ${setBytesMax} bytes, because every member evaluates the whole set each time. Use a subset.`,
+      );
+    const secret = textsIn(set.items)
+      .flatMap((text) => scan(Buffer.from(text)))
+      .find(({ isContact }) => !isContact);
+    if (secret)
+      throw badSet(
+        name,
+        `it contains a credential (${secret.what}), and every peer receives the whole set. Remove that.`,
       );
     return { name, kind: set.kind, file, ...limitOf(set.kind, name, chosen[index]?.limit) };
   });

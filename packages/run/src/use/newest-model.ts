@@ -165,6 +165,7 @@ class FollowedModel implements NewestModel {
   async #look(): Promise<ReadyModel> {
     const now = performance.now();
     if (this.#ready && now - this.#lookedMs < this.#how.lookEveryMs) return this.#ready;
+    await this.#common.refresh?.();
     const state = this.#common.newest();
     this.#lookedMs = now;
     // An amendment reuses the numbers of the rounds that it abandons.

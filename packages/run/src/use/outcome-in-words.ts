@@ -1,4 +1,4 @@
-/** Recall and kept, for the terminal and the model card. */
+/** Recall and drift, for the terminal and the model card. */
 
 interface Share {
   readonly share: number;
@@ -6,20 +6,32 @@ interface Share {
   readonly round?: number;
 }
 
-const meanings = {
-  recall: 'of new prompts get an answer that begins exactly right. They are generated from the training data',
-  kept: 'agreement with the base model, exp(−KL), on general prompts that were not trained on; lower means more forgetting',
-} as const;
-
 const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
 
+/** The KL divergence behind `kept`, in nats a token. As a percentage it would pass for the share of abilities that remains. */
+export const driftInWords = (kept: number): string => Math.log(1 / kept).toFixed(3);
+
 /** A name and a text for each that was measured. */
-export const outcomeRows = (
-  outcome: { readonly recall?: Share; readonly kept?: Share } = {},
-): [string, string][] =>
-  (['recall', 'kept'] as const).flatMap((name) => {
-    if (!outcome[name]) return [];
-    const { share, before, round } = outcome[name];
-    const from = before === undefined ? '' : `${percent(before)} → `;
-    return [[name, `${from}${percent(share)} ${meanings[name]}${round ? ` (round ${round})` : ''}`]];
-  });
+export function outcomeRows({
+  recall,
+  kept,
+}: {
+  readonly recall?: Share;
+  readonly kept?: Share;
+} = {}): [string, string][] {
+  const when = ({ round }: Share): string => (round ? ` (round ${round})` : '');
+  const rows: [string, string][] = [];
+  if (recall)
+    rows.push([
+      'recall',
+      `${recall.before === undefined ? '' : `${percent(recall.before)} → `}${percent(recall.share)} of new prompts get an answer ` +
+        `that begins exactly right. They are generated from the training data${when(recall)}`,
+    ]);
+  if (kept)
+    rows.push([
+      'drift',
+      `${driftInWords(kept.share)} nats a token from the base model (KL) on general prompts that were not trained on; ` +
+        `higher means more forgetting${when(kept)}`,
+    ]);
+  return rows;
+}

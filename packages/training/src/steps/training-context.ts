@@ -26,6 +26,10 @@ export interface TrainingCounters extends DeltaCounters {
   isProtected?: boolean;
   /** Private steps that a crash has discarded, except from a local part, and that no delta was charged for. */
   unchargedSteps?: number;
+  /** Of an external trainer's deltas so far, as `nextPace` returns it. */
+  pace?: number;
+  /** The newest of the owner's requests to discard unsent work that was followed. */
+  discards?: number;
   /** With a probe: how often the model had returned to the frozen encoder before this engine's newest step. */
   probeResets?: number;
   /** With the goldfish loss: the step at which this engine got data of so many tokens, and how many it had before. */

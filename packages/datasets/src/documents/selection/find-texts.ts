@@ -1,5 +1,5 @@
 import { inArchive } from '../source/zip-archive.ts';
-import { type FoundFiles, findFiles, isMember } from './find-files.ts';
+import { type FoundFiles, findFiles, isMember, pathOfFound } from './find-files.ts';
 import { type SelectionOptions, TextSelection } from './text-selection.ts';
 
 export interface FoundTexts extends FoundFiles {
@@ -24,3 +24,9 @@ export function firstOpenedArchive(
 ): string | undefined {
   return findTexts(paths.filter(inArchive), { exclude }).files.find(isMember)?.archive;
 }
+
+/** The first spreadsheet, table or translation memory that would be read. Throws as `findFiles`. */
+export const firstTableAmong = (paths: readonly string[], options: SelectionOptions): string | undefined =>
+  findTexts(paths, options)
+    .files.map(pathOfFound)
+    .find((path) => /\.(xls[xm]|[ct]sv|tab|tmx)(\.gz)?$/i.test(path));

@@ -112,15 +112,14 @@ function lostOf(before: readonly LeftOut[], now: readonly LeftOut[]): readonly L
   );
 }
 
-function recognized(news: readonly string[], left: readonly LeftOut[]): Lapse | undefined {
+function* recognized(news: readonly string[], left: readonly LeftOut[]): Generator<Lapse, undefined> {
   const byMark = new Map(left.flatMap(({ path, marks = [] }) => marks.map((mark) => [mark, path] as const)));
   for (const path of byMark.size > 0 ? news : []) {
     const old = marksOf(path)
       .map((mark) => byMark.get(mark))
       .find(Boolean);
-    if (old) return { old, path, count: 1 };
+    if (old) yield { old, path, count: 1 };
   }
-  return undefined;
 }
 
 function suspected(
@@ -143,12 +142,15 @@ function suspected(
   return old && { old: old.path, path, count: news.length };
 }
 
-/** Returns a lapse, or else what to record for the next time, if anything is left out. */
+/**
+ * Returns a lapse, or else what to record for the next time, if anything is left out. `moved` has all files that are
+ * recognized as ones that were left out.
+ */
 export function compareSelection(
   chosen: ChosenFiles & { readonly saved: ChosenFiles },
   recorded: SelectedFiles | undefined,
   isConfirmed: boolean,
-): { readonly lapse?: Lapse; readonly selected?: SelectedFiles } {
+): { readonly lapse?: Lapse; readonly moved?: readonly Lapse[]; readonly selected?: SelectedFiles } {
   const [data, { exclude, saved }] = [(chosen.data ?? []).map((path) => resolve(path)), chosen];
   const before = recorded ?? presumed(data, saved);
   if (before.left.length === 0 && !exclude && !data.some(hasIgnoreFile)) return {};
@@ -167,8 +169,9 @@ export function compareSelection(
   );
   const [read, known] = [files.map((file) => marksOf(file)[0] as string), new Set(before.read)];
   const [news, lost] = [files.filter((_, at) => !known.has(read[at] as string)), lostOf(binding, left)];
-  const lapse = recognized(news, binding) ?? suspected(news, lost, data);
-  if (lapse) return { lapse };
+  const moved = [...recognized(news, binding)];
+  const lapse = moved[0] ?? suspected(news, lost, data);
+  if (lapse) return { lapse, moved };
   const absent = lost.filter(({ pattern }) => pattern).map((each) => ({ ...each, isAbsent: true }));
   return { selected: { left: [...left, ...oneOfEachName(absent)], read } };
 }

@@ -11,6 +11,7 @@ import { dicomBytes } from '../../defaults.ts';
 /** By their keywords in the standard (PS3.6). */
 export const tags = {
   transferSyntax: 'x00020010',
+  modality: 'x00080060',
   patientId: 'x00100020',
   issuerOfPatientId: 'x00100021',
   samplesPerPixel: 'x00280002',
@@ -103,6 +104,14 @@ export function patientOf(path: string): string {
   } catch (error) {
     if (isHeld(error)) throw error;
     return '';
+  }
+}
+
+export function isComputedTomography(path: string): boolean {
+  try {
+    return isDicomImage(path) && readDicomHeader(path)?.string(tags.modality) === 'CT';
+  } catch {
+    return false; // Reading the image reports why.
   }
 }
 

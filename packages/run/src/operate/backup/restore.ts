@@ -88,8 +88,8 @@ export async function restore({ file, directory, signal }: RestoreOptions): Prom
     makeFolder(workplace, 0o700);
     await unpack(reader, workplace);
     if (facts.kind === 'key') await saveChoices(workplace, facts);
-    if (facts.kind === 'key' && facts.runId) await restoreChoices(workplace, facts);
     const isAlone = facts.kind === 'whole' && (await readStore(workplace, isOnlyMember));
+    if (isAlone || (facts.kind === 'key' && facts.runId)) await noteGaps(workplace, facts);
     const { noteRestored } = await import('@murmuration/peer');
     noteRestored(workplace);
     checkPlace(place);
@@ -106,12 +106,13 @@ export async function restore({ file, directory, signal }: RestoreOptions): Prom
   }
 }
 
-/** The original may have made further choices after the backup. */
-async function restoreChoices(directory: string, { choices }: BackupFacts): Promise<void> {
-  const { recordChoices } = await import('@murmuration/peer/internal');
+/** The original may have made further choices, and certified further rounds, after the backup. */
+async function noteGaps(directory: string, { kind, choices }: BackupFacts): Promise<void> {
+  const { noteBackup, recordChoices } = await import('@murmuration/peer/internal');
   const store = openStore({ directory });
   try {
-    recordChoices(store, { ...choices, unknown: 0 });
+    if (kind === 'key') recordChoices(store, { ...choices, unknown: 0 });
+    else noteBackup(store);
   } finally {
     store.close();
   }

@@ -56,6 +56,17 @@ export async function settleClasses(
   const problem = problemOfClassMap(names, dataSettingsOf(request).classMap);
   if (problem) throw badOption(problem);
   images?.check(names, request.multiLabel);
+  if (images?.isCt && request.pixelRange === undefined)
+    throw badOption(
+      `Cannot scale the CT scans of ${request.data}: each file's own window would make equal tissues look different. ` +
+        'Pass one window in Hounsfield units, such as --pixel-range -160,240 for soft tissue, or --pixel-range per-image.',
+    );
+  const rare = declared ? 0 : images?.countRare();
+  if (rare)
+    throw badOption(
+      `Cannot take class names from ${request.data}: ${rare} of them ${rare === 1 ? 'has' : 'have'} fewer than five patients or images, and all peers would see that. ` +
+        'Withhold such a name with --map-class LABEL=rare-1, or declare all classes with --classes.',
+    );
   if (!declared)
     notify(request, `Classes from --data: ${namesInWords(names)}; all peers will see these names.`);
   const combinations = !declared && !request.multiLabel && combinationsInWords(names);

@@ -1,8 +1,10 @@
+import type { RunModel } from '@murmuration/peer';
 import { privateRounds } from '@murmuration/recipe/presets';
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import { roundsMax } from '../../create/schedule.ts';
 import type { TaskSettings } from '../../create/settings.ts';
+import type { FoundOptions } from '../../govern/found.ts';
 
 /** Guests get a seat after their first round, and lose it after missing so many. */
 const seats = { earnedAfter: 1, silentAfter: 8 } as const;
@@ -23,4 +25,14 @@ export function termsOf(request: Request): TaskSettings {
     ...(isPrivate && { rounds: privateRounds }),
     ...(earlyStopping && { rounds: roundsMax }),
   };
+}
+
+/**
+ * A language model ends on its best round. Other models keep the last one: a site's loss may rise while a classifier
+ * approaches the pooled risks, and Whisper's while its error rate falls.
+ */
+export function withBestRound(options: FoundOptions, { data, localFrom }: RunModel): FoundOptions {
+  const { trusted, sites, trunk } = options;
+  if (!trusted?.earlyStopping || data.kind !== 'text' || sites || trunk || localFrom) return options;
+  return { ...options, trusted: { ...trusted, restoreBest: true } };
 }

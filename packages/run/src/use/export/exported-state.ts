@@ -29,11 +29,11 @@ async function checkHasTrained(directory: string): Promise<void> {
 /** Throws `PeerError` `forbidden`, `no-best`, `data-protected`, and `RunError` `no-checkpoint`. */
 export async function checkMayExport(directory: string, path: string, state: ExportedState): Promise<void> {
   const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
-  const { checkPersonalMayLeave } = await import('@murmuration/peer/internal');
+  const { checkPersonalMayLeave, isDefaultChoice } = await import('@murmuration/peer/internal');
   checkWay(directory, 'export');
   checkSurvivesUpdate(path);
-  const { best, release, round, modelPart, personal } = state;
-  if (!best && !release && !personal && (round ?? modelPart) === undefined) await checkHasTrained(directory);
+  const { best, personal } = state;
+  if (isDefaultChoice(state)) await checkHasTrained(directory);
   if (best) checkBestMayLeave(directory);
   if (personal) await checkPersonalMayLeave(directory, state.allowUnprotected);
 }

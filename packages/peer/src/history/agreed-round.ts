@@ -1,0 +1,62 @@
+/**
+ * R157: The round whose model is a converged run's result. Each author that has overfitted names its best round, and the
+ * latest of these counts, so that no site loses what it has gained.
+ */
+import { join } from 'node:path';
+import type { RunConfig } from '@murmuration/base';
+import { saveVector } from '@murmuration/files/internal';
+import { readLedgerEntry } from '@murmuration/protocol';
+import { improvingHeights } from '@murmuration/protocol/internal';
+import type { Store } from '@murmuration/store';
+import { PeerError } from '../errors.ts';
+import { type RebuiltRound, readRound } from './read-round.ts';
+
+export const restoresBest = ({ trusted, aggregation }: RunConfig): boolean =>
+  trusted?.restoreBest === true && aggregation.weights !== 'samples';
+
+/** Nothing where that is the latest round. */
+export function agreedRound(
+  store: Pick<Store, 'runId' | 'lastHeight' | 'entries'>,
+  run: RunConfig,
+): number | undefined {
+  const [{ runId }, last] = [store, store.lastHeight() ?? 0];
+  if (!runId || !restoresBest(run)) return undefined;
+  const heard = new Set<string>();
+  let [agreed, newest] = [0, 0];
+  for (let height = last; height > agreed; height--) {
+    const [entry] = store.entries(height, 1);
+    // Before an amendment, or pruned: anybody may have trained there.
+    if (entry?.height !== height) return height + 1 < newest ? height + 1 : undefined;
+    const { contributions } = readLedgerEntry(entry.bytes, runId);
+    for (const { author, testimony } of contributions.toSorted((a, b) => b.baseHeight - a.baseHeight)) {
+      if (heard.has(author)) continue;
+      if (testimony?.improving && last - height < improvingHeights) return undefined;
+      heard.add(author);
+      newest ||= height;
+      agreed = Math.max(agreed, Math.min(height, testimony?.best ?? height));
+    }
+  }
+  return agreed < newest ? agreed : undefined;
+}
+
+/** Its model, unless this peer cannot recompute that. */
+export async function agreedModel(store: Store, run: RunConfig): Promise<RebuiltRound | undefined> {
+  const round = agreedRound(store, run);
+  try {
+    return round === undefined ? undefined : await readRound(store, round);
+  } catch (error) {
+    if (error instanceof PeerError && error.code === 'no-round') return undefined;
+    throw error;
+  }
+}
+
+/** Saves it, so that it outlasts the pruning of deltas, and is in backups. A run's evaluations use the same files. */
+export async function keepAgreedModel(store: Store, run: RunConfig): Promise<void> {
+  const round = agreedRound(store, run);
+  if (!round || run.evaluation || store.bestState()?.round === round || store.evaluatedState(round)) return;
+  const model = await agreedModel(store, run);
+  if (!model) return;
+  const path = join(store.directory, 'engine', 'agreed');
+  saveVector(path, model.parameters);
+  await store.keepEvaluatedState({ round, path }, []);
+}

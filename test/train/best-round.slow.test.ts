@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { createRandom } from '@murmuration/base';
+import {
+  backUp,
+  bestRound,
+  evaluate,
+  exportModel,
+  join,
+  openNewestModel,
+  restore,
+  train,
+  verify,
+} from '@murmuration/run';
+import { virtualTest } from '../virtual-test.ts';
+import { enterFolder, peerOptions } from './local-peer.ts';
+
+const words =
+  'old new red small quiet boat harbor garden window letter river baker sailor winter market bread'.split(
+    ' ',
+  );
+const model = { width: 32, layers: 1, heads: 2, context: 32, batch: 8, learningRate: 0.01, seed: 1 };
+
+function writeText(name, sentences) {
+  const random = createRandom(name);
+  const sentence = () =>
+    `Then ${Array.from({ length: 8 }, () => words[random.below(words.length)]).join(' ')}.\n`;
+  writeFileSync(`${name}.txt`, Array.from({ length: sentences }, sentence).join(''));
+}
+
+const site = (name) => ({ ...peerOptions, directory: name, data: [`${name}.txt`], serves: true });
+const converged = (peer) =>
+  new Promise((resolve) => peer.on((event) => event.kind === 'converged' && resolve(event.round)));
+const lossOf = async (directory, choice = {}) =>
+  (await evaluate({ directory, data: ['test.txt'], examples: 0, ...choice }))[0].loss;
+
+virtualTest(
+  'the peers of a run that has overfitted all use its best round, until one has new data',
+  async (t) => {
+    enterFolder(t);
+    for (const [name, sentences] of Object.entries({ a: 20, b: 24, test: 60 })) writeText(name, sentences);
+    const events = [];
+    const onEvent = (event) => events.push(event);
+    const { link, peer: founder } = await train({ ...site('a'), ...model, minPeers: 2, onEvent });
+    t.after(() => founder.stop());
+    const followed = await openNewestModel({ directory: 'a' });
+    t.after(() => followed.close());
+    const { peer: friend } = await join(link, site('b'));
+    t.after(() => friend.stop());
+    const [last] = await Promise.all([founder, friend].map(converged));
+
+    const [ofA, ofB] = [await bestRound('a'), await bestRound('b')];
+    const { agreed } = ofA;
+    assert.ok(agreed < last, `${agreed} of ${last}`);
+    assert.deepEqual([ofB.agreed, Math.max(ofA.best.round, ofB.best.round)], [agreed, agreed]);
+    const [loss, latest] = [await lossOf('a'), await lossOf('a', { round: last })];
+    t.diagnostic(`loss ${loss} in round ${agreed}, and ${latest} in round ${last}`);
+    assert.ok(loss < latest / 1.02, `${loss} against ${latest}`);
+    assert.equal(await lossOf('b'), loss);
+    assert.equal((await followed.newest()).round, agreed);
+    assert.equal((await exportModel({ directory: 'b', file: 'b.onnx' })).round, agreed);
+    assert.equal((await verify({ directory: 'b' })).fault, undefined);
+    await backUp({ directory: 'b', file: 'backup' });
+    await restore({ directory: 'restored', file: 'backup' });
+    assert.equal((await bestRound('restored')).agreed, agreed);
+    assert.equal(await lossOf('restored'), loss);
+
+    assert.match(events.find(({ kind }) => kind === 'documents').beginning, /^Then /);
+    assert.doesNotMatch(JSON.stringify(events), /Then /);
+
+    writeText('b', 60);
+    await converged(founder);
+    assert.ok((await followed.newest()).round > last);
+    await Promise.all([founder.stop(), friend.stop()]);
+  },
+);
