@@ -119,7 +119,7 @@ test('R328: the backup of a pruned ledger proves the same shares, and trains on'
   await backUp({ directory, file: at('backup') });
   await restore({ directory: at('restored'), file: at('backup') });
   assert.deepEqual(await proveShare({ directory: at('restored'), peer }), whole);
-  assert.ok((await train('restored')).status().round > 512);
+  assert.ok((await train('restored', undefined, { fork: true })).status().round > 512);
 });
 
 virtualTest('R327: a pruned peer serves an auditor, an expired link and a peer that was away', async (t) => {

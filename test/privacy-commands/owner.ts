@@ -148,7 +148,8 @@ class Owner {
     const promise =
       privacy === 'refused' ? `8,delta=${delta},unit=nobody` : `${privacy},delta=${delta},unit=row`;
     const words = [
-      ...['--store', directory],
+      // After a restore, a lone peer waits for others.
+      ...['--store', directory, '--fork'],
       ...(command.data || data !== told.data ? ['--data', this.#path(data)] : []),
       ...(privacy === undefined ? [] : ['--privacy', privacy === 'none' ? privacy : `epsilon=${promise}`]),
       ...(epsilon && data !== 'public' && this.#hasNewCohort ? ['--privacy-new-cohort'] : []),

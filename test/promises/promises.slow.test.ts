@@ -105,7 +105,7 @@ async function checkPromises(
 
   await t.test('the backup of a running peer restores the model', async () => {
     await run('restore peer.murmur --store restored');
-    await resume(`--store restored ${isPrivate ? '--privacy-spent 1' : ''}`);
+    await resume(`--store restored --fork ${isPrivate ? '--privacy-spent 1' : ''}`);
     await assertAsGood('restored');
   });
 

@@ -197,7 +197,7 @@ test('a tiny site is warned, and stops when its policy gets a minimum', async (t
   }
 });
 
-test("a policy's cell count raises that of a new run, and refuses a run of 0.7.0, which otherwise draws a warning", async (t) => {
+test("a policy's cell count raises that of a new run, and a run of 0.7.0 is refused", async (t) => {
   const { hub } = prepare(t);
   mkdirSync(hub.directory);
   writeFileSync(`${hub.directory}/policy.toml`, 'min_cell_count = 11');
@@ -205,13 +205,8 @@ test("a policy's cell count raises that of a new run, and refuses a run of 0.7.0
   assert.deepEqual(study, { cellMin: 11, ordered: [{ column: 'stage', levels: ['1', '2', '3'] }] });
   const run = parseRunConfig({ ...others, protocol: 7 });
   assert.throws(() => checkRunIn(hub.directory, run, new Uint8Array()), /no minimum cell count/);
-  const warnings = await siteWarnings(
-    20,
-    undefined,
-    { run, runId: runIdOf(run) },
-    { getSetting: () => undefined },
-  );
-  assert.match(warnings.join(), /^This run.*one by one/);
+  const checking = siteWarnings(20, undefined, { run, runId: runIdOf(run) }, { getSetting: () => undefined });
+  await assert.rejects(checking, /This run.*one by one/);
 });
 
 test('numeric levels are ordered unless the plan differs, and a site approves the order', async (t) => {

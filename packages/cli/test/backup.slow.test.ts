@@ -37,8 +37,8 @@ describe('murmur backup and restore', () => {
     assert.equal(restored.code, 0, restored.stderr);
     assert.match(restored.stdout, /This data directory is a copy.*\n- Stop the original first/);
     assert.match(restored.stdout, /If the original chose --privacy after the backup/);
-    assert.match(restored.stdout, /Start it while other peers of the run are connected/);
-    const copy = startMurmur(['start', '--store', place('new'), ...loopback]);
+    assert.match(restored.stdout, /It waits for another peer.*--fork/s);
+    const copy = startMurmur(['start', '--store', place('new'), '--fork', ...loopback]);
     const end = exitOf(copy);
     const renewed = lineOf(copy, isKind('vote-key-renewed'));
     await lineOf(copy, (line) => isKind('certified')(line) && (line.round as number) > round + 5);

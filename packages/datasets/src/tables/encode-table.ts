@@ -260,7 +260,10 @@ export async function encodeTable(
   const units = marks && countOf(marks).units;
   if (!isTestSet) checkUnitIsPatient(unit, units ?? rows, found);
   const patients = reading && !field && !isTestSet && found && found.count < rows ? found : undefined;
-  if (schema.survival && found && found.count < rows) warnings.push(repeatedPatientsInWords(found, rows));
+  const repeated = schema.survival && found && found.count < rows && repeatedPatientsInWords(found, rows);
+  if (repeated && !isTestSet)
+    throw new EngineError(`Cannot use ${paths.join(', ')}. ${repeated}`, { code: 'bad-samples', rows });
+  if (repeated) warnings.push(repeated);
   if (emptyLabels > 0)
     warnings.push(emptyLabelsInWords(emptyLabels, rows, label.name, flagColumns.length > 0 ? '0' : 'none'));
   if (classes && !multiLabel)

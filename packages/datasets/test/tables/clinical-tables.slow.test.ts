@@ -319,8 +319,10 @@ test('a site is warned of a clipped and an empty column, and refused a recoded o
 test('survival needs one row for each patient, and the follow-up of the censored', async (t) => {
   const schema = { ...declared, survival: { duration: { name: 'days', center: 1, scale: 0.3 } } };
   const visits = csv(t, { patient, lab, days: lab });
-  for (const options of [{}, { isTestSet: true }, { unit: 'patient' }])
-    assert.match(await warningsOf(visits, schema, options), /30 patients in 180 rows.*Keep one row/);
+  const repeated = /30 patients in 180 rows.*Keep one row/;
+  for (const options of [{}, { unit: 'patient' }])
+    await assert.rejects(encodeTable(visits, schema, options), repeated);
+  assert.match(await warningsOf(visits, schema, { isTestSet: true }), repeated);
   assert.match(await warningsOf(visits, await runOf(visits)), /train --duration "days"/);
   const blank = (count) =>
     csv(t, { lab, days: (row) => (row < count ? '' : 1), died: (row) => (row < 9 ? 'no' : 'yes') });

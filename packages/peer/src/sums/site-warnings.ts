@@ -3,6 +3,7 @@ import { runDigest } from '@murmuration/base';
 import { familyOf, nextQuery, SecureSums, summedDataOf } from '@murmuration/secure';
 import { type Store, verifySignature } from '@murmuration/store';
 import { smallSitePatients } from '../defaults.ts';
+import { PeerError } from '../errors.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { RunScope } from '../running/attachment.ts';
 import { storedTranscripts } from './stored-transcripts.ts';
@@ -16,6 +17,7 @@ async function awaitsUncheckedRegression({ run, runId }: RunScope, store: Store)
   return nextQuery(data, stored.sums) !== undefined;
 }
 
+/** Throws `PeerError` `bad-settings` where the run's sums could reveal a patient. */
 export async function siteWarnings(
   size: number,
   policy: Policy | undefined,
@@ -29,9 +31,10 @@ export async function siteWarnings(
         'and they can together learn much about each of its patients. Set min_patients in policy.toml to decide on a minimum.',
     );
   if (await awaitsUncheckedRegression(scope, store))
-    warnings.push(
+    throw new PeerError(
       "This run is from murmur 0.7.0, so its regression's terms are checked only one by one, and overlapping columns can " +
-        "reveal a patient's row. Stop this peer, and ask the founder to update and create a new run.",
+        "reveal a patient's row. Ask the founder to update and create a new run.",
+      { code: 'bad-settings' },
     );
   return warnings;
 }
