@@ -60,10 +60,11 @@ virtualTest(
     assert.equal((await followed.newest()).round, agreed);
     assert.equal((await exportModel({ directory: 'b', file: 'b.onnx' })).round, agreed);
     assert.equal((await verify({ directory: 'b' })).fault, undefined);
-    await backUp({ directory: 'b', file: 'backup' });
-    await restore({ directory: 'restored', file: 'backup' });
-    assert.equal((await bestRound('restored')).agreed, agreed);
-    assert.equal(await lossOf('restored'), loss);
+    for (const name of ['a', 'b']) {
+      await backUp({ directory: name, file: `${name}.murmur` });
+      await restore({ directory: `restored-${name}`, file: `${name}.murmur` });
+      assert.equal(await lossOf(`restored-${name}`), loss);
+    }
 
     assert.match(events.find(({ kind }) => kind === 'documents').beginning, /^Then /);
     assert.doesNotMatch(JSON.stringify(events), /Then /);

@@ -55,7 +55,7 @@ for (const [preset, choice] of Object.entries({
     if (preset === 'memorize') assert.ok(values['replay.every'] > 1);
     assert.deepEqual(
       [usual.run.protocol, 'recipe' in usual.run],
-      ['no-memorize', 'private'].includes(preset) ? [9, true] : [7, false],
+      [preset === 'private' ? 9 : 10, ['no-memorize', 'private'].includes(preset)],
     );
     const named = await planWith(values);
     assert.deepEqual([valuesOf(named), settingsOf(named)], [values, settingsOf(usual)]);

@@ -29,10 +29,10 @@ describe('murmur --privacy', () => {
   });
   after(() => rmSync(directory, { recursive: true, force: true }));
 
-  test('init makes a run that earlier versions can join, unless it asks for privacy', async () => {
+  test('init makes a run that asks for privacy only if the founder does', async () => {
     await found('ordinary');
-    const { protocol, privacy } = await settingsOf('ordinary');
-    assert.deepEqual([protocol, privacy], [1, undefined]);
+    const { aggregation, privacy } = await settingsOf('ordinary');
+    assert.deepEqual([aggregation.clipHistory, privacy], [true, undefined]);
     for (const [name, words, asked] of [
       ['any-unit', 'epsilon=8', { epsilon: 8, delta: 1e-6 }],
       ['patients', 'unit=patient,epsilon=2,delta=1e-7', { epsilon: 2, delta: 1e-7, unit: 'patient' }],
@@ -41,7 +41,7 @@ describe('murmur --privacy', () => {
       const { code, stderr } = await found(name, '--ask-privacy', words);
       assert.equal(code, 0, stderr);
       const run = await settingsOf(name);
-      assert.deepEqual([run.protocol, run.privacy], [4, { asked }]);
+      assert.deepEqual([run.protocol, run.privacy], [10, { asked }]);
     }
   });
 

@@ -145,13 +145,15 @@ async function addBudget(archive: BackupFile, directory: string): Promise<void> 
     if (mayHold(name)) await archive.addFile(name, join(directory, name));
 }
 
-/** The file of the newest release. */
-async function releasedState(store: Store): Promise<string | undefined> {
+/** The files of the newest release, and of the round that a converged run has agreed on. */
+async function resultStates(store: Store): Promise<readonly (string | undefined)[]> {
   const { releasesIn } = await import('@murmuration/peer');
+  const { agreedRound } = await import('@murmuration/peer/internal');
   const settings = store.runId && (await store.getBlob(store.runId));
-  const releases = settings ? releasesIn(store, decodeRunConfig(settings)) : [];
-  const newest = releases.find(({ isValid }) => isValid);
-  return newest && store.evaluatedState(newest.height);
+  if (!settings) return [];
+  const run = decodeRunConfig(settings);
+  const rounds = [releasesIn(store, run).find(({ isValid }) => isValid)?.height, agreedRound(store, run)];
+  return [...new Set(rounds)].map((round) => (round === undefined ? undefined : store.evaluatedState(round)));
 }
 
 /** Adds what the peer goes on from, the engine's part first: it may be behind the ledger, but not ahead of it. */
@@ -171,7 +173,7 @@ async function addFolder(archive: BackupFile, store: Store, workplace: string): 
   const lastDelta = await copyLastDelta(join(directory, 'engine'), copy);
   if (lastDelta) await archive.addFile(`engine/${lastDelta}`, copy);
   removeFile(copy);
-  for (const path of [store.bestState()?.path, await releasedState(store)])
+  for (const path of [store.bestState()?.path, ...(await resultStates(store))])
     if (path !== undefined) await archive.addFile(relative(directory, path), path);
   for (const name of [...smallFiles, classSumsFile]) await archive.addFile(name, join(directory, name));
   for (const { name } of files) await archive.addFile(name, join(directory, name));
