@@ -16,12 +16,12 @@ import { virtualTest } from './virtual-test.ts';
 
 const { directory } = peerOptions;
 
-/** Two visits of each patient. One row lacks its ward. */
-function writeVisits(): void {
+/** So many visits of each patient. One row lacks its ward. */
+function writeVisits(visits: number): void {
   const random = createRandom('visits');
   const rows = Array.from({ length: 200 }, (_, row) =>
     [
-      `p${row >> 1}`,
+      `p${Math.floor(row / visits)}`,
       40 + random.below(4_000) / 100,
       row ? 'ab'[random.below(2)] : '',
       random.below(2),
@@ -71,7 +71,8 @@ for (const [name, task, family] of [
 ])
   virtualTest(`a founder without data sees and verifies all sites' results: ${name}`, async (t) => {
     enterFolder(t);
-    writeVisits();
+    const visits = name === 'survival' ? 1 : 2;
+    writeVisits(visits);
     const stores = ['a', 'b', 'c'].map((site) => openStore({ directory: site }));
     const identities = stores.map(({ identity }) => identity);
     t.after(() => stores.map((each) => each.close()));
@@ -93,7 +94,7 @@ for (const [name, task, family] of [
     for (const { step, transcript } of sums) storeTranscript(store, step, transcript);
     const results = await evaluateAllSites({ directory, report: 'study.html' });
     const { cohort, regression, metrics } = results;
-    assert.deepEqual([cohort.rows, cohort.patients, metrics.measured], [600, 300, 3 * own.measured]);
+    assert.deepEqual([cohort.rows, cohort.patients, metrics.measured], [600, 600 / visits, 3 * own.measured]);
     assert.deepEqual([regression?.family, regression?.clusters], [family, family && 300]);
     assert.ok(Math.abs(metrics.loss - own.loss) < 1e-5);
     // Of two classes, a group of five patients may span the threshold.

@@ -75,7 +75,7 @@ test('init takes any folder of safetensors, and export returns it without code',
     'notes.txt': '',
   });
   const { run } = await initRun({ directory, model: 'model' });
-  assert.deepEqual([run.data, run.protocol, run.membership.silentAfter], [{ kind: 'own' }, 9, 0]);
+  assert.deepEqual([run.data, run.protocol, run.membership.silentAfter], [{ kind: 'own' }, 10, 0]);
   assert.deepEqual(await exported('out'), first);
   const files = ['README.md', 'config.json', 'model.safetensors', 'murmuration.json', 'tokenizer.model'];
   assert.deepEqual(readdirSync('out'), files);
