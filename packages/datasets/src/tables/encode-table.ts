@@ -1,4 +1,5 @@
 /** A table's rows as model inputs: its columns are found by name, encoded by the run's schema, and kept in memory. */
+
 import { classNamesOf, type DataSettings, EngineError, type SettingsOf } from '@murmuration/base';
 import type { Column } from '../batches/rows/column.ts';
 import { countOf, type RowMarks } from '../batches/rows/row-marks.ts';
@@ -6,6 +7,7 @@ import type { RunData, SkippedSamples } from '../batches/samples.ts';
 import { checkUnitIsPatient, unitFieldOf } from '../batches/unit-samples.ts';
 import { tableCellsMax } from '../defaults.ts';
 import { emptyLabelsInWords, listInWords } from '../documents/formats/label-lists.ts';
+import { isPatientName } from '../split/patient-names.ts';
 import { noUnitInWords, readUnit } from '../split/unit-value.ts';
 import { type Cell, isMissing } from './cells.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
@@ -261,7 +263,8 @@ export async function encodeTable(
   if (!isTestSet) checkUnitIsPatient(unit, units ?? rows, found);
   const patients = reading && !field && !isTestSet && found && found.count < rows ? found : undefined;
   const repeated = schema.survival && found && found.count < rows && repeatedPatientsInWords(found, rows);
-  if (repeated && !isTestSet)
+  // Another identifier may be that of a surgeon or a ward.
+  if (repeated && !isTestSet && isPatientName(found.column))
     throw new EngineError(`Cannot use ${paths.join(', ')}. ${repeated}`, { code: 'bad-samples', rows });
   if (repeated) warnings.push(repeated);
   if (emptyLabels > 0)
