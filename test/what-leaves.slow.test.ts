@@ -331,7 +331,11 @@ virtualTest(
     const unseen = [...listed('contribution')].filter(
       (name) => !seen.some((one) => `${name}.`.startsWith(`${one}.`)),
     );
-    assert.deepEqual(unseen, ['body.testimony.improving'], 'all but what a private peer never sends');
+    assert.deepEqual(
+      unseen,
+      ['body.testimony.improving', 'body.testimony.best'],
+      'all but what a private peer never sends',
+    );
     const spent = readSent({ directory: tiny.store(0) }).lines.flatMap((line) =>
       line.kind === 'contribution' ? (line.spent ?? Number.NaN) : [],
     );

@@ -272,16 +272,46 @@ test('options that ask for gradient training get it, and the plan of class sums 
     assert.equal((await planTraining({ ...request, ...option })).run.probe, undefined);
 });
 
-virtualTest('a private latecomer is refused, so that the fine-tuning stays', async (t) => {
-  const { startPeer, run, at, drawsOf } = createSites(t);
-  // The frozen encoder separates these classes poorly.
-  const random = createRandom('faint');
-  const rows = Array.from({ length: 600 }, (_, row) => {
+/** The frozen encoder separates these classes poorly. */
+function writeFaintNotes(path, seed, length) {
+  const random = createRandom(seed);
+  const rows = Array.from({ length }, (_, row) => {
     const label = 'xyz'[row % 3];
     const noise = Array.from({ length: 8 }, () => ['the', 'is', '.'][random.below(3)]);
     return `${noise.toSpliced(random.below(8), 0, words[label]).join(' ')},${label}`;
   });
-  writeFileSync(at('x.csv'), ['text,label', ...rows].join('\n'));
+  writeFileSync(path, ['text,label', ...rows].join('\n'));
+}
+
+virtualTest('new rows wait for an absent site, so that the fine-tuning stays', async (t) => {
+  const { startPeer, run, at, drawsOf } = createSites(t);
+  for (const site of ['x', 'y']) writeFaintNotes(at(`${site}.csv`), site, 300);
+  const model = encoderFolder(t, tinyEncoders.bert);
+  const founder = startPeer(
+    `train ${model} --label label --field text --store x --data x.csv --no-until-end --min-peers 2`,
+  );
+  await founder.next('opened');
+  const { link } = await run('link --store x');
+  const second = startPeer(`join ${link} --store y --data y.csv --no-until-end`);
+  assert.ok((await untilHead(founder, ({ stage }) => stage === 'done')).isTuned);
+  await second.next('converged');
+  await second.stop();
+
+  writeFaintNotes(at('x.csv'), 'x', 320);
+  const held = await untilHead(founder, ({ obstacle, isTuned }) => obstacle || !isTuned);
+  assert.partialDeepStrictEqual(held, { obstacle: 'site-absent', isTuned: true });
+  await founder.next('converged');
+  assert.equal((await drawsOf('x')).size, 1);
+
+  startPeer('start --store y --no-until-end');
+  await untilHead(founder, ({ stage }) => stage === 'tuning');
+  assert.ok((await untilHead(founder, ({ stage }) => stage === 'done')).isTuned);
+  assert.equal((await drawsOf('x')).size, 2);
+});
+
+virtualTest('a private latecomer is refused, so that the fine-tuning stays', async (t) => {
+  const { startPeer, run, at, drawsOf } = createSites(t);
+  writeFaintNotes(at('x.csv'), 'faint', 600);
   const model = encoderFolder(t, tinyEncoders.bert);
   const founder = startPeer(
     `train ${model} --label label --field text --store x --data x.csv --no-until-end`,

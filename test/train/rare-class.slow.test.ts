@@ -86,7 +86,7 @@ test('images of a rare class are refused unless it is renamed or declared, and C
   await writeFiles('.', Object.fromEntries([...scans('mr', 'MR'), ...scans('ct', 'CT')]));
   const plan = async (folder, more = {}) =>
     (await planTraining({ ...peerOptions, data: [folder], ...more })).run.data;
-  await assert.rejects(plan('mr'), /1 of them has fewer than five patients.*--map-class.*--classes/);
+  await assert.rejects(plan('mr'), /fewer than five patients or images have "high".*--map-class.*--classes/);
   assert.deepEqual((await plan('mr', { classMap })).classes, ['low', 'rare-1']);
   await assert.rejects(plan('ct', { classes }), /CT scans.*--pixel-range/);
   const pixelRange = { min: -160, max: 240 };

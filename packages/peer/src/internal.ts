@@ -12,6 +12,7 @@ export {
   stagedPath,
   stageRound,
 } from './amendment/own-amendment.ts';
+export { checkCombination } from './check-combination.ts';
 export { checkTrainer } from './check-trainer.ts';
 export { consentedNodes, rendezvousOf } from './connecting/rendezvous.ts';
 export { notableRise } from './defaults.ts';
@@ -67,7 +68,6 @@ export { protectionWarnings, whyDataAreProtected } from './privacy/why-protected
 export { bestReplay } from './releases/best-replay.ts';
 export { isDefaultChoice } from './releases/kept-state.ts';
 export { noteBackup } from './restoring/restore-point.ts';
-export { checkCombination } from './running/check-entry.ts';
 export { savePeer } from './running-peer.ts';
 export { recordSumsWithdrawal } from './session/probe-watch.ts';
 export { checkOwnSites, readSites } from './sums/check-sites.ts';

@@ -31,5 +31,5 @@ This data directory is a copy of the peer. Never run one key in two places:
 - ${facts.exclude ? `Still excluded: ${printable(facts.exclude.join(', '))}. ` : ''}${facts.columns?.sentMail === false ? '--no-sent-mail still applies. ' : ''}${facts.columns?.contactDetails ? '--contact-details still applies. ' : ''}Repeat any --exclude, --field, --speaker, --languages, --sent-mail or --set that was added after the backup.
 ${isOnlyMember ? onlyMemberNote : '- Work that the original did after the backup stays in the run if other peers have it.'}
 
-Next: ${start}${kind === 'key' ? ' PATH' : '     (add --data PATH if your data has moved)'}`;
+Next: ${start}${kind === 'key' ? ' PATH' : '     (add --data PATH if your data has moved)'}${isOnlyMember ? `\nOr, if you train alone: ${start} --fork` : ''}`;
 }

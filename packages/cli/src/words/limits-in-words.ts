@@ -25,7 +25,7 @@ const reasons: Readonly<Record<Rest['reason'], string>> = {
   'deltas-expire':
     "this guest's deltas keep expiring, because the run is full or this peer is too slow for its rounds (ask a founder for an invitation, or for a run with pools)",
   restored:
-    "the run's only member was restored or copied, and waits for other peers to send any later rounds. If they are gone for good, stop it and run `murmur start --fork`",
+    "the run's only member was restored or copied, and waits for other peers to send any later rounds. If you train alone, or they are gone for good, stop it and start it with --fork",
   recites:
     'the model has begun to recite your text, which --no-memorize forbids (see `murmur status`). To contribute again, add more text, or allow it with `murmur start --memorize`',
   'budget-spent':

@@ -9,6 +9,8 @@ const obstacles: Readonly<Record<NonNullable<Probe['obstacle']>, string>> = {
   'sums-lost':
     'This peer cannot update or withdraw its sums, because its data directory lacks them. Restore a backup from after they were sent',
   'fine-tuned': "This peer's data are not in it, because private sums would discard the fine-tuning",
+  'site-absent':
+    "This peer's new data wait until all sites are online, because they would discard the fine-tuning. If a site is gone for good, export the model and create a run from it",
   'too-many-sites': "This peer's data are not in it, because the run has the most sites that it can count",
 };
 

@@ -27,8 +27,8 @@ export interface ImageClasses {
   readonly names: readonly string[];
   /** Present with `readsLists`, if the labels list several classes. */
   readonly isMultiLabel?: true;
-  /** How many of the names only the labels give, and fewer than five patients or images have. Numbers reveal nothing. */
-  countRare(): number;
+  /** The names that only the labels give, and fewer than five patients or images have. Numbers reveal nothing. */
+  rareNames(): readonly string[];
   /** Whether the first image is a CT scan. */
   readonly isCt: boolean;
   /** Throws `ImagesError` `unknown-classes` where a peer of a run with these classes would. */
@@ -67,14 +67,14 @@ export function listImageClasses(
     images: collection.labels.length,
     names: [...Map.groupBy(names, foldName).values()].map(([first]) => first as string),
     ...(split && { isMultiLabel: true }),
-    countRare() {
-      if (listed || names.every((name) => wholeNumber.test(name))) return 0;
+    rareNames() {
+      if (listed || names.every((name) => wholeNumber.test(name))) return [];
       const { marks } = patientsOf(collection).patients ?? {};
       const patients = new Map(names.map((name) => [foldName(name), new Set<bigint | number>()]));
       for (const [at, label] of collection.labels.entries())
         for (const name of mapped(split ? mapped([label]).flatMap(split) : [label]))
           if (!isNeutralClass(name)) patients.get(foldName(name))?.add(marks?.[at] ?? at);
-      return [...patients.values()].filter(({ size }) => size > 0 && size < publishedPatientsMin).length;
+      return names.filter((name) => (patients.get(foldName(name))?.size || Infinity) < publishedPatientsMin);
     },
     isCt: typeof first === 'string' && isComputedTomography(first),
     check: (classes, isMultiLabel = false) =>

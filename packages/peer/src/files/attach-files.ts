@@ -3,7 +3,6 @@ import { problemOfPatterns } from '@murmuration/base/internal';
 import { saveConfig } from '../peer-config.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { checkPatterns } from './saved-patterns.ts';
-import { checkSkippedTables } from './skipped-tables.ts';
 import { noteStudied } from './studied-files.ts';
 
 export const attachFiles = ({ config, store, onEvent }: PeerScope): ProcessAttachment => ({
@@ -11,7 +10,6 @@ export const attachFiles = ({ config, store, onEvent }: PeerScope): ProcessAttac
     // An exclusion is saved before the run is known, and must not fail the next start, too.
     if (problemOfPatterns(data.kind, config)) saveConfig(store, { exclude: undefined });
     checkPatterns(data.kind, config);
-    if (data.kind === 'text') checkSkippedTables(store, config);
   },
   handle(event) {
     if (event.kind !== 'documents') return;

@@ -1,14 +1,9 @@
 import type { Cid, RunConfig } from '@murmuration/base';
-import {
-  conflictIn,
-  isStatisticsOnly,
-  originOf,
-  rulesOutPrivacy,
-  stopsByLoss,
-} from '@murmuration/base/internal';
+import { isStatisticsOnly, originOf, rulesOutPrivacy } from '@murmuration/base/internal';
 import { isAtLeast } from '@murmuration/privacy';
 import { checkInvitation, type Invitation, parseInvitation } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
+import { checkCombination } from '../check-combination.ts';
 import { checkJobRun } from '../check-jobs.ts';
 import { invitationSetting } from '../connecting/stored-invitation.ts';
 import { PeerError } from '../errors.ts';
@@ -37,23 +32,6 @@ function tellPrivacy(init: EntryInit, onEvent: PeerListener): void {
   if (isSame) return;
   if (guarantee) init.promise();
   onEvent({ kind: 'privacy', guarantee, before });
-}
-
-/** Throws `PeerError` `bad-settings`. Before the run exists, it checks the peer's own options. */
-export function checkCombination(config: PeerConfig, run?: RunConfig): void {
-  const { patience, trainer } = config;
-  const privacy = trainsWith(config) && config.privacy;
-  const earlyStopping = run && stopsByLoss(run);
-  const speech = run?.data.kind === 'speech';
-  const conflict = conflictIn({
-    pools: run?.pools,
-    speech,
-    earlyStopping: !speech && earlyStopping,
-    privacy,
-    patience,
-    trainer,
-  });
-  if (conflict) throw new PeerError(conflict.message, { code: 'bad-settings' });
 }
 
 function checkPatience({ founders }: RunConfig, { config, store }: EntryInit): void {

@@ -5,6 +5,7 @@ import type { RosterView } from '@murmuration/protocol/internal';
 import type { TrainerPort } from '@murmuration/session';
 import type { Store } from '@murmuration/store';
 import type { ProbeOrder, ProbeStatus } from '@murmuration/training/internal';
+import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import { probeValidationSteps, validationBatches } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
@@ -29,6 +30,8 @@ export class ProbeWatch {
   #status: ProbeStatus | undefined;
   /** The block that the status is of. */
   #block: Cid | undefined;
+  /** Who was present then, if that matters. */
+  #present: string | undefined;
   #isLooking = false;
   #unvalidatedSteps = 0;
   isUnfinished = false;
@@ -66,12 +69,19 @@ export class ProbeWatch {
   }
 
   get #order(): ProbeOrder {
-    return { withdraws: this.withdraws };
+    const { self, network, store } = this.#scope;
+    const present = [...new Set([self, ...network.connected(), ...excludedPeers(store)])];
+    return { withdraws: this.withdraws, present };
+  }
+
+  /** Only sums that wait for a site depend on who is connected. */
+  get #awaited(): string | undefined {
+    return this.#status?.obstacle === 'site-absent' ? this.#order.present?.join() : undefined;
   }
 
   /** Whether `isUnfinished` may be out of date. */
   get isStale(): boolean {
-    return this.#block !== this.#scope.view().head.block;
+    return this.#block !== this.#scope.view().head.block || this.#present !== this.#awaited;
   }
 
   get isValidationDue(): boolean {
@@ -91,7 +101,9 @@ export class ProbeWatch {
   /** The engine must stand at the block. */
   async refresh(block: Cid): Promise<void> {
     const { engine, wake, onEvent, view } = this.#scope;
-    const status = await engine.probeStatus(this.#order);
+    const order = this.#order;
+    const status = await engine.probeStatus(order);
+    this.#present = status?.obstacle === 'site-absent' ? order.present?.join() : undefined;
     const [before, wasUnfinished] = [JSON.stringify(this.status), this.isUnfinished];
     [this.#status, this.#block, this.isUnfinished] = [status, block, status?.duty !== undefined];
     const { probe } = this.status;

@@ -34,6 +34,8 @@ import { noisyCurve, scoreOfHead, scoreOfModel } from './validation.ts';
 export interface ProbeOrder {
   /** The owner wants this site's sums out of the model. */
   readonly withdraws: boolean;
+  /** The peers that nobody waits for: this one, and those that are connected or excluded. Absent: all. */
+  readonly present?: readonly PeerId[];
 }
 
 /** Where a run with a probe stands, and this site in it. */
@@ -52,7 +54,7 @@ export interface ProbeStatus {
   /** The kind of this site's next message, if it owes one. */
   readonly duty?: ProbeMessage['kind'];
   /** Why the model cannot get the sums of this site's present data, or lose them. */
-  readonly obstacle?: 'budget-spent' | 'sums-lost' | 'too-many-sites' | 'fine-tuned';
+  readonly obstacle?: 'budget-spent' | 'sums-lost' | 'too-many-sites' | 'fine-tuned' | 'site-absent';
 }
 
 interface ProbeSiteInit {
@@ -195,7 +197,7 @@ export class ProbeSite {
     );
   }
 
-  #situation({ withdraws }: ProbeOrder): Situation {
+  #situation({ withdraws, present }: ProbeOrder): Situation {
     const { self, protection } = this.#init;
     const { state } = this;
     const site = siteOf(state, self);
@@ -204,12 +206,15 @@ export class ProbeSite {
     const wanted = withdraws ? undefined : this.#wanted;
     const known = { state, counted, wanted };
     const isSettled = withdraws ? !site : wanted !== undefined && wanted === counted;
+    const lacksSite = present && present.filter((peer) => siteOf(state, peer)).length < state.sites.length;
     const obstacles = {
       'sums-lost': !isSettled && site && !counted,
       'too-many-sites': !isSettled && !site && state.sites.length >= probeSitesMax,
       // New sums discard the fine-tuning, and with a private site it would never begin again.
       'fine-tuned':
         protection && !isSettled && !withdraws && state.isTuned && probeStages[state.stage] === 'done',
+      // Nor can it begin again without all sites.
+      'site-absent': !isSettled && !withdraws && state.isTuned && lacksSite,
       'budget-spent': !withdraws && wanted?.data !== this.#digest && protection?.budget.stepsLeft === 0,
     };
     const obstacle = (Object.keys(obstacles) as (keyof typeof obstacles)[]).find((key) => obstacles[key]);

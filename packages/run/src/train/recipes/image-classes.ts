@@ -61,10 +61,10 @@ export async function settleClasses(
       `Cannot scale the CT scans of ${request.data}: each file's own window would make equal tissues look different. ` +
         'Pass one window in Hounsfield units, such as --pixel-range -160,240 for soft tissue, or --pixel-range per-image.',
     );
-  const rare = declared ? 0 : images?.countRare();
-  if (rare)
+  const rare = declared ? [] : (images?.rareNames() ?? []);
+  if (rare.length > 0)
     throw badOption(
-      `Cannot take class names from ${request.data}: ${rare} of them ${rare === 1 ? 'has' : 'have'} fewer than five patients or images, and all peers would see that. ` +
+      `Cannot take class names from ${request.data}: fewer than five patients or images have ${namesInWords(rare)}, and all peers would see that. ` +
         'Withhold such a name with --map-class LABEL=rare-1, or declare all classes with --classes.',
     );
   if (!declared)

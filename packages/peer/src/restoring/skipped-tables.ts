@@ -11,13 +11,14 @@ import { PeerError } from '../errors.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import { pastChoices } from '../memorizing/past-choices.ts';
 import { type PeerConfig, savedConfig } from '../peer-config.ts';
+import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 
 const setting = 'reads-tables';
 
 export const confirmTables = (store: Pick<Store, 'putSetting'>): void => putJson(store, setting, true);
 
-/** In a run on text. Throws `PeerError` `restriction-lapsed` until the owner confirms the files. */
-export function checkSkippedTables(store: Store, config: PeerConfig): void {
+/** Throws `PeerError` `restriction-lapsed` until the owner confirms the files. */
+function checkSkippedTables(store: Store, config: PeerConfig): void {
   const isFromEarlyVersion = 'unknown' in pastChoices(store) && savedConfig(store).data?.length;
   if (!isFromEarlyVersion || getJson(store, setting) || filesRead(join(store.directory, 'engine', 'texts')))
     return;
@@ -31,3 +32,9 @@ export function checkSkippedTables(store: Store, config: PeerConfig): void {
       { code: 'restriction-lapsed', path },
     );
 }
+
+export const attachSkippedTables = ({ store, config }: PeerScope): ProcessAttachment => ({
+  checkRun({ data }) {
+    if (data.kind === 'text') checkSkippedTables(store, config);
+  },
+});
