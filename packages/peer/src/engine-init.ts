@@ -6,7 +6,7 @@ import { inheritedPaths } from './inherited-data.ts';
 import { getJson, putJson } from './json-settings.ts';
 import { type PeerConfig, type PeerConfigInput, trainsWith } from './peer-config.ts';
 import { ledgerOf } from './privacy/protected-data.ts';
-import { runFiles } from './session/run-files.ts';
+import { runFiles } from './run-files.ts';
 
 const discardsSetting = 'discards';
 

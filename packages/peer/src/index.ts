@@ -110,6 +110,7 @@ export { whyBudgetProtects, whyPolicyProtects } from './privacy/why-protected.ts
 export { type KeptState, keptState, type StateChoice } from './releases/kept-state.ts';
 export { type KnownResults, knownResults, ownResults } from './releases/known-results.ts';
 export { loadReleases, releasesIn } from './releases/stored-releases.ts';
+export { runFiles } from './run-files.ts';
 export { type Leaving, leavingElsewhere, leavingKinds, type Safety, safeties } from './sent/leaving-kinds.ts';
 export { type DataRead, dataRead } from './session/data-read.ts';
 export { stepsLeftMin } from './session/early-stopping.ts';
@@ -125,4 +126,3 @@ export {
 } from './session/measured-metrics.ts';
 export { type RoundMetrics, roundMetrics, untimedRounds } from './session/round-metrics.ts';
 export { type KnownEnd, knownEnd, type WantedEnd } from './session/run-end.ts';
-export { runFiles } from './session/run-files.ts';

@@ -6,7 +6,7 @@ import { EngineError } from '@murmuration/base';
 import { createEngine, type Engine, type EngineInit } from '@murmuration/engine';
 import type { CreatedRun } from '@murmuration/peer';
 import type { TrainProgress } from '@murmuration/training';
-import { runFiles } from '../../../packages/peer/src/session/run-files.ts';
+import { runFiles } from '../../../packages/peer/src/run-files.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
 import { blockAt, decide, peerOf } from '../../lab/ledger.ts';
 import type { Observed, ObservedRound } from './observed.ts';

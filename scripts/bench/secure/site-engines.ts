@@ -12,7 +12,7 @@ import { decodeStep, encodeStep } from '@murmuration/secure';
 import { openStore } from '@murmuration/store';
 import { createSchedule } from '@murmuration/training';
 import { createChildEngine } from '../../../packages/engine/src/child/create-child-engine.ts';
-import { runFiles } from '../../../packages/peer/src/session/run-files.ts';
+import { runFiles } from '../../../packages/peer/src/run-files.ts';
 import { checkedRequest, type TrainRequest } from '../../../packages/run/src/create/request.ts';
 import { planNewRun } from '../../../packages/run/src/train/plan.ts';
 import { blockAt } from '../../lab/ledger.ts';

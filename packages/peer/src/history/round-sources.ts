@@ -9,7 +9,7 @@ import type { Store } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { isCertified } from '../ledger/blocks-after.ts';
 import type { StoredRun } from '../ledger/stored-chain.ts';
-import { runFiles } from '../session/run-files.ts';
+import { runFiles } from '../run-files.ts';
 import { storedRuns } from './stored-runs.ts';
 
 /** What the ledger records of a round. */

@@ -8,7 +8,7 @@ import { checkJobRun } from '../check-jobs.ts';
 import { invitationSetting } from '../connecting/stored-invitation.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerListener } from '../events/listeners.ts';
-import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import type { PeerConfig } from '../peer-config.ts';
 import { checkAskedPrivacy } from '../privacy/asked-privacy.ts';
 import { checkRunSites } from '../sums/check-sites.ts';
 import { checkRunPlan } from '../sums/plan-approval.ts';
