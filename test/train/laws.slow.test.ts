@@ -174,9 +174,8 @@ test('a plan refuses the options that its peer would refuse, and warns of those 
   const privacy = { epsilon: 8, delta: 1e-6, unit: 'row' };
   for (const options of [{ privacy, patience: 3 }, { launch: 'torchrun' }])
     await assert.rejects(planOf({ ...table.job, ...options }), { code: 'bad-settings' });
-  const { notices, run } = await planOf({ ...table.job, privacyUnits: 100, pool: 2 });
-  assert.match(notices.join(), /ignoring --privacy-units/);
-  assert.equal(run.rounds, 600);
+  const { notices } = await planOf({ ...table.job, privacyUnits: 100, pool: 2 });
+  assert.match(notices.join(), /ignoring --privacy-units.*10000 rounds overfit/);
 });
 
 for (const [task, kind] of sampleOf(Object.entries(kinds), 4)) {

@@ -2,12 +2,11 @@
 
 import { classNamesOf, type SettingsOf } from '@murmuration/base';
 import { piecewiseWidthOf, type TableArchitecture } from '@murmuration/onnx/internal';
-import { regularizedTable, supervised, tableOptimizers, tablePresets } from '@murmuration/recipe/presets';
+import { regularizedTable, tableOptimizers, tablePresets } from '@murmuration/recipe/presets';
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import type { TaskSettings } from '../../create/settings.ts';
 import { supervisedRecipe } from './supervised.ts';
-import { termsOf } from './terms.ts';
 
 /**
  * A unit is clipped to 1 % of this: about the gradient of a typical row that the model gets wholly wrong, in which each column
@@ -28,13 +27,11 @@ interface TableRecipe {
 export function tableRecipe(request: Request, data: SettingsOf<'table'>): TableRecipe {
   const recipe = supervisedRecipe(tablePresets, request);
   const isPrivate = isPrivateRun(request);
-  // Without early stopping, the usual 10,000 rounds would overfit all but the largest tables.
-  const length = !termsOf(request).trusted && { rounds: supervised.openEnded.floorRound };
   if (isPrivate || (request.weights ?? recipe.weights) !== 'samples')
     return {
       architecture: isPrivate ? 'private' : 'plain',
       description: 'linear model plus an MLP of 64 units',
-      recipe: isPrivate ? { ...recipe, clip: privateClip(data.columns.length) } : { ...recipe, ...length },
+      recipe: isPrivate ? { ...recipe, clip: privateClip(data.columns.length) } : recipe,
     };
   const architecture = classNamesOf(data)?.length === 2 ? 'risk' : 'piecewise';
   const optimizer = tableOptimizers[architecture];
