@@ -224,7 +224,8 @@ export class EndWatch {
     // A slow peer's last delta may make one more round.
     const saved = resting.engine.pid === 0 ? head.height : this.#convergedAfter;
     const after = this.isIdle ? saved : undefined;
-    if (after === this.#convergedAfter) return;
+    // Looks overlap, and an earlier one may be keeping the result.
+    if (after === this.#convergedAfter || this.#isMeasuringFinal) return;
     if (after !== undefined && keepResult) {
       this.#isMeasuringFinal = true;
       await keepResult();

@@ -61,7 +61,7 @@ test('EndWatch says nothing of another end while no quorum would understand it',
   assert.deepEqual(told.slice(1), [{ kind: 'end-stays', wanted: 300, rounds: 200, peers: [] }], 'it is void');
 });
 
-test('EndWatch tells of convergence again when a late delta has made one more round', async (t) => {
+test('EndWatch tells of convergence once, and again when a late delta has made one more round', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-watch-'));
   const store = openStore({ directory });
   t.after(() => {
@@ -82,10 +82,11 @@ test('EndWatch tells of convergence again when a late delta has made one more ro
       view: () => view as unknown as ReplicaView,
       post: () => undefined,
       formatOf: () => undefined,
+      keepResult: () => new Promise(setImmediate),
       onEvent: (event) => told.push(event),
     },
   );
-  for (head.height of [37, 37, 38, 38]) await watch.look(undefined);
+  for (head.height of [37, 37, 38, 38]) await Promise.all([watch.look(undefined), watch.look(undefined)]);
   assert.deepEqual(
     told,
     [37, 38].map((round) => ({ kind: 'converged', round })),

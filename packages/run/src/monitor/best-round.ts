@@ -30,7 +30,7 @@ export interface BestRound {
  */
 export async function bestRound(directory: string): Promise<BestRound> {
   const { bestOf, measuredRounds } = await import('@murmuration/peer');
-  const { agreedRound, bestReplay } = await import('@murmuration/peer/internal');
+  const { agreedModel, bestReplay } = await import('@murmuration/peer/internal');
   return readStore(directory, async (store) => {
     const { run } = await runOf(store);
     const rounds = measuredRounds(store);
@@ -53,7 +53,7 @@ export async function bestRound(directory: string): Promise<BestRound> {
       rounds,
       state,
       available,
-      agreed: agreedRound(store, run),
+      agreed: (await agreedModel(store, run))?.round,
       ...(participants.arePooled && { isPooled: true }),
     };
   });
