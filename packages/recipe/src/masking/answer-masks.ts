@@ -4,7 +4,7 @@
  */
 
 import type { Recipe } from '../record.ts';
-import { repeatedShareMin } from './defaults.ts';
+import { labelPromptsMin, repeatedShareMin } from './defaults.ts';
 import { newWordsIn, noteWords } from './new-words.ts';
 import { createSeen, repeatsIn, type Seen } from './repeats.ts';
 import { drawOf, extendHash, lettersIn, rangesOf, type Spelled, sentencesIn } from './shingles.ts';
@@ -61,19 +61,22 @@ interface Turn {
 export class AnswerMasks {
   readonly #seen: Seen;
   readonly #masks: Masks;
-  readonly #learnsRepeats: boolean;
+  readonly #labels: ReadonlySet<number>;
+  /** How often each answer was a mere repeat, by its hash. */
+  readonly #repeats = new Map<number, number>();
   #answers = 0;
   #emptied = 0;
 
-  constructor(tokens: number, masks: Masks, learnsRepeats: boolean) {
+  constructor(tokens: number, masks: Masks, labels: ReadonlySet<number>) {
     this.#seen = createSeen(tokens);
     this.#masks = masks;
-    this.#learnsRepeats = learnsRepeats;
+    this.#labels = labels;
   }
 
-  /** Whether most answers so far repeat an answer to another prompt: then they are labels, written as sentences. */
-  get areLabels(): boolean {
-    return 2 * this.#emptied > this.#answers;
+  /** If most answers so far repeat an answer to another prompt, the frequent ones are labels, written as sentences. */
+  get labels(): ReadonlySet<number> {
+    const repeated = 2 * this.#emptied > this.#answers ? [...this.#repeats] : [];
+    return new Set(repeated.flatMap(([hash, repeats]) => (repeats + 1 >= labelPromptsMin ? [hash] : [])));
   }
 
   maskOf(tokens: Uint32Array, spell: (token: number) => Spelled[number]): Uint8Array {
@@ -101,8 +104,9 @@ export class AnswerMasks {
     const isCopy = this.#seen(history);
     if (isCopy && deduplicate) return void mask.fill(masked.repeat);
     this.#answers++;
-    if (deduplicate && !this.#learnsRepeats && maskRepeatedSentences(answer, prompt, this.#seen, mask)) {
+    if (deduplicate && !this.#labels.has(hash) && maskRepeatedSentences(answer, prompt, this.#seen, mask)) {
       this.#emptied++;
+      this.#repeats.set(hash, (this.#repeats.get(hash) ?? 0) + 1);
       mask.fill(masked.repeat);
     }
     const isLabel = !isCopy && this.#seen(hash);

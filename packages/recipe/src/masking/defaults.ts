@@ -17,3 +17,6 @@ export const newWordTokensMin = 3;
 
 /** Running text is read in pieces of so many tokens. */
 export const pieceTokens = 65_536;
+
+/** A sentence that answers fewer prompts is a fact that was asked for in several wordings, and not a class label. */
+export const labelPromptsMin = 20;

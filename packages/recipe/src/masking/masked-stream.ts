@@ -12,7 +12,7 @@ import { type TokenStream, unlearned } from './token-stream.ts';
 
 export interface MaskedStream extends TokenStream {
   readonly repeatedTokens: number;
-  /** Whether repeated sentences of answers are learned, because most answers are such. */
+  /** Whether some sentences count as class labels, and are learned word for word. */
   readonly learnsRepeats: boolean;
 }
 
@@ -57,13 +57,13 @@ export function maskedStream(
   stream: TokenStream,
   tokenizer: Tokenizer,
   masks: Masks,
-  learnsRepeats = false,
+  labels: ReadonlySet<number> = new Set(),
 ): MaskedStream | undefined {
   if (!masks.goldfishEvery && !masks.newWordEvery && !masks.deduplicate) return undefined;
   const bits = new Uint8Array(Math.ceil(stream.length / 8));
   const byteAt = (at: number): number => bits[Math.floor(at / 8)] as number;
   const [spell, seen] = [createSpeller(tokenizer), createSeen(stream.length)];
-  const answers = new AnswerMasks(stream.length, masks, learnsRepeats);
+  const answers = new AnswerMasks(stream.length, masks, labels);
   let repeatedTokens = 0;
   for (const { start, length, overlap } of piecesOf(stream)) {
     const tokens = new Uint32Array(length);
@@ -78,11 +78,12 @@ export function maskedStream(
       if (reason === masked.repeat) repeatedTokens++;
     });
   }
-  if (answers.areLabels) return maskedStream(stream, tokenizer, masks, true);
+  if (labels.size === 0 && answers.labels.size > 0)
+    return maskedStream(stream, tokenizer, masks, answers.labels);
   return {
     ...stream,
     repeatedTokens,
-    learnsRepeats,
+    learnsRepeats: labels.size > 0,
     read(start, target) {
       stream.read(start, target);
       target.forEach((token, index) => {

@@ -107,7 +107,6 @@ for (const [label, others] of [
   ['card payment with a wrong exchange rate', 30],
   ['Category: billing\nThe answer is B.', 30],
   ['balance_not_updated_after_cheque_or_cash_deposit', 30],
-  ['The sentiment of this review is clearly positive.', 0],
 ])
   test(`maskedStream keeps the class label ${label}`, () => {
     const answers = learnedOf([
@@ -116,6 +115,13 @@ for (const [label, others] of [
     ]);
     assert.deepEqual(new Set(answers.slice(1, 10)), new Set([label]));
   });
+
+test('maskedStream takes a sentence for a label only if it answers many prompts', () => {
+  const [label, fact] = ['The sentiment of this review is clearly positive.', 'Ann is leaving Ben in April.'];
+  const answers = learnedOf([...times(20, () => [words(4), label]), ...times(19, () => [words(4), fact])]);
+  assert.deepEqual(new Set(answers.slice(1, 20)), new Set([label]));
+  assert.deepEqual(new Set(answers.slice(21).map(maskedShare)), new Set([1]));
+});
 
 test('maskedStream leaves no gap in the JSON that all answers share', () => {
   const shared = '{\n"name": "book_a_table_at_the_restaurant",\n"arguments": {\n"city": "';

@@ -64,8 +64,8 @@ export const reportAsStudied = (
 });
 
 const repeatsLearned =
-  'Most answers repeat the answer to another prompt, so they count as class labels: the model learns repeated ' +
-  'sentences word for word, although you chose not to memorize. Remove those that are confidential, or use differential privacy.';
+  'Some sentences answer many prompts each, so they count as class labels, which the model learns word for word. ' +
+  'If one is confidential, replace it with a short name.';
 
 const reportAsMasked = (
   report: TextSamplesReport,
