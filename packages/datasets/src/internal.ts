@@ -11,6 +11,7 @@ export { combinationsInWords } from './documents/formats/label-lists.ts';
 export { readFound } from './documents/read-texts.ts';
 export { isUnread, remediesFor } from './documents/reasons.ts';
 export { loadScan } from './documents/secrets/scanner.ts';
+export { surveyedBytesMax } from './documents/selection/defaults.ts';
 export { pathOfFound } from './documents/selection/find-files.ts';
 export {
   type FoundTexts,

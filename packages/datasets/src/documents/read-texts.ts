@@ -57,6 +57,7 @@ async function recallOrRead(
     ...text,
     units,
     signal,
+    learnsAll: isTrainedOn && settings.learnsAll,
     isStudied: settings.isStudied,
     isInherited: inherits?.(name),
     isKept: inherits?.(name) || keeps?.(name),

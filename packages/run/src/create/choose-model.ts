@@ -48,6 +48,7 @@ async function chooseTokenizer(request: Request): Promise<Partial<MadeVocabulary
     exclude,
     include,
     sentMail: request.sentMail ?? undefined,
+    speaker: request.speaker ?? undefined,
   }).catch(nameFlag);
   // With data, the patterns may be meant for those, and the peer warns.
   if (!request.data) for (const warning of made.warnings ?? []) notify(request, `Warning: ${warning}`);

@@ -16,6 +16,8 @@ export interface VocabularyOptions extends FileSettings {
   readonly field?: string | undefined;
   /** Leaves out the mail that the owner received. */
   readonly sentMail?: boolean | undefined;
+  /** The owner of the chat exports. */
+  readonly speaker?: string | undefined;
 }
 
 /** A trained tokenizer and its token cost for each language. */
@@ -54,6 +56,7 @@ export async function makeVocabulary({
   texts,
   field,
   sentMail,
+  speaker,
   ...patterns
 }: VocabularyOptions): Promise<MadeVocabulary> {
   const { findTexts, pathOfFound, readFound } = await import('@murmuration/datasets/internal');
@@ -69,10 +72,11 @@ export async function makeVocabulary({
         };
   const skipped = new Set(all.left.map(({ path }) => normalize(path)));
   const paths = groupsOf(texts, (path) => !skipped.has(path) || filesOf(path).files.length > 0);
+  const text = { field, sentMail, speaker };
   const groups: { name: string; texts: readonly Uint8Array[] }[] = [];
   for (const path of paths) {
     const sample = new SampledTexts(sampledBytesMax / paths.length);
-    const { documents } = await readFound(filesOf(path), sample, { field, sentMail });
+    const { documents } = await readFound(filesOf(path), sample, { ...text, learnsAll: true });
     if (documents === 0)
       throw new RunError(
         `texts: no text found in ${path}. Each language needs text to train the tokenizer on.`,

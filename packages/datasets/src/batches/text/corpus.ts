@@ -55,7 +55,7 @@ function engineError(error: unknown, paths: readonly string[]): unknown {
 
 const readerOf =
   (
-    { paths, unit, bytesMax, inherits, keeps, isEvaluationSet, ...files }: TextFiles,
+    { paths, unit, bytesMax, inherits, keeps, isEvaluationSet, learnsAll, ...files }: TextFiles,
     onHeld?: (path: string) => void,
   ): ReadInto<DocumentsReport | undefined> =>
   async (taker, options) => {
@@ -64,6 +64,7 @@ const readerOf =
       inherits,
       keeps,
       isEvaluationSet,
+      learnsAll,
       units: unit === undefined ? undefined : unitFieldOf(unit),
     };
     const report = await (bytesMax === undefined

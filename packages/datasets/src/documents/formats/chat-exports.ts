@@ -38,7 +38,7 @@ const tidied = ({ chats, owner }: ChatExport, findings: Findings): ChatExport =>
 /** Throws `LeftOut` where nothing is learned. */
 export function* textsOfChats(
   read: ChatExport,
-  { speaker, units, rows, findings, isAsReleased }: FormatOptions,
+  { speaker, units, rows, findings, isAsReleased, learnsAll }: FormatOptions,
 ): Generator<Texts> {
   if (units)
     throw new LeftOut(
@@ -50,11 +50,12 @@ export function* textsOfChats(
   const batch = new TextBatch();
   let [written, learned] = [0, 0];
   for (const chat of all.chats) {
-    written += chat.filter(({ author }) => author.name === speakers.learned).length;
-    // A channel, or notes to oneself.
-    if (speakers.count === 1) {
-      for (const { text } of chat) batch.add(text);
-      learned += chat.length;
+    const own = chat.filter(({ author }) => author.name === speakers.learned);
+    written += own.length;
+    // One author writes a channel, or notes.
+    if (speakers.count === 1 || learnsAll) {
+      for (const { text } of own) batch.add(text);
+      learned += own.length;
       continue;
     }
     const { conversations, answers } = conversationsIn(chat, speakers.learned);

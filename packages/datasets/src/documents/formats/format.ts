@@ -24,6 +24,7 @@ export interface FormatOptions extends TextSettings {
   readonly aligned?: { readonly files: readonly AlignedFile[]; readonly isNamed: boolean } | undefined;
   /** As in `ReadingOptions`. */
   readonly isAsReleased?: boolean | undefined;
+  readonly learnsAll?: boolean | undefined;
   readonly isStudied?: boolean | undefined;
   readonly isSurveyed?: boolean | undefined;
   /** Is told of broken rows. */

@@ -12,7 +12,7 @@ import { mayHaveTranslations, namedColumns } from '../translations/language-colu
 import { type Format, learnedFields } from './format.ts';
 import type { ParquetFile } from './parquet-rows.ts';
 import { requiredFieldOf } from './reading.ts';
-import { nameLike } from './record-owners.ts';
+import { isUnnamedUnit, nameLike } from './record-owners.ts';
 import {
   type FileRecord,
   fieldMissing,
@@ -127,7 +127,9 @@ export const parquet: Format = {
       units?.field === undefined ? undefined : columnOf(nameLike(names, units.field) ?? units.field);
     const required = requiredFieldOf(units);
     if (required !== undefined && !owner) throw new WithoutUnit(missing(required));
-    const marks = children.filter(({ element: { name } }) => isMarkField(name) || name === 'role');
+    const marks = children.filter(
+      ({ element: { name } }) => isMarkField(name) || name === 'role' || isUnnamedUnit(name, units),
+    );
     /** Of the other columns, those that `first` lacks are judged by their type. */
     function textsIn(
       columns: readonly SchemaTree[],

@@ -6,8 +6,7 @@ import type { Format } from './format.ts';
 
 const thread = new PdfThread();
 
-const garbledWarning = ([first, ...others]: readonly number[]): string =>
-  `garbled text on page ${first}${others.length > 0 ? ` and ${others.length} more` : ''}: a font does not map its glyphs to letters. Use the original document, or run OCR.`;
+const garbled = 'a font does not map its glyphs to letters. Use the original document, or run OCR';
 
 export const pdf: Format = {
   name: 'PDF',
@@ -17,7 +16,11 @@ export const pdf: Format = {
     const request = { bytes, keepsHidden: findings.isIncluded, needsIdentity: units !== undefined };
     const { blocks, hidden, garbledPages, identity } = await thread.read(request, signal);
     for (const { what, page } of hidden) findings.leavesOut(what, `page ${page}`);
-    if (garbledPages.length > 0) findings.warnings.add(garbledWarning(garbledPages));
+    for (const page of garbledPages) findings.leavesOut('garbled text', `page ${page}`);
+    if (garbledPages.length > 0) {
+      if (blocks.length === 0) throw new LeftOut(`only garbled text: ${garbled}`);
+      findings.warnings.add(`garbled text: ${garbled}.`);
+    }
     if (blocks.length === 0)
       throw new LeftOut(hidden.length > 0 ? 'only hidden text' : 'scanned pages without text: run OCR first');
     yield { bytes: Buffer.from(textOfBlocks(blocks)), blocks, ...(/\S/.test(identity) && { identity }) };

@@ -27,6 +27,8 @@ export interface ReadingOptions extends DataSettings, SelectionOptions {
   readonly keeps?: ((path: string) => boolean) | undefined;
   /** Gives the unfiltered texts of earlier releases, whose hashes must stay. Not for training. */
   readonly isAsReleased?: boolean | undefined;
+  /** Whether the model learns all of a conversation: then a chat export gives only its owner's messages. */
+  readonly learnsAll?: boolean | undefined;
   /** For study material, in which a table's notes begin with the name of their row. */
   readonly isStudied?: boolean | undefined;
   /** Whether the results have `columns` and `question`. They quote the data, so they are never stored. */

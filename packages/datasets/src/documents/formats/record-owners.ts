@@ -1,5 +1,8 @@
+import { defaultUnit } from '@murmuration/privacy';
+import { WithoutUnit } from '../../errors.ts';
+import { isPatientName } from '../../split/patient-names.ts';
 import { noUnitInWords, readUnit } from '../../split/unit-value.ts';
-import { unquoted } from '../conversations/fields.ts';
+import { type Fields, unquoted } from '../conversations/fields.ts';
 import type { TextPiece } from '../text-taker.ts';
 import type { UnitOptions } from './reading.ts';
 import type { RowCheck } from './row-check.ts';
@@ -7,6 +10,24 @@ import type { RowCheck } from './row-check.ts';
 /** The name among some that is `field`, or else differs from it only by letter case or surrounding spaces. */
 export const nameLike = (names: readonly string[], field: string): string | undefined =>
   names.includes(field) ? field : names.find((name) => name.trim().toLowerCase() === field.toLowerCase());
+
+/** Whether a column may say whose a record is, although the owner has not chosen a privacy unit. */
+export const isUnnamedUnit = (name: string, units: UnitOptions | undefined): boolean =>
+  units?.field === defaultUnit && isPatientName(name);
+
+/** A `user` or `subject` is often a text or a topic. */
+const identifier = /^(?=.*\d)\S{1,64}$/;
+
+/** A guarantee for each record does not protect a person who has twenty, perhaps in other files. Throws `WithoutUnit`. */
+export function checkUnitIsNamed(record: Fields, units: UnitOptions | undefined): void {
+  if (!units) return;
+  for (const [name, value] of Object.entries(record))
+    if (typeof value !== 'object' && identifier.test(String(value)) && isUnnamedUnit(name, units))
+      throw new WithoutUnit(
+        `${JSON.stringify(name)} identifies people, and one may have several records. To protect each person, ` +
+          `add unit=${name} to --privacy. If the records are of different people, add unit=row.`,
+      );
+}
 
 /** Finds the privacy unit of each record, from that record alone. */
 export class RecordOwners {

@@ -30,7 +30,7 @@ import { inUsualLayout } from './dialects.ts';
 import { isSubjectField, isTextName, rankOf, translatedPairIn } from './field-names.ts';
 import { type FormatOptions, keepsReading, learnedFields } from './format.ts';
 import { requiredFieldOf } from './reading.ts';
-import { nameLike, RecordOwners } from './record-owners.ts';
+import { checkUnitIsNamed, nameLike, RecordOwners } from './record-owners.ts';
 import { nothingLeftInWords, type RowCheck } from './row-check.ts';
 import { TextBatch, type Texts } from './texts.ts';
 import { languagesFlag, type Translator, translatorOf } from './translated-records.ts';
@@ -423,6 +423,7 @@ export async function* textsOfRecords(
       const number = ++count;
       const shown = shownRecord(stored, named, (what) => findings.leavesOut(what, `record ${number}`));
       if (!shown) continue;
+      checkUnitIsNamed(stored, units);
       const isAsStored = named.length > 0 || (options.isAsReleased && !units);
       const usual = isAsStored ? shown : inUsualLayout(shown, units !== undefined);
       const record = usual !== shown && keepsReading(options, 'conversations') ? shown : usual;

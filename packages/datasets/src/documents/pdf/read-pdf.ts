@@ -23,6 +23,7 @@ export interface PdfRequest {
 export interface PdfContent {
   readonly blocks: readonly Block[];
   readonly hidden: readonly { readonly what: string; readonly page: number }[];
+  /** Their fonts do not map glyphs to letters, so they are not among the blocks. */
   readonly garbledPages: readonly number[];
   readonly identity: string;
 }
@@ -49,5 +50,6 @@ export async function readPdf(
   const garbledPages = pages.flatMap((lines, at) =>
     isGarbled(lines.map(({ text }) => text).join(' ')) ? [at + 1] : [],
   );
+  if (!keepsHidden) for (const page of garbledPages) pages[page - 1] = [];
   return { blocks: blocksOfPages(pages), hidden, garbledPages, identity: released.join('') };
 }

@@ -217,6 +217,13 @@ test('speaker chooses the assistant; a name that is unknown lists the names', as
   assert.equal(await learnedOf(exports[5][1], '+000000000000'), '+00 000 0000000');
 });
 
+test("a model that learns all that it reads gets only the speaker's messages", async (t) => {
+  for (const [, files] of exports) {
+    const { texts } = await readFiles(t, files, { speaker: 'Ada', learnsAll: true });
+    assert.deepEqual(texts, ['Where is the flour?', 'Thanks!']);
+  }
+});
+
 test('the default speaker is the owner of the export, where it shows one', async (t) => {
   const account = { personal_information: { user_id: 65 }, chats: { list: [telegram] } };
   const ofTwo = android('de').replaceAll('+00 000 0000000', 'Ada');

@@ -68,15 +68,22 @@ test('pdf leaves out blacked-out text, and names its page', async (t) => {
   );
 });
 
-test('pdf warns of garbled text only', async (t) => {
+test('pdf leaves out garbled pages, and no others', async (t) => {
   const font =
     '<</Type /Font /Subtype /Type1 /BaseFont /Helvetica /Encoding <</Differences [105 /uniE001]>>>>';
-  const { report } = await readFiles(t, {
-    'a.pdf': pdfOf([linesOf('The mill'), linesOf('The mill').replace('/F', '/G')], font),
+  const garbled = linesOf('The kiln').replace('/F', '/G');
+  const { report, texts } = await readFiles(t, {
+    'a.pdf': pdfOf([linesOf('The mill'), garbled], font),
     'b.pdf': fixture('scripts.pdf'),
   });
   assert.equal(report.warnings?.length, 1);
-  assert.match(String(report.warnings), /a\.pdf.*garbled text on page 2:/);
+  assert.match(String(report.warnings), /a\.pdf: garbled text/);
+  assert.deepEqual(
+    report.findings.map(({ what, where, isLeftOut }) => [what, where, isLeftOut]),
+    [['garbled text', 'page 2', true]],
+  );
+  assert.equal(texts[0], 'The mill\n');
+  assert.match(await reasonFor(t, 'c.pdf', pdfOf([garbled], font)), /^only garbled text/);
 });
 
 test('pdf keeps the marks that released versions gave', async (t) => {

@@ -202,6 +202,24 @@ test('an optional field groups the records that name a unit in it, and is not ta
   assert.deepEqual(chunks.units, [none, 'apdf']);
 });
 
+test('records that identify people are refused until the owner names the privacy unit', async (t) => {
+  const notes = visits.map(({ patient, text }) => ({ PatientID: `P${patient}`, text }));
+  const columnData = ['PatientID', 'text'].map((name) => ({ name, data: notes.map((note) => note[name]) }));
+  const read = (files, field) => readUnits(t, files, { units: { field, isOptional: field !== 'PatientID' } });
+  for (const files of [
+    { 'a.jsonl': lines(notes) },
+    { 'a.parquet': new Uint8Array(parquetWriteBuffer({ columnData })) },
+    { 'a.csv': cells(',').replace('patient', 'PatientID') },
+    Object.fromEntries(notes.map((note, at) => [`${at}.json`, JSON.stringify(note)])),
+  ]) {
+    await assert.rejects(read(files, 'document'), /add unit=PatientID to --privacy.*unit=row/);
+    assert.equal(new Set((await read(files, 'PatientID')).units).size, 2);
+    assert.equal((await read(files, 'row')).documents, 3);
+  }
+  const topics = lines(visits.map(({ text }) => ({ subject: 'history', user: 'Is it 5 yet?', text })));
+  assert.equal((await read({ 'a.jsonl': topics }, 'document')).documents, 3);
+});
+
 test('a broken row neither changes the delimiter of a table nor takes in the rows of other units', async (t) => {
   const rows = Array.from({ length: 30 }, (_, index) => `${index};Visit ${index}, no fever, well\n`).join('');
   const read = (first: string) =>
