@@ -279,8 +279,8 @@ virtualTest('the log of a peer with --no-memorize has none of its text', async (
 const skip = spawnSync('script', ['--version']).status !== 0 && 'needs script of util-linux';
 
 /** Types `keys` at the question, and Ctrl-C once the peer has saved an answer. */
-async function inTerminal(command, store, keys) {
-  const flags = `--store ${store} --data notes.jsonl --listen ${peerOptions.listen} --no-mdns --no-page --threads 1`;
+async function inTerminal(command, store, keys, { data = 'notes.jsonl', saved = /Saving.*\d\d:\d\d/s } = {}) {
+  const flags = `--store ${store} --data ${data} --listen ${peerOptions.listen} --no-mdns --no-page --threads 1`;
   const line = `stty cols 80 rows 24; exec '${process.execPath}' '${murmur}' ${command} ${flags}`;
   const child = spawn('script', ['-qefc', line, 'screen'], {
     env: { ...process.env, CI: '', TERM: 'xterm' },
@@ -291,9 +291,9 @@ async function inTerminal(command, store, keys) {
     screen += text;
   });
   try {
-    await until('the question', () => screen.includes('[y/N]'));
+    await until('the question', () => /\? \[/.test(screen));
     child.stdin.write(keys);
-    if (keys) await until('the peer continues', () => /Saving.*\d\d:\d\d/s.test(screen));
+    if (keys) await until('the peer continues', () => saved.test(screen));
   } finally {
     child.stdin.write('\x03');
     await exit;
@@ -318,6 +318,24 @@ test('a terminal shows the sentences as text, and only a yes memorizes', { skip 
     ]) {
       await inTerminal(command, store, keys);
       assert.equal(savedIn(store), choice);
+    }
+  }),
+);
+
+test('a terminal asks who owns a chat, and saves the answer', { skip }, (t) =>
+  withRun(t, async (link) => {
+    const said = ['Anna: Who is the keys ?', 'Anna: What ?', `Me: ${sentence}`, 'Ben: Oh dear.'];
+    writeFileSync('_chat.txt', said.map((line, at) => `10/01/2026, 10:0${at} - ${line}\n`).join(''));
+    for (const [command, store] of [
+      ['train model --min-peers 2', 'own'],
+      [`join ${link}`, 'friend'],
+    ]) {
+      const screen = await inTerminal(`${command} --no-memorize`, store, '7\n1\n', {
+        data: '_chat.txt',
+        saved: /replies of "Me"/,
+      });
+      assert.match(screen, /1 +Me.*2 +Ben.*3 +Anna.*Type a number from 1 to 3/s);
+      assert.equal(readStore(store, savedConfig).speaker, 'Me');
     }
   }),
 );

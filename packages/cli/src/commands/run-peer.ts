@@ -9,11 +9,12 @@ import {
   settingsOf,
   type TrainingPlan,
 } from '@murmuration/run';
+import { reviewOperations } from '@murmuration/run/internal';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
 import { logToTensorboard } from '../tensorboard/log-peer.ts';
-import { askToMemorize, canAsk } from '../terminal/data-review.ts';
+import { askForSpeaker, askToMemorize, canAsk } from '../terminal/data-review.ts';
 import { type HeldView, withHold } from '../terminal/held-view.ts';
 import { canRedraw } from '../terminal/live-view.ts';
 import { logStalls } from '../terminal/log-stalls.ts';
@@ -84,9 +85,17 @@ export async function runPeer(options: PeerOptions, start: PeerStart): Promise<v
     if (progress.kind === 'notice' && view && createView === createPeerScreen) view.tell(progress.message);
     else preparation.following.onProgress(progress);
   };
+  async function questions(signal: AbortSignal): Promise<Pick<PeerRequest, 'onReview' | 'speaker'>> {
+    if (!canAsk(options)) return {};
+    const { unknownSpeakers } = await reviewOperations();
+    // The start reports what is wrong with the data.
+    const names = await unknownSpeakers(request).catch(() => []);
+    const speaker = names.length > 0 && (await askForSpeaker(names, signal));
+    return { onReview, ...(speaker && { speaker }) };
+  }
   const { peer, plan } = await withPreparation(
-    ({ signal }) =>
-      start({ ...request, signal, onProgress, onEvent, ...(canAsk(options) && { onReview }) }, onPrepared),
+    async ({ signal = stopping.signal }) =>
+      start({ ...request, signal, onProgress, onEvent, ...(await questions(signal)) }, onPrepared),
     preparation,
   );
   running = peer;

@@ -1,4 +1,4 @@
-/** The question about memorizing. It quotes the owner's files, so it is asked only in a terminal, and never logged. */
+/** The questions before a first start. They quote the owner's files, so they are asked only in a terminal, and never logged. */
 
 import { createInterface } from 'node:readline';
 import { minute } from '@murmuration/base';
@@ -13,6 +13,7 @@ import { fitWidth, printable } from '../words/text-width.ts';
 import { sayWrapped } from './say-wrapped.ts';
 
 const filesShown = 4;
+const speakersShown = 20;
 /** Two lines of a terminal. */
 const sentenceWidth = 130;
 
@@ -90,14 +91,29 @@ export function printJoinPlan(plan: JoinPlan): void {
 }
 
 /** The terminal edits the line itself, so Ctrl-C stays a signal. */
-async function readYes(question: string, signal: AbortSignal): Promise<boolean> {
+async function readLine(question: string, signal: AbortSignal): Promise<string> {
   const lines = createInterface({ input: process.stdin, terminal: false, signal });
   process.stdout.write(question);
   const { value, done } = await lines[Symbol.asyncIterator]().next();
   lines.close();
   if (done) console.log();
   signal.throwIfAborted();
-  return !done && /^y(es)?$/i.test(value.trim());
+  return done ? '' : value.trim();
+}
+
+/** Returns the chosen names, a line each, or nothing if the owner chooses none. */
+export async function askForSpeaker(all: readonly string[], signal: AbortSignal): Promise<string> {
+  const names = all.slice(0, speakersShown);
+  sayList(
+    "A chat does not show whose it is. Only its owner's messages are trained on.",
+    names.map((name, at) => `${at + 1}  ${name}`),
+  );
+  for (;;) {
+    const answer = await readLine('Which one is you? [numbers, or Enter to skip such chats] ', signal);
+    const chosen = (answer.match(/[^\s,]+/g) ?? []).map((number) => names[Number(number) - 1]);
+    if (!chosen.includes(undefined)) return chosen.join('\n');
+    say(`Type a number from 1 to ${names.length}. For another name, press Ctrl-C, and pass --speaker.`);
+  }
 }
 
 export async function askToMemorize(
@@ -112,7 +128,8 @@ export async function askToMemorize(
     return false;
   }
   printReview(review);
-  const memorize = await readYes('Memorize these files, and any that you add later? [y/N] ', signal);
+  const answer = await readLine('Memorize these files, and any that you add later? [y/N] ', signal);
+  const memorize = /^y(es)?$/i.test(answer);
   say(`Saving ${flagOf(memorize)}. To change it, start this peer with ${flagOf(!memorize)}.\n`);
   return memorize;
 }
