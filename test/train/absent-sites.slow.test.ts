@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { createRandom } from '@murmuration/base';
 import { amend, evaluate, exclude, join, train } from '@murmuration/run';
+import { writeFiles } from '../image-files.ts';
 import { virtualTest } from '../virtual-test.ts';
+import { filesOf, kinds } from './kinds.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
 const wards = { cardiac: ['angina', 'infarct'], lung: ['asthma', 'pneumonia'] };
@@ -84,3 +86,51 @@ virtualTest('an amendment to equal weights ends the wait', async (t) => {
   await resumed;
   await next(founder, ({ kind, own }) => kind === 'certified' && own);
 });
+
+/** Whether a file of `kinds` is of the first site, which has the red images, or two of the four words. */
+const isOfFirst = (path) => /red/.test(path) || Number(/^\w+\/(\d+)\.(wav|txt)$/.exec(path)?.[1]) % 4 < 2;
+
+for (const name of ['images', 'image-encoder', 'speech'])
+  virtualTest(`new data do not erase an absent site: ${name}`, async (t) => {
+    enterFolder(t);
+    const { job, quick, declared, writeModel } = kinds[name];
+    const files = Object.entries(await filesOf(kinds[name])).map(([path, content]) => [
+      `${isOfFirst(path) ? 'first' : 'second'}/${path}`,
+      content,
+    ]);
+    const isLate = ([path]) => /^first\/train\/.*\b\d?[04]\.\w+$/.test(path);
+    await Promise.all([
+      writeFiles('.', Object.fromEntries(files.filter((file) => !isLate(file)))),
+      writeModel?.('.'),
+    ]);
+    const site = (name) => ({
+      ...peerOptions,
+      directory: `${name}/peer`,
+      data: [`${name}/train`],
+      serves: true,
+    });
+    const loss = async () => (await evaluate({ directory: 'first/peer', data: ['second/test'] }))[0].loss;
+    const { link, peer: founder } = await train({
+      ...site('first'),
+      ...job,
+      ...quick,
+      ...declared,
+      minPeers: 2,
+    });
+    t.after(() => founder.stop());
+    const { peer: other } = await join(link, site('second'));
+    await Promise.all([founder, other].map(converged));
+    await other.stop();
+    const before = await loss();
+
+    const reloaded = next(founder, ({ kind }) => kind === 'samples');
+    await writeFiles('.', Object.fromEntries(files.filter(isLate)));
+    await reloaded;
+    for (let looks = 0; looks < 60; looks++) await next(founder, ({ kind }) => kind === 'status');
+    const { rests, probe } = founder.status();
+    assert.ok(rests?.reason === 'site-absent' || probe?.stage === 'waiting');
+    const after = await loss();
+    t.diagnostic(`the absent site's loss went from ${before} to ${after}`);
+    assert.ok(after < before + 0.1, `${before}, then ${after}`);
+    await founder.stop();
+  });

@@ -106,6 +106,25 @@ test('Engine that is closed in the middle of an accumulated step goes on to the 
   assertEqualStates(saved(setting, join(folder, 'stopped')), saved(setting, join(folder, 'whole')));
 });
 
+test('Engine discards its unsent steps and its residual once for each request', async (t) => {
+  const directory = temporaryFolder(t);
+  const setting = createSetting();
+  const trained = async (discards: number, encodes = false) => {
+    const engine = await openHere(t, setting, { directory, discards });
+    await engine.train({ steps: 3, round: 0 });
+    if (encodes) await engine.encode(base);
+    await engine.close();
+    const { state, arrays } = saved(setting, directory);
+    const [_first, _second, _parameters, _local, residual] = arrays;
+    return { steps: state.counters.stepsSinceEncode, hasResidual: new Float32Array(residual).some(Boolean) };
+  };
+  await trained(0, true);
+  await trained(0);
+  assert.deepEqual(await trained(0), { steps: 6, hasResidual: true });
+  assert.deepEqual(await trained(1), { steps: 3, hasResidual: false });
+  assert.deepEqual(await trained(1), { steps: 6, hasResidual: false });
+});
+
 test('Engine that only followed in between goes on with the samples and the optimizer where they were', async (t) => {
   const directory = temporaryFolder(t);
   const setting = createSetting();

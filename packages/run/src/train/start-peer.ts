@@ -167,6 +167,8 @@ export async function startPeer(request: PeerRequest, link?: RunLink): Promise<P
     );
   signal?.throwIfAborted();
   const peer = await createPeer({ ...link, ...init }, request);
+  if (request.discardUnsent)
+    notify(request, 'Note: unsent training is discarded. This peer resumes from the shared model.');
   peer.on(memorizingNotices(request, saved));
   const aborted = Promise.withResolvers<void>();
   const onAbort = (): void => aborted.resolve();
