@@ -132,6 +132,8 @@ export const generalizing = {
   text: { steps: 3, epochs: 2, exposureCeiling: 1.2 },
   /** A step of text has one window: the shortest with which an epoch has at most so many steps. */
   windows: { lengths: [128, 256], longest: 512, epochStepsMax: 256 },
+  /** Of text. With two replays in all, 5 kB made the model drift by 0.07 to 0.24 nats a token. */
+  epochReplaysMin: 8,
   /** A validation costs as much as seven of the smallest steps. */
   validationStepsMax: 128,
   epochStepsMin: 32,

@@ -12,7 +12,9 @@ export function paceOf(data: DataSize): Pace {
   }
   const { lengths, longest, epochStepsMax } = generalizing.windows;
   const windowMax = lengths.find((length) => textTokens <= length * epochStepsMax) ?? longest;
-  return { ...generalizing.text, windowMax, stepTokens: windowMax, replayEvery: step.tokens / windowMax };
+  const replayTokens = Math.min(step.tokens, textTokens / generalizing.epochReplaysMin);
+  const replayEvery = Math.max(1, Math.floor(replayTokens / windowMax));
+  return { ...generalizing.text, windowMax, stepTokens: windowMax, replayEvery };
 }
 
 export const rulesOf = (pace: Pace): Overrides => ({
