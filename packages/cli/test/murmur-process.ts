@@ -50,7 +50,12 @@ export function exitOf(child: ChildProcess): Promise<Exit> {
   child.stderr?.on('data', (data: Buffer) => {
     stderr += data.toString();
   });
-  return new Promise((resolve) => child.once('close', (code) => resolve({ code, stdout, stderr })));
+  return new Promise((resolve, reject) =>
+    child.once('close', (code) => {
+      const [failure] = /A listener for the event.*/s.exec(stdout + stderr) ?? [];
+      return failure ? reject(new Error(failure)) : resolve({ code, stdout, stderr });
+    }),
+  );
 }
 
 export const runMurmur = (...args: string[]): Promise<Exit> => exitOf(startMurmur(args));

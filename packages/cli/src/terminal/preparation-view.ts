@@ -61,7 +61,8 @@ export function createPreparationView(stopping: AbortController = new AbortContr
         // It does not describe the files, so another reading adds nothing to it.
         if (event.training.warnings.includes(fewPrivacyUnits.warning))
           notices.add(`Warning: ${fewPrivacyUnits.warning}`);
-        return { ...event, training: { ...event.training, warnings } };
+        // `beginning` is not enumerable.
+        return { ...event, beginning: event.beginning, training: { ...event.training, warnings } };
       }
       if (event.kind !== 'samples') return event;
       const { warnings: all = [], ...report } = event;
