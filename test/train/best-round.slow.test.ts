@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { createRandom } from '@murmuration/base';
 import {
+  amend,
   backUp,
   bestRound,
   evaluate,
@@ -9,9 +10,11 @@ import {
   join,
   openNewestModel,
   restore,
+  saveModel,
   train,
   verify,
 } from '@murmuration/run';
+import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { virtualTest } from '../virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';
 
@@ -59,6 +62,10 @@ virtualTest(
     assert.equal(await lossOf('b'), loss);
     assert.equal((await followed.newest()).round, agreed);
     assert.equal((await exportModel({ directory: 'b', file: 'b.onnx' })).round, agreed);
+    assert.partialDeepStrictEqual(await saveModel({ directory: 'b', path: 'b-model' }), {
+      round: agreed,
+      rounds: last,
+    });
     assert.equal((await verify({ directory: 'b' })).fault, undefined);
     for (const name of ['a', 'b']) {
       await backUp({ directory: name, file: `${name}.murmur` });
@@ -69,9 +76,39 @@ virtualTest(
     assert.match(events.find(({ kind }) => kind === 'documents').beginning, /^Then /);
     assert.doesNotMatch(JSON.stringify(events), /Then /);
 
+    const again = Promise.all([founder, friend].map(converged));
+    await amend({ directory: 'a', learningRate: 0.005, confirm: () => true });
+    const [later] = await again;
+    assert.ok(later > last);
+    assert.deepEqual([await lossOf('a'), await lossOf('b')], [loss, loss]);
+
     writeText('b', 60);
     await converged(founder);
-    assert.ok((await followed.newest()).round > last);
+    assert.ok((await followed.newest()).round > later);
     await Promise.all([founder.stop(), friend.stop()]);
   },
 );
+
+// With these seeds, the loss rises and then falls below its earlier minimum.
+for (const seed of [18, 23, 24])
+  virtualTest(
+    `a last round that is the best one is not given up for an earlier one: seed ${seed}`,
+    async (t) => {
+      enterFolder(t);
+      writeText('a', 20);
+      await writeTinyChatModel('model', `Then ${words.join(' ')} .`);
+      const { peer } = await train({
+        ...site('a'),
+        model: 'model',
+        memorize: false,
+        learningRate: 0.2,
+        seed,
+      });
+      t.after(() => peer.stop());
+      await converged(peer);
+      const { agreed, best, rounds } = await bestRound('a');
+      const { loss } = rounds.find(({ round }) => round === agreed) ?? rounds.at(-1);
+      assert.ok(rounds[1].loss > 1.02 * rounds[0].loss && loss <= 1.02 * best.loss, JSON.stringify(rounds));
+      await peer.stop();
+    },
+  );

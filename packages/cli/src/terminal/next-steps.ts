@@ -142,11 +142,14 @@ export function tellNextSteps(
       ),
       ...(probe ? probeWarnings(probe) : []),
     ];
-    for (const row of ownOutcomeRows(outcome)) view.tell(row.join(': '));
+    const { agreed, rounds } = await bestRound(store).catch(() => ({ agreed: undefined, rounds: [] }));
+    const used = rounds.find(({ round }) => round === agreed);
+    const gain = used &&
+      outcome?.gain && { ...outcome.gain, round: used.round, bitsPerByte: used.loss / Math.LN2 };
+    for (const row of ownOutcomeRows(gain ? { ...outcome, gain } : outcome)) view.tell(row.join(': '));
     if (outcome && privacy)
       view.tell('with --privacy, only `murmur eval --data PATH` measures answers and recitation');
     for (const warning of warnings) view.tell(warning, 'warning');
-    const { agreed } = await bestRound(store).catch(() => ({ agreed: undefined }));
     const better = agreed
       ? `commands use round ${agreed}: later rounds overfitted. For another one, pass --round`
       : betterRoundInWords(peer.status());

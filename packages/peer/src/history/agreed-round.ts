@@ -9,25 +9,25 @@ import { readLedgerEntry } from '@murmuration/protocol';
 import { improvingHeights } from '@murmuration/protocol/internal';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
+import { runAt, storedChain } from '../ledger/stored-chain.ts';
 import { type RebuiltRound, readRound } from './read-round.ts';
 
 export const restoresBest = ({ trusted, aggregation }: RunConfig): boolean =>
   trusted?.restoreBest === true && aggregation.weights !== 'samples';
 
 /** Nothing where that is the latest round. */
-export function agreedRound(
-  store: Pick<Store, 'runId' | 'lastHeight' | 'entries'>,
-  run: RunConfig,
-): number | undefined {
-  const [{ runId }, last] = [store, store.lastHeight() ?? 0];
-  if (!runId || !restoresBest(run)) return undefined;
+export function agreedRound(store: Store, run: RunConfig): number | undefined {
+  if (!restoresBest(run)) return undefined;
+  const [chain, last] = [storedChain(store), store.lastHeight() ?? 0];
   const heard = new Set<string>();
   let [agreed, newest] = [0, 0];
   for (let height = last; height > agreed; height--) {
-    const [entry] = store.entries(height, 1);
-    // Before an amendment, or pruned: anybody may have trained there.
-    if (entry?.height !== height) return height + 1 < newest ? height + 1 : undefined;
-    const { contributions } = readLedgerEntry(entry.bytes, runId);
+    const stored = runAt(chain, height);
+    if (stored?.first === height && stored.run.follows?.back === undefined) continue;
+    const [entry] = stored && height > stored.first ? (store.chainEntries ?? store.entries)(height, 1) : [];
+    // Before a rollback, or pruned: anybody may have trained there.
+    if (!stored || entry?.height !== height) return height + 1 < newest ? height + 1 : undefined;
+    const { contributions } = readLedgerEntry(entry.bytes, stored.runId);
     for (const { author, testimony } of contributions.toSorted((a, b) => b.baseHeight - a.baseHeight)) {
       if (heard.has(author)) continue;
       if (testimony?.improving && last - height < improvingHeights) return undefined;

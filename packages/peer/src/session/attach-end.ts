@@ -5,7 +5,7 @@ import { recordWithdrawal } from '../memorizing/past-choices.ts';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 import { earlyStoppingOf } from './early-stopping.ts';
 import { EndWatch } from './end-watch.ts';
-import { namedBest } from './named-best.ts';
+import { isBestOutdated, namedBest } from './named-best.ts';
 import { OfflineTraining, trainsOffline } from './offline-training.ts';
 import { watchOwnText } from './own-text-watch.ts';
 import { plannedStoppingOf } from './planned-stopping.ts';
@@ -16,7 +16,10 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
   const { run, config, measures, state, store, life, view, loop } = scope;
   const probe = run.probe && scope.trains && scope.data ? new ProbeWatch(scope) : undefined;
   const planned = probe ?? plannedStoppingOf(run, state);
-  const stopping = planned ?? earlyStoppingOf({ ...scope, dataRevision: scope.data?.revision }, state, store);
+  const early = planned
+    ? undefined
+    : earlyStoppingOf({ ...scope, dataRevision: scope.data?.revision }, state, store);
+  const stopping = planned ?? early;
   const onReciting = (isStopped: boolean): void => {
     if (isStopped) recordWithdrawal(store);
     scope.rest.note({ reason: 'recites' }, isStopped);
@@ -34,6 +37,11 @@ export function attachEnd(scope: EngineScope): EngineAttachment {
       ownText,
       // With a full disk, commands recompute it.
       keepResult: restoresBest(run) ? () => keepAgreedModel(store, run).catch(() => undefined) : undefined,
+      onFinal() {
+        if (!early || !goesByLoss || !isBestOutdated(store)) return;
+        early.reopen();
+        scope.wake();
+      },
       isBusy: () => loop().isBusy || probe?.isStale === true,
       post: (event) => loop().post(event),
       // A measurement may outlast the session.

@@ -190,6 +190,11 @@ export class EarlyStopping {
     return true;
   }
 
+  /** Asks for one more delta. */
+  reopen(): void {
+    this.#save({ announced: true });
+  }
+
   /** Counts a delta, and returns `improving` for its contribution. `round` is that of the schedule. */
   announce(delta: { readonly steps: number; readonly loss: number }, validates: boolean, round = 0): boolean {
     if (delta.steps > (this.#init.deltaStepsMax ?? Infinity)) return this.#announceOffline(delta.steps);

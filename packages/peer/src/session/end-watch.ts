@@ -56,6 +56,8 @@ interface EndWatchComponents {
   readonly ownText?: OwnTextWatch | undefined;
   /** Called before the run counts as converged. */
   readonly keepResult?: (() => Promise<void>) | undefined;
+  /** Called once the last round has a validation loss. It may make the peer train again. */
+  onFinal?(): void;
   view(): ReplicaView;
   /** Whether calls to the engine are still to come. */
   isBusy?(): boolean;
@@ -199,8 +201,12 @@ export class EndWatch {
     if (!this.#init.measures) return true;
     this.#isMeasuringFinal = true;
     await this.#heldOut.measureFinal(view().head.block, round, isCurrent);
-    if (this.#outcome) await this.#return?.settled(round);
-    await this.#outcome?.measureFinal(round, isCurrent);
+    const wasIdle = this.isIdle;
+    if (wasIdle) this.#components.onFinal?.();
+    if (this.isIdle === wasIdle) {
+      if (this.#outcome) await this.#return?.settled(round);
+      await this.#outcome?.measureFinal(round, isCurrent);
+    }
     this.#isMeasuringFinal = false;
     if (this.outcome?.recall && stopping?.noteFinalRecall(this.outcome.recall.share)) wake?.();
     return isCurrent();

@@ -7,6 +7,7 @@ import { getJson, putJson } from '../json-settings.ts';
 import { bestOf, measuredRounds } from '../measured-rounds.ts';
 
 const setting = 'improving-since';
+const namedSetting = 'named-best';
 
 /** An earlier round has learned nothing of the present data. */
 interface Since {
@@ -28,5 +29,16 @@ export function namedBest(
   if (since !== saved) putJson(store, setting, since);
   const rounds = improving ? [] : measuredRounds(store, since.round);
   const [best, last] = [bestOf(rounds), rounds.at(-1)];
-  return best && last && last.loss > notableRise * best.loss ? best.round : undefined;
+  const hasRisen = best && last && last.loss > notableRise * best.loss;
+  const named = hasRisen || isBestOutdated(store) ? best?.round : undefined;
+  if (named !== (getJson<number | null>(store, namedSetting) ?? undefined))
+    putJson(store, namedSetting, named ?? null);
+  return named;
+}
+
+/** A peer names its best round before the last ones exist. If one of those is notably better, it must contribute once more to say so. */
+export function isBestOutdated(store: Pick<Store, 'metrics' | 'getSetting'>): boolean {
+  const named = getJson<number | null>(store, namedSetting);
+  const [first, ...later] = named ? measuredRounds(store, named) : [];
+  return first !== undefined && later.some(({ loss }) => notableRise * loss < first.loss);
 }

@@ -106,7 +106,9 @@ async function notesOf(
       heldOut,
       ...(memorized !== undefined && { memorized }),
       ...(outcome && { outcome }),
-      rounds: run.trusted?.earlyStopping ? height : knownEnd(store, run).rounds,
+      rounds: run.trusted?.earlyStopping
+        ? Math.max(height, store.lastHeight() ?? 0)
+        : knownEnd(store, run).rounds,
       evaluation,
     };
   });
