@@ -322,6 +322,26 @@ test('a terminal shows the sentences as text, and only a yes memorizes', { skip 
   }),
 );
 
+virtualTest("a model from scratch gets and shows only the owner's side of a chat", async (t) => {
+  enterFolder(t);
+  const said = Array.from({ length: 40 }, (_, at) =>
+    at % 2 ? `Me: ${sentence} ${at}` : `Anna: My divorce ${at}`,
+  );
+  writeFileSync('_chat.txt', said.map((line, at) => `10/01/2026, 10:${10 + at} - ${line}\n`).join(''));
+  writeFileSync('notes.txt', sentence);
+  const job = { ...peerOptions, width: 8, layers: 1, heads: 1, context: 16, rounds: 1 };
+  const warnings = [];
+  await planTraining({ ...job, data: ['_chat.txt', 'notes.txt'], ...noticesInto(warnings) });
+  assert.match(String(warnings), /Chats that are skipped: 1.*--speaker/);
+  const events = [];
+  const own = { data: ['_chat.txt'], speaker: 'Me', onEvent: (event) => events.push(event) };
+  await (await train({ ...job, ...own })).peer.finished;
+  const read = events.find(({ kind }) => kind === 'documents');
+  const shown = await describeTexts({ directory: job.directory, paths: own.data });
+  for (const { documents, beginning } of [read, shown])
+    assert.deepEqual([documents, beginning.trim()], [20, `${sentence} 1`]);
+});
+
 test('a terminal asks who owns a chat, and saves the answer', { skip }, (t) =>
   withRun(t, async (link) => {
     const said = ['Anna: Who is the keys ?', 'Anna: What ?', `Me: ${sentence}`, 'Ben: Oh dear.'];

@@ -28,7 +28,7 @@ export const choiceNames = {
   rendezvous: 'rendezvous',
   askPrivacy: '--ask-privacy',
   optionalPrivacy: '--ask-privacy optional',
-  earlyStopping: 'early stopping, except for a language model or a head from class sums',
+  earlyStopping: 'early stopping, except for a fine-tuned language model or a head from class sums',
   patience: '--patience',
   minPeers: '--min-peers',
   earnedAfter: '--earned-after',

@@ -2,7 +2,7 @@
 
 export { pictureInputOf } from './batches/rows/picture-samples.ts';
 export type { Grade, TargetScores } from './batches/samples.ts';
-export { checkWithMasks } from './batches/text/check-texts.ts';
+export { checkWithMasks, learnsAllIn } from './batches/text/check-texts.ts';
 export { keptFilesIn } from './batches/text/inherited-data.ts';
 export { examplesOf, type TextExamples } from './batches/text/text-examples.ts';
 export { noValidation, reportAsStudied } from './batches/text/text-report.ts';

@@ -68,6 +68,9 @@ export function documentsInWords(report: Report): string {
     ...(left.length > 0
       ? [`skipped ${left.length}: ${countReasons(left).map(withoutRemedy).join(', ')}`]
       : []),
+    ...(left.some(({ speakers }) => speakers)
+      ? ['to train on your side of a chat, pass --speaker with your name']
+      : []),
     ...(guesses.length > 0 ? [`guessed the encoding of ${counted(guesses.length, 'file')}`] : []),
     ...(left.length + guesses.length > 0
       ? ['run `murmur data show` with the same paths to list these files']

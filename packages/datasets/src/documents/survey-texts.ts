@@ -60,7 +60,13 @@ export async function surveyTexts(
   settings: DataSettings,
   unit?: string,
 ): Promise<TextSurvey> {
-  const { findings, findingCounts, warnings, unchecked } = await surveyFiles(
+  const {
+    findings,
+    findingCounts,
+    warnings: ofFiles = [],
+    left,
+    unchecked,
+  } = await surveyFiles(
     findTexts(paths, settings),
     {
       ...dataSettingsOf(settings),
@@ -68,9 +74,12 @@ export async function surveyTexts(
     },
     surveyedBytesMax,
   );
+  const chats = left.filter(({ speakers }) => speakers);
+  const skipped = `Chats that are skipped: ${chats.length}. To train on your side of them, pass --speaker with your name.`;
+  const warnings = [...ofFiles, ...(chats.length > 0 ? [skipped] : [])];
   return {
     ...(findings && findingCounts && { findings, findingCounts }),
-    ...(warnings && { warnings }),
+    ...(warnings.length > 0 && { warnings }),
     ...(unchecked.length > 0 && { uncheckedFiles: unchecked.length }),
   };
 }

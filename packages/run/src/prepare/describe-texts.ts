@@ -168,11 +168,12 @@ async function check(
 
 async function read(
   options: TextsOptions,
-  { tokenizer, unit, inherits, keeps }: Reader,
+  { tokenizer, unit, inherits, keeps, run }: Reader,
 ): Promise<TextsReport & Pick<DescribedTexts, 'read'>> {
   const { countTokens, createPace, readTexts, UnitCounter, unitFieldOf } = await import(
     '@murmuration/datasets'
   );
+  const { learnsAllIn } = await import('@murmuration/datasets/internal');
   const secondsLeft = createPace();
   const tokens = countTokens(tokenizer);
   const first = new FirstConversation(tokenizer);
@@ -199,6 +200,7 @@ async function read(
     ...dataSettingsOf(options),
     inherits,
     keeps,
+    learnsAll: learnsAllIn(run),
     units: unit === undefined ? undefined : unitFieldOf(unit),
     onProgress: (done) => options.onProgress?.({ ...done, secondsLeft: secondsLeft(done) }),
   });

@@ -20,6 +20,8 @@ export interface MeasureTextsOptions extends DataSettings {
   readonly tokenizer?: Tokenizer | string | undefined;
   /** For the chat template at that path; chosen by the data unless given. */
   readonly thinking?: boolean | undefined;
+  /** For a model without a loss mask, which gets only the owner's messages of a chat. */
+  readonly learnsAll?: boolean | undefined;
 }
 
 /**
@@ -79,6 +81,7 @@ async function sampleInto(
   try {
     const report = await readTexts(paths, taker, {
       ...dataSettingsOf(options),
+      learnsAll: options.learnsAll,
       // A file that lacks the field is left for the peer to refuse.
       units: unit === undefined ? undefined : { field: unit, isOptional: true },
       signal: enough.signal,

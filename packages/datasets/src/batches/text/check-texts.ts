@@ -21,6 +21,10 @@ export interface CheckedRun {
   readonly graph: Uint8Array | undefined;
 }
 
+/** Whether its model has no loss mask, so that it learns all that it reads. */
+export const learnsAllIn = (run: CheckedRun | undefined): boolean =>
+  run?.graph !== undefined && classesOf(readModel(run.graph))?.ignore === undefined;
+
 /** Without a run, any length fits. Throws `EngineError` as `createEngine` does for these texts. */
 export const checkTexts = (
   files: Omit<TextFiles, 'seed' | 'learnsAll' | 'hasPassages'>,

@@ -45,7 +45,11 @@ async function prepare(request: Request): Promise<PreparedTask> {
   // First, since data without text may be meant for another task.
   const data =
     request.data &&
-    (await measureTexts({ ...dataSettingsOf(request), paths: settledDataPaths(request.data) }));
+    (await measureTexts({
+      ...dataSettingsOf(request),
+      paths: settledDataPaths(request.data),
+      learnsAll: true,
+    }));
   const { model } = await chooseModel(await resolveModelOptions(request, trainingUse(request), request));
   const { width, layers } = withDefaults(request);
   return {
