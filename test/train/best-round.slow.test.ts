@@ -62,10 +62,13 @@ virtualTest(
     assert.equal(await lossOf('b'), loss);
     assert.equal((await followed.newest()).round, agreed);
     assert.equal((await exportModel({ directory: 'b', file: 'b.onnx' })).round, agreed);
-    assert.partialDeepStrictEqual(await saveModel({ directory: 'b', path: 'b-model' }), {
-      round: agreed,
-      rounds: last,
-    });
+    assert.partialDeepStrictEqual(
+      await saveModel({ directory: 'b', path: 'b-model', kind: 'transformers' }),
+      {
+        round: agreed,
+        rounds: last,
+      },
+    );
     assert.equal((await verify({ directory: 'b' })).fault, undefined);
     for (const name of ['a', 'b']) {
       await backUp({ directory: name, file: `${name}.murmur` });
