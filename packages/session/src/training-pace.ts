@@ -91,6 +91,7 @@ export class TrainingPace {
   #rests = 0;
   #encoding = false;
   #awaitsHold = false;
+  #hasOrdered = false;
   /** Whether the engine may learn no more of its data. */
   #isSpent = false;
   #running = false;
@@ -248,7 +249,9 @@ export class TrainingPace {
     const rests = this.#rests;
     try {
       // The replica knows a block before the engine has applied it. A step in between would miss the other peers' deltas.
-      if (this.#run.round.overlapSteps === 0) yield* lane.catchUp();
+      // After a crash the engine is behind by whole rounds, whose steps it would repeat.
+      if (this.#run.round.overlapSteps === 0 || !this.#hasOrdered) yield* lane.catchUp();
+      this.#hasOrdered = true;
       if (this.#running && rests === this.#rests) yield* this.#order(steps);
     } catch (error) {
       if (isBudgetSpent(error)) this.#noteSpent(error);

@@ -474,3 +474,17 @@ test('TrainingPace without overlap orders no step until the engine has applied t
   pace.stop();
   await work(1);
 });
+
+test('TrainingPace orders its first step only after the rounds that a crash left to apply', async () => {
+  const { pace, engineLane, orders, work } = stage({ steps: 1, overlapSteps: 1 });
+  const applied = Promise.withResolvers<void>();
+  engineLane.enqueue(wait(applied.promise));
+  pace.start();
+  await settled();
+  assert.equal(orders.length, 0);
+  applied.resolve();
+  await settled();
+  assert.equal(orders.length, 1);
+  pace.stop();
+  await work(1);
+});
