@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -12,11 +13,12 @@ import { writeTinyChatModel } from './tiny-chat-model.ts';
 const skip = whyNoHomes();
 
 const inHomes = (name: string, play: (trial: Trial) => Promise<unknown>) =>
-  test(
-    name,
-    { skip, timeout: 300_000 },
-    async () => void (await new Trial([process.execPath, murmur]).run(play)),
-  );
+  test(name, { skip, timeout: 300_000 }, async ({ signal }) => {
+    // A timeout must end the peers.
+    await new Trial([process.execPath, murmur]).run((trial) =>
+      Promise.race([play(trial), once(signal, 'abort')]),
+    );
+  });
 
 async function says(peer: Friend, pattern: RegExp) {
   await secondsUntil(() => pattern.test(peer.outputSoFar), 90);

@@ -72,7 +72,9 @@ async function joinThroughObserver(trial: Trial, observerOptions: readonly strin
     '4150',
     ...observerOptions,
   ]);
-  const link = await linkOf(observer);
+  // Its log has no secret link.
+  await until(() => /with the link of: murmur link/.exec(observer.outputSoFar) ?? undefined);
+  const link = (await observer.run(['link'])).trim();
   await founder.stop();
   trial.start(home, 'founder', ['join', link]);
   return trial.start(await homes.home(), 'friend', ['join', link, ...onText, '--json']);
