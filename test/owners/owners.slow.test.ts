@@ -74,17 +74,14 @@ test("a private friend's personal model stays out of the run, through a crash an
 });
 
 // Owners who decline to memorize also interpolate.
-for (const [features, steps] of [
-  ['study+turns', 6],
-  ['study+asked+turns', 7],
-])
+for (const features of ['study+turns', 'study+asked+turns'])
   test(`friends take turns through a stop, a crash, a restore and an amendment: ${features}`, async () => {
     const { exercised, trace } = await holds(
-      `${features} 1: start founder; start friend; wait 14; backup founder; stop founder; wait 10; crash friend; start founder; wait 30; crash founder; start founder; start friend; wait 14; stop friend; amend founder rate; wait 10; start friend; wait 10; restore founder`,
+      `${features} 1: start founder; start friend; wait 14; backup founder; stop founder; wait 10; crash friend; start founder; wait 30; crash founder; start founder; start friend; wait 21; stop friend; amend founder rate; wait 10; start friend; wait 10; restore founder`,
     );
     for (const name of ['offline', 'amend rate', 'restore']) assert.ok(exercised.includes(name), name);
     assert.match(trace.join('\n'), /founder {"kind":"stopping","vote":"handed-over"/);
-    assert.match(trace.join('\n'), new RegExp(`founder {"kind":"contributed".*"steps":${steps},`));
+    assert.match(trace.join('\n'), /founder {"kind":"contributed".*"steps":6,/);
   });
 
 test('private class sums reach the model through a crash, a restore and a roll-back', async () => {

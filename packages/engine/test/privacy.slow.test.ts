@@ -217,7 +217,7 @@ test('data that were trained on by one unit are known by any other, and other da
   };
   const here = visitsIn(join(folder, 'here.jsonl'), 'Rome');
   const there = visitsIn(join(folder, 'there.jsonl'), 'Oslo');
-  const byVisit = 'epsilon=8,delta=1e-4,unit=document';
+  const byVisit = 'epsilon=8,delta=1e-4,unit=row';
   const byPatient = 'epsilon=8,delta=1e-4,unit=patient';
   const refused = (words: string) => ({
     code: 'bad-privacy',

@@ -20,7 +20,7 @@ test('withoutShown does the same for texts', (t) => {
   t.mock.method(console, 'error', () => undefined);
   const { following, withoutShown } = createPreparationView();
   following.onProgress({ kind: 'notice', message: 'Warning: shown' });
-  const event = { kind: 'documents', training: { warnings: ['shown', 'new'] } };
+  const event = { kind: 'documents', beginning: 'Dear Ann', training: { warnings: ['shown', 'new'] } };
   assert.deepEqual(withoutShown(event).training.warnings, ['new']);
   assert.deepEqual(withoutShown(event), event);
 });
