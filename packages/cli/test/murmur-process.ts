@@ -70,7 +70,11 @@ export function lineOf(child: ChildProcess, accepts: (line: Line) => boolean): P
       const line = JSON.parse(text) as Line;
       if (accepts(line)) resolve(line);
     });
-    child.once('close', (code) => reject(new Error(`ended with code ${code} before that line`)));
+    let errors = '';
+    child.stderr?.on('data', (data: Buffer) => {
+      errors += data.toString();
+    });
+    child.once('close', (code) => reject(new Error(`ended with code ${code} before that line: ${errors}`)));
   });
 }
 

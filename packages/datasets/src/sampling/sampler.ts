@@ -180,7 +180,8 @@ export function createSampler(source: TokenStream | TokenRecord, options: Sample
   }
 
   function next(): Uint32Array {
-    for (let tries = 0; tries <= windows; tries++) {
+    // Each pass has another order, so only twice its length is sure to include a whole one.
+    for (let tries = 0; tries < 2 * windows; tries++) {
       const sample = readNext();
       if (ignored === undefined) return sample.map((token) => token & tokenBits);
       const length = learnedLength(sample);
