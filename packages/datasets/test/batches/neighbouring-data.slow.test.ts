@@ -170,7 +170,8 @@ test('one more patient changes nothing for the others, with --field', async (t) 
 });
 
 test('one more document changes nothing for the others', async (t) => {
-  await checkNeighbours<Fields>(notes, added(anyRecord, 1), textReader(t, 'a.jsonl', 'document'));
+  const documents = notes.map(({ text }) => ({ text }));
+  await checkNeighbours<Fields>(documents, added(anyRecord, 1), textReader(t, 'a.jsonl', 'document'));
 });
 
 test('one more conversation changes nothing for the others, with or without a field of that name', async (t) => {
