@@ -23,7 +23,7 @@ export interface PdfRequest {
 export interface PdfContent {
   readonly blocks: readonly Block[];
   readonly hidden: readonly { readonly what: string; readonly page: number }[];
-  /** Their fonts do not map glyphs to letters, so they are not among the blocks. */
+  /** Their fonts do not map glyphs to letters, so only `keepsHidden` keeps them among the blocks. */
   readonly garbledPages: readonly number[];
   readonly identity: string;
 }
