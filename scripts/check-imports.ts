@@ -25,8 +25,6 @@ interface Rule {
   readonly packagesMax?: number;
   /** Folders that use no door, neither directly nor through another folder. */
   readonly pureFolders?: readonly string[];
-  /** Only re-exports what has moved, for programs outside of this repository. */
-  readonly isFormer?: boolean;
 }
 
 const pure: readonly string[] = [];
@@ -68,10 +66,6 @@ const rules: Readonly<Record<string, Rule>> = {
   parts: { layer: 4, doors: [] },
   hub: { layer: 4, doors: ['node:fs', 'node:crypto', 'node:os'] },
   evaluations: { layer: 5, doors: [] },
-  'compat/data': { layer: 5, doors: [], isFormer: true },
-  'compat/documents': { layer: 5, doors: [], isFormer: true },
-  'compat/corpus': { layer: 5, doors: [], isFormer: true },
-  'compat/images': { layer: 5, doors: [], isFormer: true },
   training: {
     layer: 5,
     doors: ['onnxruntime-node', 'node:module', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
@@ -221,10 +215,8 @@ const own = '@murmuration/';
 
 /** Why one package may not import another one of ours. */
 function problemOfLayers(name: string, target: string, isAllowed: (target: Rule) => boolean): string[] {
-  const rule = rules[target] ?? rules[`compat/${target}`];
+  const rule = rules[target];
   if (!rule) return [`${own}${target} is not in the table of layers`];
-  if (rule.isFormer)
-    return [`${own}${target} is a former entry point; import the package that it re-exports`];
   return isAllowed(rule)
     ? []
     : [
@@ -351,8 +343,7 @@ function checkTools(sources: readonly Source[], tools: ReadonlySet<string>, name
       if (target.startsWith(own)) {
         const short = target.slice(own.length);
         const layer = rules[name ?? '']?.layer ?? Number.POSITIVE_INFINITY;
-        // Released programs import the former entry points.
-        if (short !== name && file !== 'test/released-programs.slow.test.ts')
+        if (short !== name)
           for (const problem of problemOfLayers(name ?? file, short, (rule) => rule.layer < layer))
             complain(problem);
       } else if (!target.startsWith('node:') && !tools.has(target))

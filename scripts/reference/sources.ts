@@ -14,7 +14,7 @@ export interface Sources {
 }
 
 const isOwnPath = (path: string): boolean =>
-  !path.includes('/node_modules/') && /\/packages\/(compat\/)?[^/]+\/src\//.test(path);
+  !path.includes('/node_modules/') && /\/packages\/[^/]+\/src\//.test(path);
 
 export const isOwn = ({ declarations }: Declared): boolean =>
   declarations.some(({ path }) => isOwnPath(path));
@@ -34,7 +34,7 @@ export function openSources(root: string): Sources {
   const config = JSON.stringify({
     extends: './tsconfig.base.json',
     compilerOptions: { composite: false, noEmit: true },
-    include: ['packages/*/src/**/*.ts', 'packages/compat/*/src/**/*.ts'],
+    include: ['packages/*/src/**/*.ts'],
   });
   const api = new API({
     cwd: root,

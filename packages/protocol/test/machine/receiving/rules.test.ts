@@ -29,7 +29,7 @@ test('every rule is defined once', () => {
 
 test('every rule that the code cites is in the pages', () => {
   const code = readdirSync(new URL('../', root), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && entry.name !== 'compat')
+    .filter((entry) => entry.isDirectory())
     .flatMap(({ name }) => sources(`../${name}/src/`));
   const cited = namesIn([...code, ...sources('test/')].join('\n'), /\b(R\d+)\b/g);
   assert.ok(cited.size >= 50, `${cited.size} rules cited`);
