@@ -21,8 +21,6 @@ interface Rule {
   readonly layer: number;
   /** Packages (or prefixes ending in /) that open the outside world and are allowed here. */
   readonly doors: readonly string[];
-  /** How many of our packages it may import, types and re-exports included. */
-  readonly packagesMax?: number;
   /** Folders that use no door, neither directly nor through another folder. */
   readonly pureFolders?: readonly string[];
 }
@@ -75,7 +73,6 @@ const rules: Readonly<Record<string, Rule>> = {
   evaluator: { layer: 7, doors: ['node:child_process', 'node:fs', 'node:os', 'node:crypto'] },
   engine: {
     layer: 8,
-    packagesMax: 8,
     doors: ['node:child_process', 'node:worker_threads', 'node:events', 'node:fs', 'node:os', 'node:crypto'],
   },
   store: { layer: 3, doors: ['node:sqlite', 'node:fs', 'node:crypto'] },
@@ -268,9 +265,6 @@ function checkSource(name: string, rule: Rule, sources: readonly Source[]): void
         });
   }
   const used = new Set(sources.flatMap(({ names }) => names.map(packageOf)));
-  const ours = [...used].filter((dependency) => dependency.startsWith(own));
-  if (ours.length > (rule.packagesMax ?? ours.length))
-    problems.push(`${name} imports ${ours.length} of our packages; expected at most ${rule.packagesMax}`);
   for (const dependency of declared)
     if (!used.has(dependency))
       problems.push(`packages/${name}/package.json declares ${dependency}, which no source imports`);

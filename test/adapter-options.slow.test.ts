@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { type Cid, decodeRunConfig, type RunConfig, runDefaults } from '@murmuration/base';
-import { adapterDeltas, adapterOptimizer, adapterOptions } from '@murmuration/run/internal';
+import { adapterDeltas, adapterOptimizer, adapterOptions } from '@murmuration/recipe/presets';
 import { openStore } from '@murmuration/store';
 import { readFixture } from '../packages/checkpoints/test/setting.ts';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';

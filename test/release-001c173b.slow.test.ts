@@ -13,11 +13,11 @@ import {
   readLog,
   saveModel,
   settingsOf,
+  startPeer,
   statusOf,
   trainPersonal,
   verify,
 } from '@murmuration/run';
-import { startPeer } from '@murmuration/run/internal';
 import { pythonFolder } from '@murmuration/trainer';
 import { readSafetensors } from '../packages/checkpoints/src/files/folder/read-safetensors.ts';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { saveConfig } from '@murmuration/peer/internal';
+import { saveConfig } from '@murmuration/peer';
 import { backUp, describeTexts, restore, verify } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';

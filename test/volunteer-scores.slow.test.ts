@@ -13,7 +13,7 @@ import {
 } from '@murmuration/base';
 import { decodeDelta, deltaLimits, denseOf, encodeDelta } from '@murmuration/delta';
 import { parseGuarantee } from '@murmuration/privacy';
-import type { PooledDelta } from '@murmuration/session/internal';
+import type { PooledDelta } from '@murmuration/session';
 import { executionOf, french, startEngineHere } from '../packages/engine/test/setting.ts';
 import { VolunteerScores } from '../packages/peer/src/pool/volunteer-scores.ts';
 import { block, createSetting, genesis, peer, type Setting } from './run-setting.ts';

@@ -1,6 +1,6 @@
 /** What a peer's session does around its engine: early stopping, the recitation check, and naming the absent. */
 import { EngineError, type PeerId, strangersVersion } from '@murmuration/base';
-import type { FullEngine } from '@murmuration/engine/internal';
+import type { FullEngine } from '@murmuration/engine';
 import type { PeerConfig } from '@murmuration/peer';
 import type { Execution } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';

@@ -1,8 +1,7 @@
 /** A trained model and its base as the benchmarks' scorers. Nothing is exported, and the base model's outputs are cached. */
 import { join } from 'node:path';
 import { firstParameters } from '@murmuration/training';
-import { createRememberingModel, createWriter } from '@murmuration/writer';
-import { checkpointAt, storageFor } from '@murmuration/writer/internal';
+import { checkpointAt, createRememberingModel, createWriter, storageFor } from '@murmuration/writer';
 import { type Scorer, scorerOf } from '../bench/confidential/scorer.ts';
 import { digestOf } from '../bench/source.ts';
 import type { Folders } from './job.ts';

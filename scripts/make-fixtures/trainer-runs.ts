@@ -13,13 +13,13 @@ import {
   frozenOf,
   frozenValues,
   gradientName,
+  labelSmoothingOf,
   type PreparedTraining,
   prepareTraining,
   readWeights,
   storeWeights,
   type Trainable,
 } from '@murmuration/autodiff';
-import { labelSmoothingOf } from '@murmuration/autodiff/internal';
 import { createLayout, type ParameterLayout, tensorView } from '@murmuration/base';
 import { graphOf, openCheckpoint } from '@murmuration/checkpoints';
 import {

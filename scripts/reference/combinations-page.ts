@@ -1,10 +1,4 @@
-import {
-  choiceNames,
-  choicePairs,
-  type Feature,
-  featureNames,
-  featurePairs,
-} from '@murmuration/base/internal';
+import { choiceNames, choicePairs, type Feature, featureNames, featurePairs } from '@murmuration/base';
 import { code, table } from './markdown.ts';
 
 const guides: Readonly<Record<Feature, string>> = {

@@ -121,9 +121,11 @@ function signatureOf(checker: Checker, name: string, symbol: Declared, names: Re
 
 function exportsOf({ checker, file }: Sources, module: string): [string, Declared][] {
   const index = file(join(import.meta.dirname, '../../packages', basename(module), 'src/index.ts'));
+  const publicEnd = index.text.indexOf('// For our other packages.');
   const all = new Map(
     checker
       .getExportsOfModule(checker.getSymbolAtLocation(index) as Declared)
+      .filter((one) => (nodeOf(one) as Node).end <= publicEnd)
       .map((one) => [one.name, targetOf(checker, one)]),
   );
   const first = everyday[module]?.split(' ') ?? [];

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { forkAt, signSuccession } from '@murmuration/peer/internal';
-import { successorOf } from '@murmuration/protocol/internal';
+import { forkAt, signSuccession } from '@murmuration/peer';
+import { successorOf } from '@murmuration/protocol';
 import { acceptAmendment, currentLink, formatRunWord, settingsOf } from '@murmuration/run';
 import { exitOf, startMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { newAmendment } from '../../packages/run/src/amend/draft-amendment.ts';

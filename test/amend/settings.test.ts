@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { parseRunConfig } from '@murmuration/base';
-import { amend } from '@murmuration/run';
-import { settingTable } from '@murmuration/run/internal';
+import { amend, settingTable } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { reviewInWords } from '../../packages/cli/src/words/review-in-words.ts';
 import { saveStatus } from '../../packages/peer/src/events/saved-status.ts';

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { exclude, invite, parseRunLink } from '@murmuration/run';
-import { readVolunteers } from '@murmuration/run/internal';
+import { exclude, invite, parseRunLink, readVolunteers } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { runMurmur } from '../../packages/cli/test/murmur-process.ts';
 import { hostPortsOf } from '../../packages/peer/src/pool/pool-ports.ts';

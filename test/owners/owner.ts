@@ -2,7 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createNetwork } from '@murmuration/network';
 import type { Peer } from '@murmuration/peer';
-import { withPorts } from '@murmuration/peer/internal';
+import { withPorts } from '@murmuration/peer';
 import { join as joinRun, type PeerRequest, train } from '@murmuration/run';
 import { savedIn, startPeer } from '../../packages/run/src/train/start-peer.ts';
 import type { Machine } from '../world/machine.ts';

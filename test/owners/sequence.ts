@@ -1,5 +1,5 @@
 /** A sequence is data. Its text is `privacy+amend 7: crash friend; wait 4; amend founder rate`. */
-import { type Feature, type FeaturePair, featureNames, featurePairs } from '@murmuration/base/internal';
+import { type Feature, type FeaturePair, featureNames, featurePairs } from '@murmuration/base';
 
 /** Each action, with the ways to do it. All but `wait` name an owner first. */
 export const actionVariants = {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type PeerId, second } from '@murmuration/base';
 import type { EngineInit } from '@murmuration/engine';
-import { createFullEngine, type FullEngine } from '@murmuration/engine/internal';
+import { createFullEngine, type FullEngine } from '@murmuration/engine';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import type { PeerRequest } from '@murmuration/run';

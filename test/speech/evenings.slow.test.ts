@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { join, train, verify } from '@murmuration/run';
-import { startPeer } from '@murmuration/run/internal';
+import { join, startPeer, train, verify } from '@murmuration/run';
 import { bounded } from '../bounded.ts';
 import { writeFiles } from '../image-files.ts';
 import { spokenWords, writeTinyWhisper } from '../tiny-whisper.ts';

@@ -5,9 +5,17 @@ import { createReadStream, readFileSync, statSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { createSpeechEndpoint } from '@murmuration/endpoint/internal';
-import { evaluate, join as joinRun, planTraining, predict, saveModel, train } from '@murmuration/run';
-import { reviewOperations, speechOperations } from '@murmuration/run/internal';
+import { createSpeechEndpoint } from '@murmuration/endpoint';
+import {
+  evaluate,
+  join as joinRun,
+  planTraining,
+  predict,
+  reviewOperations,
+  saveModel,
+  speechOperations,
+  train,
+} from '@murmuration/run';
 import OpenAI from 'openai';
 import { attendanceOf } from '../../packages/cli/src/words/absence-in-words.ts';
 import { murmur as command } from '../../packages/cli/test/murmur-process.ts';

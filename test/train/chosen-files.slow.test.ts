@@ -15,8 +15,7 @@ import {
   restore,
   train,
 } from '@murmuration/run';
-import { openStore } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { openStore, readStore } from '@murmuration/store';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { until } from '../until.ts';
 import { virtualTest } from '../virtual-test.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { baselineWarning } from '@murmuration/base/metrics/internal';
+import { baselineWarning } from '@murmuration/base/metrics';
 import { evaluate, saveModel } from '@murmuration/run';
 import { measure } from '../../packages/cli/src/demo/measure.ts';
 import { resultOf } from '../../packages/cli/src/demo/result.ts';

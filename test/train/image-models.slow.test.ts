@@ -2,8 +2,12 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { classifierGraphOf, openCheckpoint } from '@murmuration/checkpoints';
-import { imageClassifierOf, preprocessingOf } from '@murmuration/checkpoints/internal';
+import {
+  classifierGraphOf,
+  imageClassifierOf,
+  openCheckpoint,
+  preprocessingOf,
+} from '@murmuration/checkpoints';
 import { readModel } from '@murmuration/onnx';
 import { exportModel, planTraining, predict, saveModel, train } from '@murmuration/run';
 import { Tensor } from 'onnxruntime-node';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { minute } from '@murmuration/base';
 import { createEngine } from '@murmuration/engine';
-import { withPorts } from '@murmuration/peer/internal';
+import { withPorts } from '@murmuration/peer';
 import { join as joinRun, train } from '@murmuration/run';
 import { bounded } from '../bounded.ts';
 import { until } from '../until.ts';

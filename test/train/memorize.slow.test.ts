@@ -3,8 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
-import { savedConfig } from '@murmuration/peer';
-import { allowsTag } from '@murmuration/peer/internal';
+import { allowsTag, savedConfig } from '@murmuration/peer';
 import {
   backUp,
   describeTexts,
@@ -15,7 +14,7 @@ import {
   restore,
   train,
 } from '@murmuration/run';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import {
   exitOf,
   isKind,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { createRandom, minute, second } from '@murmuration/base';
 import { createEngine } from '@murmuration/engine';
-import { withPorts } from '@murmuration/peer/internal';
+import { withPorts } from '@murmuration/peer';
 import { presets } from '@murmuration/recipe';
 import { join as joinRun, train } from '@murmuration/run';
 import { openStore } from '@murmuration/store';

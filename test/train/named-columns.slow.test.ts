@@ -4,7 +4,7 @@ import type { TestContext } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { savedConfig } from '@murmuration/peer';
 import { backUp, describeTexts, evaluate, planTraining, restore, train } from '@murmuration/run';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { virtualTest } from '../virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createRandom, hour } from '@murmuration/base';
 import { evaluate, join, openChat, saveModel, train } from '@murmuration/run';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { ownOutcomeRows } from '../../packages/cli/src/words/own-outcome-in-words.ts';
 import { withdrawnPeers } from '../../packages/peer/src/memorizing/stored-withdrawals.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';

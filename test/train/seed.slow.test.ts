@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { exampleRun, parseRunConfig, runIdOf } from '@murmuration/base';
-import { peerSeedsOf, splitSeedOf } from '@murmuration/base/internal';
-import { readLedgerEntry } from '@murmuration/protocol';
-import { differencesOf } from '@murmuration/protocol/internal';
+import { exampleRun, parseRunConfig, peerSeedsOf, runIdOf, splitSeedOf } from '@murmuration/base';
+import { differencesOf, readLedgerEntry } from '@murmuration/protocol';
 import { describeTexts, train } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { amendedSettings } from '../../packages/run/src/amend/amended-settings.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import { storedTranscripts } from '@murmuration/peer/internal';
+import { storedTranscripts } from '@murmuration/peer';
 import { peerOf, readSent, stallIn } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from '../../packages/cli/test/murmur-process.ts';

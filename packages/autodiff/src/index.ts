@@ -9,26 +9,19 @@
  * const parameters = parametersOf(model).map(({ name }) => name);
  * const training = differentiate(model, { loss: 'loss', parameters });
  */
-
 export { differentiateByUnit } from './by-unit/differentiate-by-unit.ts';
-export type { ByUnitRequest } from './by-unit/request.ts';
 export {
   type CheckedDirections,
   type CheckedTogether,
   checkDirections,
-  type SampledDirections,
   sampleDirections,
 } from './check-directions.ts';
-export {
-  type CheckedGradient,
-  type CheckGradientsOptions,
-  checkGradients,
-  type RunModel,
-} from './check-gradients.ts';
+export type { RunModel } from './check-gradients.ts';
 export { differentiate } from './differentiate.ts';
-export { AutodiffError } from './errors.ts';
+export { typeCodes } from './element-types.ts';
 export { estimateMemory, fixDimensions, type MemoryEstimate } from './estimate-memory.ts';
 export { type FrozenBits, frozenBytesOf } from './frozen/choose-width.ts';
+export { type DevicePiece, readOnDevice } from './frozen/device-reading.ts';
 export {
   type FrozenValues,
   type FrozenWeight,
@@ -37,35 +30,28 @@ export {
   type StoredPart,
   type StoredWidth,
   storedLayout,
-  storedWidths,
 } from './frozen/frozen-weights.ts';
-export { type IntegerMatrix, quantizingGraph, withIntegerProducts } from './frozen/integer-products.ts';
+export { type IntegerMatrix, withIntegerProducts } from './frozen/integer-products.ts';
+export { quantizedMatrices } from './frozen/matrix-quantizer.ts';
 export { readStored } from './frozen/read-stored.ts';
 export { readWeights, storedPieces, storeWeights } from './frozen/store-weights.ts';
 export { checkOperators, type OperatorSupport, operatorSupport } from './operator-support.ts';
 export { withExactRows } from './passes/lower-training.ts';
-export { maskDropout, type NoiseDeclaration, noiseOf } from './passes/mask-dropout.ts';
+export { maskDropout, noiseOf } from './passes/mask-dropout.ts';
 export { attentionMasks, splitAttention } from './passes/split-attention.ts';
 export { withClassWeights, withNeutralClassWeights } from './prepare/class-weights.ts';
 export { classesOf, type TargetClasses } from './prepare/classes.ts';
 export type { Constant, ConstantKind } from './prepare/constants.ts';
-export { type ExportRequest, exportModel } from './prepare/export-model.ts';
-export { type Adapter, adaptersOf } from './prepare/lora.ts';
-export { attachLoss, type LossSettings, type WithLoss } from './prepare/losses.ts';
+export { exportModel } from './prepare/export-model.ts';
+export { labelSmoothingOf } from './prepare/label-smoothing.ts';
+export { adaptersOf } from './prepare/lora.ts';
+export { attachLoss, type LossSettings } from './prepare/losses.ts';
 export { mergeAdapters } from './prepare/merge-adapters.ts';
+export { withOnlyClasses } from './prepare/only-classes.ts';
 export { type PreparedTraining, prepareTraining, type TrainingRequest } from './prepare/prepare-training.ts';
-export type { InputFilling, TextInputs } from './prepare/text-inputs.ts';
 export type { Tie } from './prepare/tie-weights.ts';
 export type { Trainable } from './prepare/trainable.ts';
-export {
-  type ReadableAdapter,
-  type ReadableWeight,
-  type TrainedWeights,
-  trainedWeights,
-  type WeightValues,
-} from './prepare/trained-weights.ts';
+export { type TrainedWeights, trainedWeights } from './prepare/trained-weights.ts';
 export { outsideTraining } from './prepare/training-mode.ts';
 export type { WithoutWeights } from './prepare/weights.ts';
-export { type DifferentiateRequest, gradientName } from './request.ts';
-export type { GradientRule, GradientRules, RuleContext } from './rules/rule.ts';
-export { gradientRules, withoutGradient } from './rules/table.ts';
+export { gradientName } from './request.ts';

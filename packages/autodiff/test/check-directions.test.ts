@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, float, int, ints, type Model, type Tensor } from '@murmuration/onnx';
-import { checkDirections, type DifferentiateRequest, gradientRules, type RunModel } from '../src/index.ts';
+import { checkDirections, type RunModel } from '../src/index.ts';
+import type { DifferentiateRequest } from '../src/request.ts';
+import { gradientRules } from '../src/rules/table.ts';
 import { runModel, tensor } from './run-model.ts';
 
 /** Σ tanh(x·w)² with w [3, 4]. */

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createGraphBuilder, int, type Model } from '@murmuration/onnx';
-import { AutodiffError, checkGradients, type GradientRule, gradientRules } from '../src/index.ts';
+import { checkGradients } from '../src/check-gradients.ts';
+import { AutodiffError } from '../src/errors.ts';
+import type { GradientRule } from '../src/rules/rule.ts';
+import { gradientRules } from '../src/rules/table.ts';
 import { runModel, tensor } from './run-model.ts';
 
 /** loss = Σ tanh(x·w). */

@@ -14,7 +14,8 @@ import {
   writeModel,
 } from '@murmuration/onnx';
 import { isThorough } from '../../../test/thorough.ts';
-import { AutodiffError, differentiate } from '../src/index.ts';
+import { AutodiffError } from '../src/errors.ts';
+import { differentiate } from '../src/index.ts';
 import { runModel, tensor } from './run-model.ts';
 
 /** A model with inputs a and b of shape [2, 3] and a scalar loss. */

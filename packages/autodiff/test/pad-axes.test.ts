@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { allNodes } from '@murmuration/onnx';
 import { isThorough, oneOfEach } from '../../../test/thorough.ts';
-import { AutodiffError, differentiate } from '../src/index.ts';
+import { AutodiffError } from '../src/errors.ts';
+import { differentiate } from '../src/index.ts';
 import { cases } from './rules/cases.ts';
 import { build, caseName } from './rules/rule-case.ts';
 

@@ -9,7 +9,8 @@ import {
   type Model,
 } from '@murmuration/onnx';
 import { withoutHanging } from '../../../test/without-hanging.ts';
-import { AutodiffError, differentiate } from '../src/index.ts';
+import { AutodiffError } from '../src/errors.ts';
+import { differentiate } from '../src/index.ts';
 import { runModel, tensor } from './run-model.ts';
 
 /** Σ f(a, b) over inputs of shape [2, 3]. */

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createLayout, LayoutError, tensorView } from '@murmuration/base';
+import { createLayout, tensorView } from '@murmuration/base';
 import { fc } from '../../../test/properties.ts';
+import { LayoutError } from '../src/layout.ts';
 
 test('createLayout puts tensors one after another', () => {
   assert.deepEqual(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cid, SampleSettings } from '../src/index.ts';
-import { type TaskKind, taskKindOf } from '../src/internal.ts';
+import { type TaskKind, taskKindOf } from '../src/index.ts';
 
 const age = { name: 'age', type: 'number', center: 50, scale: 10 } as const;
 const tokenizer = { file: 'tokenizer' as Cid, bytes: 1, vocabulary: 8 };

@@ -14,12 +14,13 @@
  * });
  * budget.charge(5); // before anything leaves that five steps with `budget.noise` have made
  */
-
-export type { Budget, BudgetData, BudgetInit, CountedBudgetInit, StepPlan } from './budget.ts';
+export type { Budget, StepPlan } from './budget.ts';
 export { collectionIds } from './collections.ts';
 export { type Declaration, declare } from './declaration.ts';
-export { BudgetError, type BudgetErrorCode } from './errors.ts';
+export { BudgetError } from './errors.ts';
 export { openBudget } from './open-budget.ts';
+export { type PendingProtection, pendingProtection, withPending } from './pending-protection.ts';
+export { ProtectedContents, protectionFiles } from './protected-contents.ts';
 export { noteProtected, type ProtectedPath, protectedPathIn } from './protected-paths.ts';
 export {
   clearRestored,
@@ -30,3 +31,4 @@ export {
   registerPeer,
   unregisterPeer,
 } from './restored.ts';
+export { SummedData } from './summed-data.ts';

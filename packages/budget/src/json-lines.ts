@@ -4,8 +4,7 @@
  */
 import { existsSync, fstatSync, fsyncSync, readSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { flushFolderSync } from '@murmuration/files';
-import { withFreeFile } from '@murmuration/files/internal';
+import { flushFolderSync, withFreeFile } from '@murmuration/files';
 import { BudgetError } from './errors.ts';
 
 export interface LineFormat<Line> {

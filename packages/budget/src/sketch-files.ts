@@ -2,8 +2,7 @@
 import { hash, randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeFile, whenFreeSync, writeWholeFile } from '@murmuration/files';
-import { throwIfHeld } from '@murmuration/files/internal';
+import { removeFile, throwIfHeld, whenFreeSync, writeWholeFile } from '@murmuration/files';
 import { BudgetError } from './errors.ts';
 
 /** Of each path, at up to a few MB each. The records of older versions are still known by their marks. */

@@ -14,8 +14,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { type Budget, type BudgetInit, declare, openBudget } from '@murmuration/budget';
+import { type Budget, declare, openBudget } from '@murmuration/budget';
 import { parseGuarantee, pldEpsilonOf } from '@murmuration/privacy';
+import type { BudgetInit } from '../src/budget.ts';
 
 const marksFrom = (first: number, count: number): BigUint64Array =>
   BigUint64Array.from({ length: count }, (_, index) => BigInt(first + index));

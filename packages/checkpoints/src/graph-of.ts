@@ -1,4 +1,4 @@
-import { withHint } from '@murmuration/base/internal';
+import { withHint } from '@murmuration/base';
 import type { Model } from '@murmuration/onnx';
 import type { Checkpoint } from './checkpoint.ts';
 import { buildClassifier } from './encoders/build-classifier.ts';

@@ -6,8 +6,7 @@
  * const checkpoint = openCheckpoint('smollm2');
  * const model = graphOf(checkpoint);
  */
-
-export { checkArchitecture, weightShapes } from './check-header.ts';
+export { architectureKindOf, checkArchitecture, mlpNames, weightShapes } from './check-header.ts';
 export type {
   ByteMatrix,
   Checkpoint,
@@ -19,10 +18,15 @@ export type {
   Values,
 } from './checkpoint.ts';
 export { type Classifier, classifierOf } from './encoders/classifier-of.ts';
-export { isEncoder } from './encoders/families.ts';
+export { withMeanPooling } from './encoders/mean-pooling.ts';
 export { classifierTokenizerFiles } from './encoders/tokenizer-files.ts';
-export { CheckpointError, type CheckpointErrorCode } from './errors.ts';
+export { CheckpointError } from './errors.ts';
+export { entriesBelow } from './files/entries-below.ts';
+export { carriedFilesOf, openGraphless } from './files/folder/graphless.ts';
+export { openFolderWeights } from './files/folder/open-folder.ts';
 export { shardNames } from './files/folder/read-shards.ts';
+export { isGguf } from './files/gguf/read-gguf.ts';
+export { languageModelSizeAt } from './files/language-model-size.ts';
 export {
   ggufDescriptionOf,
   ggufHeaderIn,
@@ -31,42 +35,43 @@ export {
   safetensorsIn,
 } from './files/model-header.ts';
 export { modelNameOf } from './files/model-name.ts';
+export { ollamaModelsIn } from './files/ollama-models.ts';
 export { isCheckpoint, openCheckpoint } from './files/open-checkpoint.ts';
 export type { FileBytes } from './files/storage/file-bytes.ts';
 export {
-  type ContinuingOptions,
   classifierGraphOf,
   contextIn,
   contextOf,
   continuingGraphOf,
+  fixedRotaryLength,
   graphOf,
   isEncoderGraph,
   keepingGraphOf,
 } from './graph-of.ts';
 export { adapterInputs } from './graphs/matrices.ts';
 export { lazyGraphOf } from './lazy-graph-of.ts';
-export { type AdapterNames, packedGraphOf } from './packed-graph-of.ts';
+export { decoderGraphOf } from './packed-graph-of.ts';
 export { hasPart, isPartWeight, partPrefix } from './part-names.ts';
-export { addPart, neuronsFor, parametersPerNeuron } from './parts/add-part.ts';
+export { addPart, neuronsFor } from './parts/add-part.ts';
 export { mergePart } from './parts/merge-part.ts';
 export { randomTrunk, type TrunkSizes } from './parts/random-trunk.ts';
-export {
-  checkpointIn,
-  configIn,
-  constantWeightsIn,
-  licenceOf,
-  modelTypeOf,
-  originIn,
-  type TrainedWeights,
-} from './remembered.ts';
+export { checkpointIn, configIn, constantWeightsIn, licenceOf, modelTypeOf, originIn } from './remembered.ts';
 export { byteTokenizerSource } from './saving/byte-tokenizer.ts';
 export { hasGgufForm, type SaveGgufOptions, saveGguf } from './saving/gguf/save-gguf.ts';
 export { saveGgufAdapters } from './saving/gguf/save-gguf-adapters.ts';
 export { saveOllama } from './saving/ollama/save-ollama.ts';
 export { saveLargeOnnx } from './saving/onnx/save-large-onnx.ts';
-export { type SaveOnnxOptions, saveOnnx } from './saving/onnx/save-onnx.ts';
+export { saveOnnx } from './saving/onnx/save-onnx.ts';
 export { encodedBytesOf } from './saving/output.ts';
-export { type SaveAdaptersOptions, saveAdapters } from './saving/save-adapters.ts';
-export { type SaveFolderOptions, saveClassifier, saveFolder } from './saving/save-folder.ts';
+export { saveAdapters } from './saving/save-adapters.ts';
+export { saveClassifier, saveFolder, saveGraphless } from './saving/save-folder.ts';
 export { tokenizerFiles } from './saving/tokenizer-files.ts';
+export { saveWhisper, saveWhisperSettings } from './saving/whisper/save-whisper.ts';
 export { withSpecialTokens } from './special-tokens.ts';
+export { isSpeechGraph, speechGraphOf, transcribingGraphsOf } from './speech/build-whisper.ts';
+export { isSpeechModel, vocabularyOf, whisperOf } from './speech/whisper.ts';
+export { withTrainedStop } from './trained-stop.ts';
+export { isImageModel } from './vision/families.ts';
+export { type ImageClassifier, imageClassifierOf } from './vision/image-classifier.ts';
+export { preprocessingOf, preprocessorName } from './vision/preprocessing.ts';
+export { weightRmsOf } from './weight-rms.ts';

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
-import { type Checkpoint, CheckpointError, type CheckpointErrorCode, graphOf } from '../src/index.ts';
+import type { CheckpointErrorCode } from '../src/errors.ts';
+import { type Checkpoint, CheckpointError, graphOf } from '../src/index.ts';
 import { runGraph, tokensTensor } from './graphs/run-graph.ts';
 
 type Config = Checkpoint['config'];

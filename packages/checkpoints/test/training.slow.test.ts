@@ -14,7 +14,8 @@ import { createLayout, tensorView } from '@murmuration/base';
 import { initializeParameters, parametersOf, simplifyModel } from '@murmuration/onnx';
 import { Tensor } from 'onnxruntime-node';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
-import { graphOf, packedGraphOf } from '../src/index.ts';
+import { graphOf } from '../src/index.ts';
+import { packedGraphOf } from '../src/packed-graph-of.ts';
 import { runGraph, tokensTensor } from './graphs/run-graph.ts';
 
 interface Named {

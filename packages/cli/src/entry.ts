@@ -1,4 +1,4 @@
-import { FactError } from '@murmuration/base/start/internal';
+import { FactError } from '@murmuration/base/start';
 import { type Command, CommanderError } from 'commander';
 import { useCompileCache } from './compile-cache.ts';
 import { exitCodes } from './exit-codes.ts';

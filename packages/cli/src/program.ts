@@ -1,4 +1,4 @@
-import { thisRelease } from '@murmuration/base/start/internal';
+import { thisRelease } from '@murmuration/base/start';
 import { Command } from 'commander';
 import { commandGroups } from './command-groups.ts';
 import { helpFormat } from './help-format.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { saveConfig } from '@murmuration/peer/internal';
+import { saveConfig } from '@murmuration/peer';
 import { openStore } from '@murmuration/store';
 import { runMurmur } from './simulated-murmur.ts';
 

@@ -4,8 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, writeFi
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { PeerStatus } from '@murmuration/peer';
-import { stopPeer } from '@murmuration/run';
-import { stopHolder } from '@murmuration/run/internal';
+import { stopHolder, stopPeer } from '@murmuration/run';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { torchPython } from '../../../test/torch-python.ts';
 import { exitOf, lineOf, murmur, runMurmur, startMurmur } from './murmur-process.ts';

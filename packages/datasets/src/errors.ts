@@ -1,5 +1,5 @@
 import { EngineError, type EngineErrorCode, FactError } from '@murmuration/base';
-import { isHeld } from '@murmuration/files/internal';
+import { isHeld } from '@murmuration/files';
 
 export type DataErrorCode =
   /** The text is empty. */

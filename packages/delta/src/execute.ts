@@ -3,6 +3,8 @@
  * delta with the header that it must have, weigh and clip it, make one change of all, take an outer step, name the
  * state.
  */
+
+import type { ProbeSettings } from '@murmuration/base';
 import {
   type Cid,
   digestOfCid,
@@ -14,7 +16,6 @@ import {
   runDigest,
   type StatisticsLayer,
 } from '@murmuration/base';
-import type { ProbeSettings } from '@murmuration/base/internal';
 import { aggregate, applyUpdate, revertUpdate, type UpdateUndo } from './aggregate.ts';
 import { averageStatistics } from './average-statistics.ts';
 import { type DecodedDelta, decodeDelta } from './decode.ts';

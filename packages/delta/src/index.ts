@@ -10,18 +10,24 @@
  * const undo = applyUpdate(θ, update, 1);
  */
 export { aggregate, applyUpdate, heardOf, revertUpdate, type UpdateUndo } from './aggregate.ts';
-export { averageStatistics, type WeightedStatistics } from './average-statistics.ts';
-export { type DecodedDelta, decodeDelta, decodeShard, type IndexedDelta, indexDelta } from './decode.ts';
-export { chunkCountMax, chunkLength, shardLength, type ValueBits, valueBits } from './defaults.ts';
+export { averageStatistics } from './average-statistics.ts';
+export {
+  announcedNorm,
+  type DecodedDelta,
+  decodeDelta,
+  decodeShard,
+  type IndexedDelta,
+  indexDelta,
+} from './decode.ts';
+export { chunkLength, shardLength, type ValueBits, valueBits } from './defaults.ts';
 export { type EncodedShard, encodeDelta, encodeShard, joinShards, type VectorSource } from './encode.ts';
 export { DeltaError, type DeltaErrorCode } from './errors.ts';
 export {
-  type DeltaOrigin,
   type DeltaRules,
   deltaRules,
   type Executed,
-  type ExecutedBlock,
   execute,
+  probeIn,
   readDelta,
   statisticsIn,
 } from './execute.ts';
@@ -33,9 +39,24 @@ export {
   deltaBytesMax,
   deltaLimits,
 } from './header.ts';
+export {
+  type ClassSums,
+  classSumsIn,
+  groupCount,
+  isSameTag,
+  type ProbeShape,
+  recordCount,
+  sumsLength,
+  tagOf,
+} from './probe/class-sums.ts';
+export { type Discriminant, discriminantsOf } from './probe/discriminant.ts';
+export { messageBytesMax, type ProbeMessage, writeMessage } from './probe/message.ts';
+export { pooledTemperature, probeAfter, siteOf, tuningRules } from './probe/rule.ts';
+export { type ProbeState, probeSitesMax, probeStages, readState, stateLength } from './probe/state.ts';
+export { curveLength, temperatures } from './probe/temperature.ts';
 export { resemblance } from './resemblance.ts';
 export { createSparseScratch, type SparseScratch } from './roomy-sparse.ts';
-export type { AggregationChoice, AggregationRule, WeightedDelta } from './rules/aggregator.ts';
+export type { AggregationChoice } from './rules/aggregator.ts';
 export { innerProducts } from './rules/inner-products.ts';
 export { shardCount } from './shards.ts';
 export { deltaNorm, denseOf, placeOf, type SparseDelta, subtractDelta } from './sparse-delta.ts';

@@ -10,8 +10,8 @@ import {
   revertUpdate,
   type SparseDelta,
   subtractDelta,
-  type WeightedDelta,
 } from '../src/index.ts';
+import type { WeightedDelta } from '../src/rules/aggregator.ts';
 import { anyDelta } from './vectors.ts';
 
 const anyInputs = (length: number): fc.Arbitrary<WeightedDelta[]> =>

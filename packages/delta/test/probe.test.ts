@@ -2,19 +2,24 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom, nameVector, peerIdOf } from '@murmuration/base';
 import { fc } from '../../../test/properties.ts';
-import { DeltaError, decodeDelta, encodeShard, execute, joinShards, revertUpdate } from '../src/index.ts';
 import {
   classSumsIn,
   curveLength,
+  DeltaError,
+  decodeDelta,
+  encodeShard,
+  execute,
+  joinShards,
   pooledTemperature,
   probeIn,
   probeStages,
   readState,
+  revertUpdate,
   stateLength,
   sumsLength,
   tuningRules,
   writeMessage,
-} from '../src/internal.ts';
+} from '../src/index.ts';
 
 const adapters = [{ start: 15, length: 5 }];
 const probe = { classes: 3, width: 4, radius: 8, offset: 0, weight: 0, bias: 12, adapters, state: 20 };

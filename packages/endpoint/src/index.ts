@@ -7,7 +7,6 @@
  * console.log(endpoint.url); // http://127.0.0.1:8080/v1
  * await endpoint.close();
  */
-
 export type { Answered } from './answers/answer-order.ts';
-export { createEndpoint, type Endpoint, type EndpointInit } from './endpoint.ts';
-export type { ModelNow, NewestModel } from './newest-model.ts';
+export { createEndpoint, createSpeechEndpoint, type Endpoint, type EndpointInit } from './endpoint.ts';
+export type { TranscriptionInit } from './transcription-routes.ts';

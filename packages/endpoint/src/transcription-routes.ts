@@ -1,9 +1,8 @@
 /** OpenAI's `/v1/audio/transcriptions`, for a speech model. */
 
-import { FactError } from '@murmuration/base';
-import { subtitleOf } from '@murmuration/base/internal';
+import { FactError, subtitleOf } from '@murmuration/base';
 import { Refusal, type Route, readBytes, sendJson } from '@murmuration/web';
-import type { Segment } from '@murmuration/writer/internal';
+import type { Segment } from '@murmuration/writer';
 import { createWaitingLine } from './answers/waiting-line.ts';
 import { uploadBytesMax } from './defaults.ts';
 import { listingRoutes } from './model-routes.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { withThinking } from '@murmuration/tokenizer/internal';
+import { withThinking } from '@murmuration/tokenizer';
 import { endToken, plainTemplate, type ServedLogits, serveLogits } from './serve-logits.ts';
 
 const saying = (t: TestContext, text: string, template = plainTemplate): Promise<ServedLogits> =>

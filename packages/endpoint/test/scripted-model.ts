@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Turn } from '@murmuration/tokenizer';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { type Prompt, type WriteOptions, type Writer, WriterError, type Written } from '@murmuration/writer';
-import type { ModelNow, NewestModel } from '../src/index.ts';
+import type { ModelNow, NewestModel } from '../src/newest-model.ts';
 
 /** Bytes as tokens, with a form for conversations: `user: …`, a line each. */
 export const chatTokenizer: Tokenizer = {

@@ -2,12 +2,12 @@
 
 import type { Cid, ComputeSettings, FactError } from '@murmuration/base';
 import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
-import type { Evaluator, ExportOptions } from '@murmuration/evaluator';
-import type { LocalModels, OwnText, SiteAnswers } from '@murmuration/evaluator/internal';
+import type { Evaluator, ExportOptions, LocalModels, OwnText, SiteAnswers } from '@murmuration/evaluator';
 import type { EncodedDelta, ReplicatedParameters } from '@murmuration/parameters';
 import type {
   DeviceChoice,
   LocalTrainer,
+  PoolTrainer,
   PrivacyState,
   SiteTrainer,
   StepParts,
@@ -15,7 +15,6 @@ import type {
   TrainingTrouble,
   TrainProgress,
 } from '@murmuration/training';
-import type { PoolTrainer } from '@murmuration/training/internal';
 import type { SavingProgress } from './disk/checkpoint-file.ts';
 
 /** A crash loses at most the local work of one interval. */

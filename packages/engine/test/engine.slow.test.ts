@@ -7,11 +7,10 @@ import { decodeDelta, deltaNorm, encodeDelta, type ValueBits } from '@murmuratio
 import type { Evaluation } from '@murmuration/evaluator';
 import { gpt, initializeParameters, parametersOf } from '@murmuration/onnx';
 import type { TrainProgress } from '@murmuration/training';
-import { createForwardProgram, openFrozenWeights, readRunModel } from '@murmuration/training';
+import { createForwardProgram, momentCount, openFrozenWeights, readRunModel } from '@murmuration/training';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
 import { block, createSetting, genesis, peer } from '../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { momentCount } from '../src/index.ts';
 import { executionOf, startEngine, startEngineHere } from './setting.ts';
 
 const setting = createSetting();

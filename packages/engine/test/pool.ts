@@ -4,8 +4,8 @@ import type { TestContext } from 'node:test';
 import { exampleRun } from '@murmuration/base';
 import { decodeDelta, deltaLimits, innerProducts } from '@murmuration/delta';
 import { gpt, parametersOf } from '@murmuration/onnx';
+import { momentCount } from '@murmuration/training';
 import { createSetting, genesis, peer } from '../../../test/run-setting.ts';
-import { momentCount } from '../src/index.ts';
 import { startEngineHere } from './setting.ts';
 
 const model = { vocabulary: 260, context: 32, width: 16, layers: 1, heads: 1 };

@@ -8,18 +8,9 @@
  * for (let pass = await passes.next(); ; pass = await passes.next()) if (pass.done) return pass.value;
  */
 export { bitsPerByteMax, setBytesMax } from './defaults.ts';
-export { EvaluationError, type EvaluationErrorCode } from './errors.ts';
-export {
-  type EvaluationSet,
-  type PromptItem,
-  type Question,
-  type SetKind,
-  setKinds,
-  type TextItem,
-} from './evaluation-set.ts';
-export { measureSet, millionths, type SetResult } from './measure-set.ts';
+export type { EvaluationSet, PromptItem, SetKind } from './evaluation-set.ts';
+export { keepsTo, measureSet, millionths, type SetResult } from './measure-set.ts';
 export type { MeasuredModel } from './measured-model.ts';
-export { createPattern, type Pattern } from './patterns.ts';
 export { readSet } from './read-set.ts';
 export { decodeSet, encodeSet } from './set-file.ts';
 export { shippedNames, shippedSet } from './shipped/shipped-sets.ts';

@@ -1,7 +1,6 @@
 import { tmpdir } from 'node:os';
 import { EngineError, type FileSettings, type TextSettings } from '@murmuration/base';
-import { evaluationBatches, evaluationContextMax, readCorpusOnce } from '@murmuration/datasets';
-import { examplesOf } from '@murmuration/datasets/internal';
+import { evaluationBatches, evaluationContextMax, examplesOf, readCorpusOnce } from '@murmuration/datasets';
 import { surprise } from '@murmuration/evaluations';
 import { checkGrows } from '@murmuration/training';
 import type { Writer } from '@murmuration/writer';

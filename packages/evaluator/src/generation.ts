@@ -1,7 +1,7 @@
 import { createRandom, EngineError } from '@murmuration/base';
 import { encodePrompt, type Tokenizer } from '@murmuration/tokenizer';
 import type { Job } from '@murmuration/training';
-import { drawToken, notFinite } from '@murmuration/writer/internal';
+import { drawToken, notFinite } from '@murmuration/writer';
 import { generateBytesMax } from './defaults.ts';
 
 export interface GenerationOptions {

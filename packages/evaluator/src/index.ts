@@ -6,9 +6,7 @@
  * const model = await openTextModel('model.onnx');
  * const { bitsPerByte } = await evaluateFiles(model, ['texts/fr'], { field: 'answer' });
  */
-
-export { drawToken } from '@murmuration/writer/internal';
-export { evaluateFiles, evaluateText, openTextModel } from './evaluate-file.ts';
+export { answerFiles, evaluateFiles, evaluateText, openTextModel } from './evaluate-file.ts';
 export type { Evaluation, Evaluator } from './evaluator.ts';
 export {
   createExportedModel,
@@ -16,13 +14,17 @@ export {
   type ExportedModel,
   readExportedModel,
 } from './exported-model.ts';
-export { generateFromFile } from './generate-from-file.ts';
-export type { GenerationOptions } from './generation.ts';
-export { type FileInspection, type InspectionLimits, inspectFile } from './inspect-file.ts';
-export type { InspectionOptions, InspectionProgress, ModelInspection, SampleSizes } from './inspect-model.ts';
-export type { Classification, MultiLabel, Regression } from './metrics/metrics.ts';
-export type { Metrics } from './metrics/metrics-tally.ts';
+export { inspectFile } from './inspect-file.ts';
+export type { InspectionProgress } from './inspect-model.ts';
+export type { LocalModels, SampleLoss } from './local-models.ts';
+export { type PredictionHead, predictionHeadOf } from './metrics/prediction-head.ts';
+export { risksOf } from './metrics/survival-tally.ts';
+export type { GeneratedAnswers } from './own-text/generated-answers.ts';
+export type { OwnText } from './own-text/own-text.ts';
+export type { Recitation } from './own-text/recitation.ts';
 export { type EvaluatorParts, serveEvaluator } from './served-evaluator.ts';
+export type { SiteAnswers } from './sites/site-answers.ts';
+export { type SummedMetrics, summedMetrics } from './sites/summed-metrics.ts';
 export {
   type CommonState,
   createStoredModel,

@@ -1,8 +1,6 @@
-import { EngineError, textSettingsOf } from '@murmuration/base';
-import { peerSeedsOf, replacingFields } from '@murmuration/base/internal';
+import { EngineError, peerSeedsOf, replacingFields, textSettingsOf } from '@murmuration/base';
 import { type EvaluationRequest, shareFiles } from '@murmuration/datasets';
-import { nameVector } from '@murmuration/files';
-import { saveVector } from '@murmuration/files/internal';
+import { nameVector, saveVector } from '@murmuration/files';
 import { copyVector, currentLocal, type Head, nameOfVector, valuesAt } from '@murmuration/parameters';
 import type { RunModel, TrainerParts, TrainingState } from '@murmuration/training';
 import {

@@ -5,8 +5,13 @@ import { openRunTokenizer } from '@murmuration/datasets';
 import { readVector } from '@murmuration/files';
 import type { Model } from '@murmuration/onnx';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { firstParameters, frozenWeights, readRunModel, type TrainingInit } from '@murmuration/training';
-import { amendedGenesis } from '@murmuration/training/internal';
+import {
+  amendedGenesis,
+  firstParameters,
+  frozenWeights,
+  readRunModel,
+  type TrainingInit,
+} from '@murmuration/training';
 
 /** What an engine's folder is read by; the same as for the engine itself. */
 export type StoredModelInit = Pick<

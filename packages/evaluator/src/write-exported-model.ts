@@ -1,6 +1,14 @@
 import { exportModel, type FrozenValues } from '@murmuration/autodiff';
-import { classNamesKey, classNamesOf, EngineError, FactError, type RunConfig } from '@murmuration/base';
-import { pixelRangeKey, pixelRangeOf, taskTraitsOf } from '@murmuration/base/internal';
+import {
+  classNamesKey,
+  classNamesOf,
+  EngineError,
+  FactError,
+  pixelRangeKey,
+  pixelRangeOf,
+  type RunConfig,
+  taskTraitsOf,
+} from '@murmuration/base';
 import { saveLargeOnnx } from '@murmuration/checkpoints';
 import { readerOf } from '@murmuration/datasets';
 import { diskError, saveFile } from '@murmuration/files';

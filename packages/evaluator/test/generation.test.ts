@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { byteTokenizer } from '@murmuration/tokenizer';
-import { drawToken } from '@murmuration/writer/internal';
+import { drawToken } from '@murmuration/writer';
 import { createGeneration } from '../src/generation.ts';
 
 test('drawToken takes the likeliest byte at temperature 0, draws in proportion above it, and never a special token', () => {

@@ -12,7 +12,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import {
-  type FileSystem,
   fileSystem,
   flushFolder,
   flushFolderSync,
@@ -22,6 +21,7 @@ import {
   whenFreeSync,
   writeWholeFile,
 } from '@murmuration/files';
+import type { FileSystem } from '../src/file-system.ts';
 
 function temporaryFolder(context: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'murmuration-files-'));

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { diskError, whenFree, whenFreeSync } from '@murmuration/files';
-import { heldFileOf, isHeld, watchHeldFiles } from '@murmuration/files/internal';
+import { diskError, heldFileOf, isHeld, watchHeldFiles, whenFree, whenFreeSync } from '@murmuration/files';
 
 const path = join('peer', 'engine', 'fork');
 const errorOf = (code: string, facts = {}): Error => Object.assign(new Error(code), { code, ...facts });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { syncServiceOf } from '@murmuration/files/internal';
+import { syncServiceOf } from '@murmuration/files';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 
 test('syncServiceOf knows the folders of four services, also behind a link', (t) => {

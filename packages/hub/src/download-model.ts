@@ -7,16 +7,17 @@ import { existsSync, statfsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { REGEX_COMMIT_HASH } from '@huggingface/hub';
 import {
+  architectureKindOf,
   CheckpointError,
   checkArchitecture,
   ggufHeaderIn,
   type ModelHeader,
+  preprocessorName,
   readConfig,
   safetensorsIn,
   shardNames,
   weightShapes,
 } from '@murmuration/checkpoints';
-import { architectureKindOf, preprocessorName } from '@murmuration/checkpoints/internal';
 import { RepositoryCache } from './cache.ts';
 import { cachedTimeoutMs, parallelFiles } from './defaults.ts';
 import { downloadBlob, presentBytes } from './download-blob.ts';

@@ -5,7 +5,7 @@
  * const name = parseHubName('HuggingFaceTB/SmolLM2-135M-Instruct');
  * const checkpoint = name && openCheckpoint(await downloadModel(name));
  */
-export { type DownloadInit, type DownloadProgress, downloadModel } from './download-model.ts';
-export { HubError, type HubErrorCode } from './errors.ts';
+export { cachedSnapshots } from './cache.ts';
+export { type DownloadProgress, downloadModel, findConfig } from './download-model.ts';
 export { type HubName, hubNameOf, parseHubName } from './hub-name.ts';
-export { type HubSettings, hubSettings } from './settings.ts';
+export { hubSettings } from './settings.ts';

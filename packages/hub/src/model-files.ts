@@ -1,5 +1,5 @@
 /** Which files of a repository are the model. */
-import { preprocessorName } from '@murmuration/checkpoints/internal';
+import { preprocessorName } from '@murmuration/checkpoints';
 import { quantizations } from './defaults.ts';
 import { HubError } from './errors.ts';
 import type { HubName } from './hub-name.ts';

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { HUB_URL } from '@huggingface/hub';
 import { second } from '@murmuration/base';
-import { expandHome } from '@murmuration/files/internal';
+import { expandHome } from '@murmuration/files';
 import { timeoutMs } from './defaults.ts';
 
 /** Where the hub and its cache are. */

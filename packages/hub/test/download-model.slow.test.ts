@@ -17,15 +17,15 @@ import { commitOf, llamaHeader, type MockFile, startMockHub } from '../../../tes
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { tinyImages } from '../../../test/tiny-image-models.ts';
 import { RepositoryCache } from '../src/cache.ts';
+import type { DownloadInit } from '../src/download-model.ts';
 import {
-  type DownloadInit,
   type DownloadProgress,
   downloadModel,
+  findConfig,
   type HubName,
-  type HubSettings,
   parseHubName,
 } from '../src/index.ts';
-import { findConfig } from '../src/internal.ts';
+import type { HubSettings } from '../src/settings.ts';
 
 const { config, head, size } = llamaHeader({ width: 64, layers: 4 });
 const weights = Buffer.concat([

@@ -5,9 +5,12 @@
  * const threads = isOnBattery() ? 1 : Math.ceil(machineCores());
  * const { bytes, isLimited } = machineMemory();
  */
-
+export { type GraphicsCard, graphicsCards } from './graphics-cards.ts';
 export { machineCores } from './machine-cores.ts';
-export { type MachineMemory, machineMemory, memoryShareMax } from './machine-memory.ts';
+export { machineMemory, memoryShareMax } from './machine-memory.ts';
 export { isOnBattery } from './on-battery.ts';
 export { othersMs } from './processor-use.ts';
+export { answerOf, type System } from './systems/system.ts';
+export { thisSystem } from './systems/this-system.ts';
 export { watchMemory } from './watch-memory.ts';
+export { startWatchdog, type Watchdog } from './watchdog.ts';

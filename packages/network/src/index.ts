@@ -35,3 +35,18 @@ export type { Uplink } from './streams/uplink.ts';
 export type { Surroundings } from './surroundings.ts';
 export { proxiedGet } from './websocket/proxied-get.ts';
 export { checkCertificate } from './websocket/transport.ts';
+
+// For our other packages. The manual leaves these out, and any release may change them.
+
+export { blobProtocol } from './defaults.ts';
+export type { FeedNetwork } from './feeds/feeds.ts';
+export { createRunNetwork } from './network.ts';
+export type { Rates } from './node/byte-rate.ts';
+export type { PoolNetwork, PoolNetworkInit } from './pool/pool-network.ts';
+export { isUnanswered } from './rendezvous/isolation.ts';
+export {
+  defaultRendezvous,
+  isRendezvousNode,
+  rendezvousHosts,
+  rendezvousNodeOf,
+} from './rendezvous/nodes.ts';

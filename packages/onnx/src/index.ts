@@ -22,7 +22,6 @@ export { inferNode, inferShapes, inferSubgraph, type KnownValue, type KnownValue
 export * from './model.ts';
 export { nameWeights } from './name-weights.ts';
 export {
-  type AverageUpdate,
   embedParameters,
   type InitialDistribution,
   initializeParameters,
@@ -33,11 +32,11 @@ export {
 } from './parameters.ts';
 export { type Polynomial, parse as parsePolynomial } from './polynomial.ts';
 export { type Needed, neededFor, pruneModel } from './prune.ts';
-export { type ReadModelInit, readModel } from './read-model.ts';
+export { readModel } from './read-model.ts';
 export { replaceHead } from './replace-head.ts';
 export { withRunnableOpset } from './runnable-opset.ts';
 export { simplifyModel } from './simplify/simplify-model.ts';
-export { addMlp, cnn } from './small-networks.ts';
+export { cnn } from './small-networks.ts';
 export {
   allNames,
   allNodes,
@@ -50,7 +49,8 @@ export {
   usedValues,
 } from './subgraphs.ts';
 export { withRawColumns } from './table-export.ts';
-export { tableHiddenWidths, tableMlp } from './table-network.ts';
+export { tableHeadOf } from './table-heads.ts';
+export { piecewiseWidthOf, type TableArchitecture, tableMlp, tableNetwork } from './table-network.ts';
 export { countOf } from './tensor-data.ts';
 export { tensorPieces } from './tensor-pieces.ts';
 export { upgradeModel } from './upgrade/upgrade-model.ts';

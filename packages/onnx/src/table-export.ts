@@ -1,12 +1,14 @@
 /** A trained table model with its preprocessing, which `tables/encodings.ts` in `datasets` does for training. */
-import { type SettingsOf, type TableColumn, tableClip } from '@murmuration/base';
 import {
   areCodes,
   minusSigns,
   missingCodesOf,
+  type SettingsOf,
+  type TableColumn,
   type TableReading,
+  tableClip,
   withColumnsReading,
-} from '@murmuration/base/internal';
+} from '@murmuration/base';
 import { createGraphBuilder, type GraphBuilder } from './graph-builder.ts';
 import { ml, texts } from './label-encoder.ts';
 import { int, ints, type Model, type ValueInfo } from './model.ts';

@@ -1,8 +1,14 @@
 /** What the home screen can request, with every field that it accepts. No field names a program. */
 import { isAbsolute } from 'node:path';
 import { dataSettings } from '@murmuration/base';
-import type { AmendmentPlan, PeerStatus } from '@murmuration/run';
-import type { OfferedModel, ReviewQuestions, StartForm, StartReview } from '@murmuration/run/internal';
+import type {
+  AmendmentPlan,
+  OfferedModel,
+  PeerStatus,
+  ReviewQuestions,
+  StartForm,
+  StartReview,
+} from '@murmuration/run';
 import * as z from 'zod';
 import { pathsMax } from './defaults.ts';
 

@@ -7,7 +7,16 @@
  * console.log(page.address); // http://127.0.0.1:7645/#…
  * await page.close();
  */
-
-export type { Actions, ChatMessage, ChatPiece, ChatRequest, ExportChoice, ExportFormat } from './actions.ts';
-export { createPage, type Page, type PageInit } from './page.ts';
-export type { PublicPicture, ShownPicture, Update } from './updates.ts';
+export type {
+  Actions,
+  ChatPiece,
+  ChatRequest,
+  ComparisonState,
+  ExportChoice,
+  ExportFormat,
+} from './actions.ts';
+export { createHome } from './home.ts';
+export type { Activity, Folder, HomeActions, HomeForm, HomeRun, Problem } from './home-actions.ts';
+export { takesStrangers } from './join-offer.ts';
+export { createPage, type Dashboard, openDashboard, type Page } from './page.ts';
+export type { ShownPicture } from './updates.ts';

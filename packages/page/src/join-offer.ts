@@ -1,5 +1,4 @@
-import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
-import { isStatisticsOnly } from '@murmuration/base/internal';
+import { isStatisticsOnly, type RunConfig, tokenizerFileOf } from '@murmuration/base';
 import { formatRunWord, type RunLink, type RunPicture } from '@murmuration/run';
 
 /** How the viewers of a public dashboard can volunteer. */

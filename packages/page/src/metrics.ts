@@ -1,7 +1,7 @@
 /** A run and its peer as numbers, in the text format that Prometheus reads. */
 
 import { metricValues } from '@murmuration/base';
-import { allMetricNames } from '@murmuration/base/metrics/internal';
+import { allMetricNames } from '@murmuration/base/metrics';
 import type { RunPicture } from '@murmuration/run';
 
 type Labels = Readonly<Record<string, string>>;

@@ -6,8 +6,10 @@ import { type TestContext, test } from 'node:test';
 import { noteRestored, textModel } from '@murmuration/peer';
 import { found, watchRun } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
-import { createPage, type PageInit, type Update } from '../src/index.ts';
+import { createPage } from '../src/index.ts';
 import { metricsText } from '../src/metrics.ts';
+import type { PageInit } from '../src/page.ts';
+import type { Update } from '../src/updates.ts';
 
 const name = 'our "own" <img src=x onerror=alert(1)>';
 

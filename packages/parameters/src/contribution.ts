@@ -16,8 +16,9 @@ import {
   type DeltaSettings,
   type EncodedShard,
   joinShards,
+  type ProbeMessage,
+  writeMessage,
 } from '@murmuration/delta';
-import { type ProbeMessage, writeMessage } from '@murmuration/delta/internal';
 import { sentMax } from './defaults.ts';
 import type { DeltaReader } from './delta-reader.ts';
 import type { EncodedDelta } from './parameters.ts';

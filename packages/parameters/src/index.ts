@@ -1,9 +1,7 @@
 /** The parameters θ that all peers compute alike from the blocks of the ledger, and a peer's own deltas. */
-
-export { DeltaError, type DeltaErrorCode, shardCount } from '@murmuration/delta';
 export { type DeltaCounters, encodeTrained } from './contribution.ts';
 export { createHead, createObserverHead, withTraining } from './create-head.ts';
-export { DeltaReader, type SaidMoments, type ScoredDelta } from './delta-reader.ts';
+export { DeltaReader, type SaidMoments, type ScoredDelta, type ScoredPooledDelta } from './delta-reader.ts';
 export { errorFeedbackOf } from './error-feedback.ts';
 export { holdParameters, type ParameterFiles } from './hold-parameters.ts';
 export { learningRateAt } from './learning-rate.ts';
@@ -13,6 +11,7 @@ export {
   type EncodedDelta,
   giveUpTrained,
   type Head,
+  handOver,
   isTrainingHead,
   type TrainingHead,
   undoBlock,
@@ -24,6 +23,9 @@ export {
   describeHead,
   restoreHead,
 } from './parameters-checkpoint.ts';
+export type { PooledDelta } from './pool/merge.ts';
+export { poolWeights } from './pool/weights.ts';
+export { encodeMessage, probeValuesOf } from './probe-values.ts';
 export type { ExecutionInput, ReplicatedParameters } from './replicated-parameters.ts';
 export { adoptStatistics } from './running-statistics.ts';
 export {
@@ -36,7 +38,7 @@ export {
   type Vector,
 } from './shards/sharded.ts';
 export type { Addend } from './shards/sparse.ts';
-export { copyVector, mergeTrained, nameOfVector, valuesAt } from './shards/whole-vectors.ts';
+export { copyVector, mergeTrained, nameOfVector, normOfVector, valuesAt } from './shards/whole-vectors.ts';
 export type { CoordinateRange } from './vectors/array-loops.ts';
 export { createVectorMemory } from './vectors/vector-memory.ts';
 export type { FlatVector, VectorMemory } from './vectors/wasm-memory.ts';

@@ -12,10 +12,8 @@
  * Memory is what bounds a model, so each change is a pass over shards (`shards/tasks.ts`), and nothing copies a whole
  * vector or holds a decoded delta.
  */
-import { type Cid, EngineError, type NamedBlob } from '@murmuration/base';
-import { undoMax } from '@murmuration/base/internal';
-import type { EncodedShard } from '@murmuration/delta';
-import type { ProbeMessage } from '@murmuration/delta/internal';
+import { type Cid, EngineError, type NamedBlob, undoMax } from '@murmuration/base';
+import type { EncodedShard, ProbeMessage } from '@murmuration/delta';
 import type { LocalBorrower } from './lent-local.ts';
 import type { StepPiece } from './shards/outer-step.ts';
 import { runPass, type Shard, type ShardRunner, shardAt, type Vector } from './shards/sharded.ts';

@@ -1,15 +1,18 @@
 /** A peer's side of a probe's state, which is the end of θ. */
+
+import type { ProbeSettings } from '@murmuration/base';
 import { type Cid, digestOfCid, nameBlob, type PeerId, publicKeyOf, type RunConfig } from '@murmuration/base';
-import type { ProbeSettings } from '@murmuration/base/internal';
-import { encodeShard, joinShards, shardCount } from '@murmuration/delta';
 import {
   classSumsIn,
+  encodeShard,
+  joinShards,
   type ProbeMessage,
   probeAfter,
   probeIn,
   recordCount,
+  shardCount,
   writeMessage,
-} from '@murmuration/delta/internal';
+} from '@murmuration/delta';
 import type { DeltaReader, ReadInput } from './delta-reader.ts';
 import { type EncodedDelta, forEachOverwritten, type Head } from './parameters.ts';
 import type { ExecutionInput } from './replicated-parameters.ts';

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Cid, nameVector } from '@murmuration/base';
-import { undoMax } from '@murmuration/base/internal';
+import { type Cid, nameVector, undoMax } from '@murmuration/base';
 import { readerOf } from '../../../test/checkpoint-reader.ts';
 import { fc } from '../../../test/properties.ts';
 import { createHead } from '../src/create-head.ts';

@@ -9,7 +9,7 @@
  * const { parts } = editionOf(catalog);
  */
 export { Catalog, type ListedPart, type PartState } from './catalog.ts';
-export { type Edition, type EditionPart, editionOf, findPart, trunkName } from './edition.ts';
+export { type EditionPart, editionOf, findPart, trunkName } from './edition.ts';
 export { PartsError } from './errors.ts';
 export { Keeper, type KeeperInit, type KnownKeeper } from './keeper.ts';
 export { isModelLink, modelSecretOf } from './model-secret.ts';

@@ -1,5 +1,5 @@
 import type { RunConfig } from '@murmuration/base';
-import { conflictIn, stopsByLoss } from '@murmuration/base/internal';
+import { conflictIn, stopsByLoss } from '@murmuration/base';
 import { PeerError } from './errors.ts';
 import { type PeerConfig, trainsWith } from './peer-config.ts';
 

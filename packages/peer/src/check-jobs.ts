@@ -1,6 +1,6 @@
 /** What a peer cannot promise of attached jobs is refused. */
 import type { RunConfig } from '@murmuration/base';
-import { jobFolderOf } from '@murmuration/trainer/internal';
+import { jobFolderOf } from '@murmuration/trainer';
 import { PeerError } from './errors.ts';
 import { type PeerConfig, takesJobs, trainsWith } from './peer-config.ts';
 

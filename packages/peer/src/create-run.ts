@@ -15,10 +15,11 @@ import {
   sampleKinds,
   sizeDefaults,
   type TokenizerFile,
+  usualStudyOf,
+  weightsSeedOf,
+  withColumnsReading,
 } from '@murmuration/base';
-import { usualStudyOf, weightsSeedOf, withColumnsReading } from '@murmuration/base/internal';
-import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
-import { messageBytesMax } from '@murmuration/delta/internal';
+import { deltaBytesMax, messageBytesMax, statisticsCount } from '@murmuration/delta';
 import { type GptConfig, gpt, type Model, parametersOf, writeModel } from '@murmuration/onnx';
 import { type Overrides, withOverrides } from '@murmuration/recipe';
 import {

@@ -1,7 +1,7 @@
 /** Delivers a stopped peer's request not to be replayed. It opens only the network, so it needs no data and trains nothing. */
 import { type Cid, type PeerId, runDigest } from '@murmuration/base';
 import type { NetworkComponents } from '@murmuration/network';
-import { signWithdrawal } from '@murmuration/protocol/internal';
+import { signWithdrawal } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { equals } from 'uint8arrays/equals';
 import { linkedRun } from './amendment/linked-run.ts';

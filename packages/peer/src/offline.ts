@@ -16,8 +16,7 @@ import {
   type EngineState,
   noLocalPart,
 } from '@murmuration/engine';
-import { makeFolder, removeTree } from '@murmuration/files';
-import { saveVector } from '@murmuration/files/internal';
+import { makeFolder, removeTree, saveVector } from '@murmuration/files';
 import { type Block, genesisBlockId, readLedgerEntry } from '@murmuration/protocol';
 import { openStore, type Store, StoreError } from '@murmuration/store';
 import { engineInitOf } from './engine-init.ts';

@@ -1,6 +1,5 @@
 /** What fine-tuning has taught the shared model and what it has cost, as the data directory stores it. */
-import type { Evaluation } from '@murmuration/engine';
-import type { GeneratedAnswers, Recitation } from '@murmuration/engine/internal';
+import type { Evaluation, GeneratedAnswers, Recitation } from '@murmuration/evaluator';
 import type { Store } from '@murmuration/store';
 import { getJson } from './json-settings.ts';
 import { measuredCurve, measuredRounds } from './measured-rounds.ts';

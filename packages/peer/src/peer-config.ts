@@ -1,7 +1,7 @@
 import { computeSettings, dataSettings, describeIssues, problemOfNickname } from '@murmuration/base';
 import { overridesIn, overridesSchema } from '@murmuration/recipe';
 import type { Store } from '@murmuration/store';
-import { jobFolderOf } from '@murmuration/trainer/internal';
+import { jobFolderOf } from '@murmuration/trainer';
 import * as z from 'zod';
 import { defaults, evaluationSetsMax } from './defaults.ts';
 import { PeerError } from './errors.ts';

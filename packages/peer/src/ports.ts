@@ -1,12 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { createFullEngine } from '@murmuration/engine/internal';
+import { createFullEngine } from '@murmuration/engine';
 import type { NetworkComponents } from '@murmuration/network';
 import {
   createRunNetwork,
   type FeedNetwork,
   type PoolNetwork,
   type PoolNetworkInit,
-} from '@murmuration/network/internal';
+} from '@murmuration/network';
 import { type Clock, systemClock } from './clock.ts';
 
 export type RunNetwork = PoolNetwork & FeedNetwork;

@@ -6,8 +6,7 @@
  * pldEpsilonOf([{ rate: 0.01, noise, steps: 5_000 }], 1e-6); // what half of them have used
  * ```
  */
-export { type NoisyStep, renyiDivergence } from './divergence.ts';
-export { epsilonOf, type NoisySteps } from './epsilon.ts';
+export type { NoisySteps } from './epsilon.ts';
 export { PrivacyError } from './errors.ts';
 export {
   defaultUnit,
@@ -17,12 +16,5 @@ export {
   parseGuarantee,
   singleUnits,
 } from './guarantee.ts';
-export {
-  noiseFor,
-  type PrivacyGoal,
-  pldNoiseAround,
-  pldNoiseFor,
-  pldStepsWithin,
-  stepsWithin,
-} from './noise-for.ts';
+export { noiseFor, pldNoiseAround, pldNoiseFor, pldStepsWithin } from './noise-for.ts';
 export { pldEpsilonOf } from './pld-epsilon.ts';

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { epsilonOf, noiseFor, PrivacyError, renyiDivergence, stepsWithin } from '@murmuration/privacy';
+import { noiseFor, PrivacyError } from '@murmuration/privacy';
 import { fc } from '../../../test/properties.ts';
+import { renyiDivergence } from '../src/divergence.ts';
+import { epsilonOf } from '../src/epsilon.ts';
+import { stepsWithin } from '../src/noise-for.ts';
 
 interface Case {
   readonly rate: number;

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import {
-  epsilonOf,
   type NoisySteps,
   noiseFor,
   PrivacyError,
@@ -11,6 +10,7 @@ import {
   pldStepsWithin,
 } from '@murmuration/privacy';
 import { fc } from '../../../test/properties.ts';
+import { epsilonOf } from '../src/epsilon.ts';
 import { gridSize } from '../src/fourier.ts';
 import { lossDistributions } from '../src/loss-distribution.ts';
 

@@ -4,7 +4,6 @@
  * @example
  * const { replay } = recipeOf(run, { memorize: false, set: parseOverride('replay.weight=2') }, facts);
  */
-
 export {
   overridesIn,
   overridesSchema,

@@ -3,8 +3,14 @@
  * the owner's overrides. The last two change only what a preset has, so they cannot give a private peer a tag, or study
  * material to an owner who declined it.
  */
-import { hasGivenWeights, outerStepAt, type PeerId, type RunConfig } from '@murmuration/base';
-import { fineTunesText, taskTraitsOf } from '@murmuration/base/internal';
+import {
+  fineTunesText,
+  hasGivenWeights,
+  outerStepAt,
+  type PeerId,
+  type RunConfig,
+  taskTraitsOf,
+} from '@murmuration/base';
 import { presets, replayEveryMax } from './presets/local-rules.ts';
 import { flatten, type Overrides, type Preset, type Recipe, type Row, rows, type Value } from './record.ts';
 

@@ -3,8 +3,7 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeKeptCbor, encodeCbor } from '@murmuration/base';
-import { whenFreeSync, writeWholeFile } from '@murmuration/files';
-import { throwIfHeld } from '@murmuration/files/internal';
+import { throwIfHeld, whenFreeSync, writeWholeFile } from '@murmuration/files';
 import type { Form } from '@murmuration/recipe/ingredients';
 import type { TrainingInit } from '@murmuration/training';
 

@@ -3,7 +3,7 @@ import type { Random } from '@murmuration/base';
 import { type Form, type Tags, type Tokens, unlearned } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { LanguageModel } from '@murmuration/writer';
-import { drawToken, logNormalizer } from '@murmuration/writer/internal';
+import { drawToken, logNormalizer } from '@murmuration/writer';
 import type { ReplayBuffer } from './buffers.ts';
 import { drawing } from './defaults.ts';
 

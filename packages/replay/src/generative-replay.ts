@@ -4,17 +4,27 @@
  * steps, within a share of the time, the teacher fills a buffer for each; the sample source takes from these in turns.
  */
 import { classesOf } from '@murmuration/autodiff';
-import { createRandom } from '@murmuration/base';
-import { peerSeedsOf } from '@murmuration/base/internal';
+import { createRandom, peerSeedsOf } from '@murmuration/base';
 import type { Checkpoint } from '@murmuration/checkpoints';
 import type { RunData } from '@murmuration/datasets';
 import type { Head } from '@murmuration/parameters';
 import { Tags } from '@murmuration/recipe/ingredients';
 import { stopTokensOf } from '@murmuration/tokenizer';
-import type { OpenedRun, Schedule, TrainingInit, TrainingTrouble } from '@murmuration/training';
-import type { Absence, ReplayRule } from '@murmuration/training/internal';
-import { createRememberingModel, type LanguageModel, type RememberingModelInit } from '@murmuration/writer';
-import { checkpointAt, storageWithin } from '@murmuration/writer/internal';
+import type {
+  Absence,
+  OpenedRun,
+  ReplayRule,
+  Schedule,
+  TrainingInit,
+  TrainingTrouble,
+} from '@murmuration/training';
+import {
+  checkpointAt,
+  createRememberingModel,
+  type LanguageModel,
+  type RememberingModelInit,
+  storageWithin,
+} from '@murmuration/writer';
 import { balancedAt } from './balanced-order.ts';
 import { loadBuffers, type ReplayBuffer, saveBuffers } from './buffers.ts';
 import { drawing, drawnMax, enoughSamples } from './defaults.ts';

@@ -3,6 +3,7 @@
  * token for token in a program with spare rows, and otherwise row for row.
  */
 import { createRandom } from '@murmuration/base';
+import type { Grade } from '@murmuration/datasets';
 import {
   learnedLength,
   type RunData,
@@ -10,7 +11,6 @@ import {
   type TokenArray,
   writeRows,
 } from '@murmuration/datasets';
-import type { Grade } from '@murmuration/datasets/internal';
 import {
   createPromptMask,
   exchangeIn,
@@ -22,7 +22,7 @@ import {
   type Tokens,
 } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import type { ReplayRule } from '@murmuration/training/internal';
+import type { ReplayRule } from '@murmuration/training';
 import { novelty, retaggedEvery } from './defaults.ts';
 import { Novelty } from './novelty.ts';
 

@@ -1,6 +1,6 @@
 import { type Cid, decodeRunConfig, type RunConfig } from '@murmuration/base';
 import type { Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { RunError } from './errors.ts';
 
 /** The run of a folder, and its settings. Throws `RunError` `no-store` for a folder that has none. */

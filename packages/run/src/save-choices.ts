@@ -13,7 +13,7 @@ export async function saveChoices(
   }: Pick<PeerConfigInput, 'memorize' | 'exclude' | 'set'> & { readonly columns?: TextSettings },
 ): Promise<void> {
   if (memorize === undefined && !exclude && !columns && !set) return;
-  const { saveConfig, settledPatterns } = await import('@murmuration/peer/internal');
+  const { saveConfig, settledPatterns } = await import('@murmuration/peer');
   const store = openStore({ directory });
   try {
     saveConfig(store, { memorize, set, ...textSettingsOf(columns ?? {}), ...settledPatterns({ exclude }) });

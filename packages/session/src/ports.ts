@@ -3,14 +3,9 @@
  * simulator builds them in virtual time. A port that throws or rejects ends the loop, unless noted otherwise.
  */
 import type { Cid, PeerId } from '@murmuration/base';
-import type {
-  DeltaFile,
-  EncodedDelta,
-  LocalTrainer,
-  ReplicatedParameters,
-  TrainProgress,
-} from '@murmuration/engine';
+import type { DeltaFile } from '@murmuration/engine';
 import type { DownloadProgress, Uplink } from '@murmuration/network';
+import type { EncodedDelta, ReplicatedParameters } from '@murmuration/parameters';
 import type {
   Block,
   DurableRecord,
@@ -20,6 +15,7 @@ import type {
   Replica,
   ReplicaEvent,
 } from '@murmuration/protocol';
+import type { LocalTrainer, TrainProgress } from '@murmuration/training';
 import type { Cancellation } from './cancellation.ts';
 import type { Clock } from './clock.ts';
 import type { DownloadReport } from './fetching/download-meter.ts';

@@ -7,9 +7,11 @@
  */
 
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
-import type { EncodedDelta, EngineState, TrainProgress } from '@murmuration/engine';
+import { genesisHeightOf } from '@murmuration/base';
+import type { EngineState } from '@murmuration/engine';
+import type { EncodedDelta } from '@murmuration/parameters';
 import { type Effect, problemOfClaim, type ReplicaEvent, type Verdict } from '@murmuration/protocol';
+import type { TrainProgress } from '@murmuration/training';
 import { Cancellation } from './cancellation.ts';
 import { eventsMax, trainerOrderShare } from './defaults.ts';
 import { EngineDriver } from './engine-driver.ts';

@@ -5,7 +5,7 @@
  */
 import type { RunConfig } from '@murmuration/base';
 import type { Block, Effect, ReplicaView } from '@murmuration/protocol';
-import { isBlockFull } from '@murmuration/protocol/internal';
+import { isBlockFull } from '@murmuration/protocol';
 import type { Cancellation } from './cancellation.ts';
 import type { Clock } from './clock.ts';
 import { backoffExpiries, backoffMaxMs, backoffMinMs, backoffRoomBlocks } from './defaults.ts';

@@ -6,11 +6,12 @@
  * guest sends nothing before the first round shows that members train: without them no round is certified (R105).
  */
 
-import { type Cid, type RunConfig, tokensPerStep } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
-import type { EncodedDelta, EngineError, TrainProgress } from '@murmuration/engine';
+import type { EngineError } from '@murmuration/base';
+import { type Cid, genesisHeightOf, type RunConfig, tokensPerStep } from '@murmuration/base';
 import type { Uplink } from '@murmuration/network';
+import type { EncodedDelta } from '@murmuration/parameters';
 import type { ReplicaView } from '@murmuration/protocol';
+import type { TrainProgress } from '@murmuration/training';
 import { Cancellation } from './cancellation.ts';
 import type { Clock } from './clock.ts';
 import { sleep } from './clock.ts';

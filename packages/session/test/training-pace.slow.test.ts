@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cidOf, exampleRun, parseRunConfig } from '@murmuration/base';
+import { cidOf, EngineError, exampleRun, parseRunConfig } from '@murmuration/base';
 import { deltaBytesMax } from '@murmuration/delta';
-import { type Engine, EngineError } from '@murmuration/engine';
+import type { Engine } from '@murmuration/engine';
 import type { ReplicaView } from '@murmuration/protocol';
 import { type Clock, stopClockAndTimers } from '../../../test/clock.ts';
 import { until } from '../../../test/until.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Fault, planOf } from '@murmuration/simulator';
+import { planOf } from '@murmuration/simulator';
+import type { Fault } from '../src/scenarios/scenario.ts';
 import { expectSound } from './expect-sound.ts';
 
 /** The hand-over begins after about half of them. */

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { PeerId } from '@murmuration/base';
-import { calm, type PeerOutcome, type Scenario } from '@murmuration/simulator';
+import { calm, type Scenario } from '@murmuration/simulator';
+import type { PeerOutcome } from '../src/outcome.ts';
 import { reportsOf, type WatchedLife, watchLives } from './watch-lives.ts';
 
 /** A newcomer begins at the newest checkpoint of two founders, and restarts later. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exampleRun } from '@murmuration/base';
-import { Volunteer } from '@murmuration/session/internal';
+import { Volunteer } from '@murmuration/session';
 import { planOf, type Scenario } from '@murmuration/simulator';
 import { VolunteerWatch } from '../src/judge/volunteer-watch.ts';
 import { expectSound } from './expect-sound.ts';

@@ -17,8 +17,7 @@ import {
   packDigests,
   parseCid,
 } from '@murmuration/base';
-import { removeFile, writeWholeFile } from '@murmuration/files';
-import { openWhenFree } from '@murmuration/files/internal';
+import { openWhenFree, removeFile, writeWholeFile } from '@murmuration/files';
 import type { Blobs } from './blobs.ts';
 import { downloadsKept } from './defaults.ts';
 import { temporaryName } from './durable-file.ts';

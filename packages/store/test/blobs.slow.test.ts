@@ -22,7 +22,8 @@ import {
   type NamedBlob,
   nameBlob,
 } from '@murmuration/base';
-import { hashBytes, openStore, type Store, type StoreInit } from '@murmuration/store';
+import { hashBytes, openStore, type Store } from '@murmuration/store';
+import type { StoreInit } from '../src/store.ts';
 import { storeError, temporaryFolder } from './temporary-folder.ts';
 
 const draw = createRandom('blobs.test');

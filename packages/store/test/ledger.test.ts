@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { cidOf } from '@murmuration/base';
-import { openStore, type StoredRecord } from '@murmuration/store';
+import { openStore } from '@murmuration/store';
 import { fc } from '../../../test/properties.ts';
+import type { StoredRecord } from '../src/ledger.ts';
 import { storeError, temporaryFolder } from './temporary-folder.ts';
 
 const bytesOf = (...bytes: number[]): Uint8Array => Uint8Array.from(bytes);

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { openStore, type Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { openStore, readStore, type Store } from '@murmuration/store';
 import { temporaryFolder } from './temporary-folder.ts';
 
 test('readStore closes the store after a result, an error and a promise of either', async (t) => {

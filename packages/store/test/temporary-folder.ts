@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { StoreError, type StoreErrorCode } from '@murmuration/store';
+import { StoreError } from '@murmuration/store';
+import type { StoreErrorCode } from '../src/errors.ts';
 
 /** A folder that is gone after the test. */
 export function temporaryFolder(test: TestContext): string {

@@ -1,6 +1,7 @@
 /** A tokenizer of bytes with the special tokens of ChatML. */
 
-import { createTokenizerSource, letterOfByte, type ModelFiles, type TokenizerSource } from '../src/index.ts';
+import type { ModelFiles } from '../src/files/model-files.ts';
+import { createTokenizerSource, letterOfByte, type TokenizerSource } from '../src/index.ts';
 import type { ConversationPart } from '../src/tokenizer.ts';
 
 const special = ['<|endoftext|>', '<|im_start|>', '<|im_end|>', '<s>', '<pad>'];

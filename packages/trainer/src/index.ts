@@ -7,10 +7,8 @@
  * const order = { steps: 30, learningRate: 1e-3, changed: true, fresh: false, seconds: 600 };
  * const { steps, loss } = await trainer.train(order);
  */
-
 export { makeZeros, readArray, writeArray, writeArrays } from './array-file.ts';
-export type { TrainerLimits } from './defaults.ts';
-export { diskError, TrainerError, type TrainerErrorCode } from './errors.ts';
+export { diskError, TrainerError } from './errors.ts';
 export {
   folderWithRoom,
   makeArrayFolder,
@@ -18,22 +16,13 @@ export {
   openSpareFile,
   removeLeft,
 } from './exchange-folder.ts';
-export { type FasterTrainer, findFasterTrainer, type TrainerFacts } from './faster-trainer.ts';
+export { type FasterTrainer, findFasterTrainer } from './faster-trainer.ts';
+export type { Change } from './job-change.ts';
+export { JobFolder } from './job-folder.ts';
+export { nextPace } from './job-pace.ts';
 export { lookForPyTorch, type PyTorch } from './look-for-pytorch.ts';
-export type {
-  ClipOrder,
-  FrozenPlace,
-  GradientOrder,
-  ParameterPlace,
-  RunMessage,
-  SamplesPlace,
-  SelfTest,
-  TensorFile,
-  TensorPlace,
-  TextPlace,
-  TrainOrder,
-} from './messages.ts';
-export { examplesFolder, protocolFile, pythonFolder } from './shipped.ts';
+export type { FrozenPlace, RunMessage, SamplesPlace, SelfTest, TensorFile, TrainOrder } from './messages.ts';
+export { pythonFolder } from './shipped.ts';
 export { startTrainer } from './start-trainer.ts';
 export type { Progress, Trained, Trainer, TrainerInit, Waiting } from './trainer.ts';
-export { isTorch, type TrainerChoice, trainerCommand } from './trainer-command.ts';
+export { attachPrefix, isTorch, jobFolderOf, type TrainerChoice, trainerCommand } from './trainer-command.ts';

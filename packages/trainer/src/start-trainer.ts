@@ -7,7 +7,7 @@ import { mkdirSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { removeTree } from '@murmuration/files';
-import { startWatchdog, type Watchdog } from '@murmuration/machine/internal';
+import { startWatchdog, type Watchdog } from '@murmuration/machine';
 import {
   clipSilenceSeconds,
   flushedBytesPerMs,

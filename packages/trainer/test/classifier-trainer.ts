@@ -14,7 +14,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import type { ClipOrder, RunMessage, SamplesPlace, TensorPlace, TrainOrder } from '../src/index.ts';
+import type { RunMessage, SamplesPlace, TrainOrder } from '../src/index.ts';
+import type { ClipOrder, TensorPlace } from '../src/messages.ts';
 
 interface Settings {
   readonly inner: {

@@ -6,35 +6,37 @@
  * const device = await resolveDevice('auto');
  * const runModel = readRunModel(graph, run);
  */
-
-export { errorTailBytes } from './defaults.ts';
-export { rememberDevice, rememberedDevice } from './device/remembered-device.ts';
+export { errorTailBytes, probeTuning } from './defaults.ts';
+export { latestDevice, rememberDevice, rememberedDevice, spareDevices } from './device/remembered-device.ts';
 export { checkRun } from './graph/check-run.ts';
 export { createPredictor, type Predict } from './graph/distributions.ts';
-export { checkSeeded, firstParameters, frozenWeights, seededPieces } from './graph/first-weights.ts';
+export {
+  amendedGenesis,
+  checkSeeded,
+  firstParameters,
+  frozenWeights,
+  seededPieces,
+} from './graph/first-weights.ts';
 export { openFrozenWeights } from './graph/frozen-weights.ts';
-export { type ModelWithTokenizer, readModelFile, readModelWithTokenizer } from './graph/model-file.ts';
+export { readModelFile, readModelWithTokenizer } from './graph/model-file.ts';
 export { createPackedLoss } from './graph/packed-program.ts';
 export { passesOf, sequencesIn } from './graph/passes.ts';
-export { createForwardPass, createForwardProgram, type ForwardProgram } from './graph/program.ts';
+export { createForwardPass, createForwardProgram } from './graph/program.ts';
+export { factsOf, withFrozenA, withPrivateTuning } from './graph/recipe-facts.ts';
 export { type RunModel, readRunModel, sharedOf } from './graph/run-model.ts';
 export { certifiesStatistics, statisticsLayersOf } from './graph/statistics-layers.ts';
 export { checkGrows, textContextOf } from './graph/text-model.ts';
 export { checkTokenizer, readTokenizer, type TokenizerChoice } from './graph/tokenizer-choice.ts';
-export { vocabularyOf } from './graph/vocabulary.ts';
-export type { LocalTrainer, TimeUse, TrainProgress } from './local-trainer.ts';
+export type { LocalTrainer, PoolTrainer, TimeUse, TrainProgress } from './local-trainer.ts';
 export { type OpenedRun, openRun } from './open-run.ts';
 export { momentCount } from './optimizers/factored-moments.ts';
 export { createOptimizer, type Optimizer } from './optimizers/optimizer.ts';
 export { checkParameterCount } from './optimizers/parameters-max.ts';
-export { parameterRanges } from './optimizers/ranges.ts';
 export { type PreparedTrainer, prepareTrainer } from './prepare-trainer.ts';
-export { withCountableTargets } from './private/countable-targets.ts';
-export { createLots } from './private/lots.ts';
-export { createPrivateLearner } from './private/private-learner.ts';
 export type { PrivacyState } from './private/protection.ts';
 export { type PrivateRandomness, secretRandomness } from './private/secret-random.ts';
-export { createSingleUnitProgram, createUnitsProgram } from './private/unit-program.ts';
+export { whitenedParameters } from './private/whitened-adapters.ts';
+export type { ProbeOrder, ProbeStatus } from './probe/probe-site.ts';
 export { childOptions, childSettings } from './runtime/child-options.ts';
 export type { DeviceChoice, DeviceName, DeviceWish } from './runtime/devices.ts';
 export {
@@ -44,12 +46,15 @@ export {
   ownErrorsOnly,
   type Tensor,
 } from './runtime/load-runtime.ts';
+export { createProfile } from './runtime/profile.ts';
 export { createSession, type InPlaceSession, openInPlaceSession, runSession } from './runtime/session.ts';
-export { createWeightFiles, type WeightFiles } from './runtime/weight-files.ts';
+export { createWeightFiles } from './runtime/weight-files.ts';
 export { createSchedule, type Elsewhere, type Job, type Schedule } from './schedule/schedule.ts';
 export { ServedTrainer, type TrainerParts, type TrainingState } from './served-trainer.ts';
+export { type Absence, generativeReplayOf, isGenerativeReplayOn, type ReplayRule } from './steps/absence.ts';
 export { createLearner } from './steps/create-learner.ts';
-export { estimateTraining, type TrainingEstimate, type TrainingSizes } from './steps/estimate-training.ts';
+export { estimateTraining, type TrainingEstimate } from './steps/estimate-training.ts';
+export { exposureOf } from './steps/exposure.ts';
 export type { Learner } from './steps/learner.ts';
 export { type StepParts, waysToStep } from './steps/step-parts.ts';
 export type { SiteGradient, SiteTrainer } from './steps/summed-steps.ts';
@@ -59,5 +64,7 @@ export type { OpenedTrainer } from './trainer/open-trainer.ts';
 export { cleanUpTrainer } from './trainer/trainer-folder.ts';
 export type { TrainingInit } from './training-init.ts';
 export { measureDevices } from './trials/measure-devices.ts';
-export { resolveDevice } from './trials/resolve-device.ts';
+export { rankDevices, resolveDevice } from './trials/resolve-device.ts';
+export { findCards } from './trials/trial-process.ts';
+export { tryStep } from './trials/trial-step.ts';
 export type { TrainingTrouble } from './trouble.ts';

@@ -1,6 +1,5 @@
 import type { Cid } from '@murmuration/base';
-import type { EncodedDelta } from '@murmuration/parameters';
-import type { PooledDelta } from '@murmuration/parameters/internal';
+import type { EncodedDelta, PooledDelta } from '@murmuration/parameters';
 import type { ProbeOrder, ProbeStatus } from './probe/probe-site.ts';
 import type { Absence } from './steps/absence.ts';
 

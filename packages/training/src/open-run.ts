@@ -1,6 +1,13 @@
 import { classesOf } from '@murmuration/autodiff';
-import { classNamesOf, dataSettingsOf, EngineError, problemOfClassMap } from '@murmuration/base';
-import { problemOfPatterns, splitSeedOf, taskTraitsOf } from '@murmuration/base/internal';
+import {
+  classNamesOf,
+  dataSettingsOf,
+  EngineError,
+  problemOfClassMap,
+  problemOfPatterns,
+  splitSeedOf,
+  taskTraitsOf,
+} from '@murmuration/base';
 import { contextIn } from '@murmuration/checkpoints';
 import {
   openRunTokenizer,

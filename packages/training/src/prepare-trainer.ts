@@ -1,5 +1,4 @@
-import { EngineError, MiB } from '@murmuration/base';
-import { peerSeedsOf } from '@murmuration/base/internal';
+import { EngineError, MiB, peerSeedsOf } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
 import type { Head, ShardRunner, Vector } from '@murmuration/parameters';

@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { classesOf } from '@murmuration/autodiff';
-import { assert, type Cid, EngineError, runDigest } from '@murmuration/base';
-import { peerSeedsOf, taskTraitsOf } from '@murmuration/base/internal';
+import { assert, type Cid, EngineError, peerSeedsOf, runDigest, taskTraitsOf } from '@murmuration/base';
 import type { RunData, SampleSource } from '@murmuration/datasets';
 import {
   adoptStatistics,
@@ -10,14 +9,14 @@ import {
   encodeTrained,
   giveUpTrained,
   type Head,
+  handOver,
   isTrainingHead,
+  normOfVector,
   type SaidMoments,
 } from '@murmuration/parameters';
-import { handOver, normOfVector } from '@murmuration/parameters/internal';
 import type { Recipe } from '@murmuration/recipe';
-import { TrainerError } from '@murmuration/trainer';
-import type { JobFolder } from '@murmuration/trainer/internal';
-import { nextPace } from '@murmuration/trainer/internal';
+import type { JobFolder } from '@murmuration/trainer';
+import { nextPace, TrainerError } from '@murmuration/trainer';
 import { staleDelta } from './defaults.ts';
 import type { RunModel } from './graph/run-model.ts';
 import type { PoolTrainer, TrainProgress } from './local-trainer.ts';

@@ -13,9 +13,8 @@
  */
 export { readBytes, readJson } from './body.ts';
 export { bodyBytesMax } from './defaults.ts';
-export { WebError, type WebErrorCode } from './errors.ts';
+export { WebError } from './errors.ts';
 export { createEventStream, type EventStream } from './event-stream.ts';
-export type { Remedies } from './gate.ts';
 export { checkListening } from './listening.ts';
 export { isLoopback } from './loopback.ts';
 export { Refusal, type RefusalFacts } from './refusal.ts';

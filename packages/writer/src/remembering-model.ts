@@ -6,11 +6,11 @@ import {
   adapterInputs,
   type Checkpoint,
   contextOf,
+  fixedRotaryLength,
   hasPart,
   isPartWeight,
   keepingGraphOf,
 } from '@murmuration/checkpoints';
-import { fixedRotaryLength } from '@murmuration/checkpoints/internal';
 import type { Model, Tensor as Weight } from '@murmuration/onnx';
 import {
   createTensor,

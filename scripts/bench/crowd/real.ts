@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Cid, decodeCbor, minute, type PeerId } from '@murmuration/base';
 import { createRun, freshNonce, type PeerInit, storeRun, textModel } from '@murmuration/peer';
-import { parseReceipt } from '@murmuration/protocol/internal';
+import { parseReceipt } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import type { Order, PeerReport } from './real-peers.ts';
 

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { openChosenModel } from '@murmuration/run/internal';
+import { openChosenModel } from '@murmuration/run';
 import { promptOfTurns } from '@murmuration/writer';
 import { hashFiles } from '../../hash-files.ts';
 import { processorName } from '../../processor.ts';

@@ -1,7 +1,7 @@
 /** A run that teaches DistilGPT2 by small adapters beside its weights, with what `murmur init --train lora` takes for them. */
 import { type CreatedRun, createRun } from '@murmuration/peer';
+import { adapterDeltas, adapterOptimizer, adapterOptions } from '@murmuration/recipe/presets';
 import { modelFromFile } from '@murmuration/run';
-import { adapterDeltas, adapterOptimizer, adapterOptions } from '@murmuration/run/internal';
 import { fetchHubModel } from '../../fetch-hub-model.ts';
 import { peerOf } from '../../lab/ledger.ts';
 

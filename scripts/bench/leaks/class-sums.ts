@@ -1,6 +1,7 @@
 /** Setting `class-sums`: a site sends the noisy sums of a text classifier. Which records does it have, and what code is in one? */
+
+import type { ProbeSettings } from '@murmuration/base';
 import { createRandom } from '@murmuration/base';
-import type { ProbeSettings } from '@murmuration/base/internal';
 import { pldNoiseFor } from '@murmuration/privacy';
 import { plainSumsNoise } from '../../../packages/training/src/defaults.ts';
 import type { ProbeRecord } from '../../../packages/training/src/probe/records.ts';

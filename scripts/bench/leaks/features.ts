@@ -1,6 +1,7 @@
 /** The features that a site sums: the input of the output layer in the product's graph of all-MiniLM-L6-v2. */
+
+import type { ProbeSettings } from '@murmuration/base';
 import { assert, createLayout } from '@murmuration/base';
-import type { ProbeSettings } from '@murmuration/base/internal';
 import type { EvaluationBatch, InputValues, RunData } from '@murmuration/datasets';
 import { downloadModel } from '@murmuration/hub';
 import { parametersOf } from '@murmuration/onnx';

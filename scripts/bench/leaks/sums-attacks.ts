@@ -9,8 +9,8 @@ import {
   type Triangle,
   triangleIn,
   triangleSize,
-} from '@murmuration/base/internal';
-import { classSumsIn } from '@murmuration/delta/internal';
+} from '@murmuration/base';
+import { classSumsIn } from '@murmuration/delta';
 import { secretRandomness } from '../../../packages/training/src/private/secret-random.ts';
 import { type Noise, noisySums, normOf } from '../../../packages/training/src/probe/noisy-sums.ts';
 import { finish, type ProbeRecord } from '../../../packages/training/src/probe/records.ts';

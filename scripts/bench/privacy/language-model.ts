@@ -2,8 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createRandom } from '@murmuration/base';
-import { addScaled, Cholesky, dot } from '@murmuration/base/internal';
+import { addScaled, Cholesky, createRandom, dot } from '@murmuration/base';
 import { encoderOf, inputsOfSamples, sizeInputs } from '@murmuration/datasets';
 import { type Exchange, generalExchanges } from '../../../packages/recipe/src/study/general-exchanges.ts';
 import { firstParameters } from '../../../packages/training/src/graph/first-weights.ts';

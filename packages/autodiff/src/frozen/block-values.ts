@@ -4,8 +4,7 @@
  * has as Q4_0 comes back to the bit, Q4_1 and Q4_K within a thirty-second of a scale.
  */
 
-import { fromHalf, toHalf } from '@murmuration/base';
-import { type ByteQuantizer, createByteQuantizer, doubles } from '@murmuration/base/internal';
+import { type ByteQuantizer, createByteQuantizer, doubles, fromHalf, toHalf } from '@murmuration/base';
 import { addDoubles, binary, simd } from '@murmuration/base/wasm-code';
 import { blockLength } from '../defaults.ts';
 import { batchLength, createNibbleKernels, gridCount, type NibbleKernels } from './nibble-kernels.ts';

@@ -13,8 +13,8 @@ import {
   simplifyModel,
   type Tensor,
 } from '@murmuration/onnx';
+import { AutodiffError } from '../../src/errors.ts';
 import {
-  AutodiffError,
   attentionMasks,
   differentiateByUnit,
   maskDropout,

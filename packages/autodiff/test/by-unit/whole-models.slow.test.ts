@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { allNodes, type Model, readModel, type Tensor } from '@murmuration/onnx';
-import { AutodiffError, differentiateByUnit } from '../../src/index.ts';
+import { AutodiffError } from '../../src/errors.ts';
+import { differentiateByUnit } from '../../src/index.ts';
 import { attachSquareLosses, weightingName } from '../models/compare.ts';
 import {
   caseFolders,

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, int, type Model, writeModel } from '@murmuration/onnx';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
-import { quantizingGraph, withIntegerProducts } from '../../src/index.ts';
-import { quantizedMatrices } from '../../src/internal.ts';
+import { quantizingGraph } from '../../src/frozen/integer-products.ts';
+import { quantizedMatrices, withIntegerProducts } from '../../src/index.ts';
 
 const [from, to] = [64, 40];
 

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { createRandom, fromHalf, toHalf } from '@murmuration/base';
 import { createGraphBuilder, int, type Model, type Tensor } from '@murmuration/onnx';
 import { fc } from '../../../../test/properties.ts';
+import { storedWidths } from '../../src/frozen/frozen-weights.ts';
 import {
   differentiate,
   type FrozenWeight,
@@ -11,7 +12,6 @@ import {
   readWeights,
   type StoredWidth,
   storedLayout,
-  storedWidths,
   storeWeights,
 } from '../../src/index.ts';
 import { runModel, tensor } from '../run-model.ts';

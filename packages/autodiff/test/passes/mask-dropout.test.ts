@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkModel, createGraphBuilder, type Model, type Tensor } from '@murmuration/onnx';
-import { AutodiffError, differentiate, maskDropout, noiseOf } from '../../src/index.ts';
+import { AutodiffError } from '../../src/errors.ts';
+import { differentiate, maskDropout, noiseOf } from '../../src/index.ts';
 import { runModel, tensor } from '../run-model.ts';
 
 /** loss = mean(dropout(x · w)) over [batch, 4]. */

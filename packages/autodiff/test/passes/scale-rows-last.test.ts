@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Attributes, createGraphBuilder, type GraphBuilder, int, type Model } from '@murmuration/onnx';
-import { checkGradients, differentiate } from '../../src/index.ts';
+import { checkGradients } from '../../src/check-gradients.ts';
+import { differentiate } from '../../src/index.ts';
 import { runModel, tensor } from '../run-model.ts';
 import { operatorCounts, randomFeeds } from './equal-results.ts';
 

@@ -7,13 +7,8 @@ import {
   type Model,
   parametersOf,
 } from '@murmuration/onnx';
-import {
-  checkGradients,
-  exportModel,
-  prepareTraining,
-  type Trainable,
-  type TrainingRequest,
-} from '../../src/index.ts';
+import { checkGradients } from '../../src/check-gradients.ts';
+import { exportModel, prepareTraining, type Trainable, type TrainingRequest } from '../../src/index.ts';
 import { runModel } from '../run-model.ts';
 import { textNetwork } from './network.ts';
 import { assertClose, feedsOf, ones, run, targets, textRequest, throwsRequest, tokens } from './text-case.ts';

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, type Dimension, type Model, type Tensor } from '@murmuration/onnx';
-import { AutodiffError, checkGradients, type LossSettings } from '../../src/index.ts';
+import { checkGradients } from '../../src/check-gradients.ts';
+import { AutodiffError } from '../../src/errors.ts';
+import type { LossSettings } from '../../src/index.ts';
 import { attachLoss } from '../../src/prepare/losses.ts';
 import { runModel, tensor } from '../run-model.ts';
 

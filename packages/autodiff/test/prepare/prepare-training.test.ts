@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, float32Tensor, int, type Model, parametersOf } from '@murmuration/onnx';
+import { checkGradients } from '../../src/check-gradients.ts';
+import { AutodiffError } from '../../src/errors.ts';
 import {
-  AutodiffError,
-  checkGradients,
   exportModel,
   type FrozenBits,
   frozenOf,

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { createLayout, tensorView } from '@murmuration/base';
 import type { Model, Tensor } from '@murmuration/onnx';
-import { AutodiffError, prepareTraining, type TrainingRequest } from '../../src/index.ts';
+import { AutodiffError } from '../../src/errors.ts';
+import { prepareTraining, type TrainingRequest } from '../../src/index.ts';
 import { runModel, tensor } from '../run-model.ts';
 import { textNetwork } from './network.ts';
 

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createGraphBuilder, type Dimension, int, ints, type Model, text } from '@murmuration/onnx';
-import { checkGradients, differentiate } from '../../src/index.ts';
+import { checkGradients } from '../../src/check-gradients.ts';
+import { differentiate } from '../../src/index.ts';
 import { runModel, tensor } from '../run-model.ts';
 
 const loss = 'loss';

@@ -10,7 +10,7 @@ import {
   type Model,
   type Tensor,
 } from '@murmuration/onnx';
-import { type CheckedGradient, checkGradients } from '../../src/index.ts';
+import { type CheckedGradient, checkGradients } from '../../src/check-gradients.ts';
 import { runModel, tensor } from '../run-model.ts';
 
 /** How a float input's values are drawn. */

@@ -14,7 +14,8 @@ import {
   type Tensor,
 } from '@murmuration/onnx';
 import { isThorough } from '../../../../test/thorough.ts';
-import { checkGradients, differentiate } from '../../src/index.ts';
+import { checkGradients } from '../../src/check-gradients.ts';
+import { differentiate } from '../../src/index.ts';
 import { runModel, tensor } from '../run-model.ts';
 
 type Build = (builder: GraphBuilder, declare: Declare) => readonly string[];

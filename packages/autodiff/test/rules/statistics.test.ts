@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createGraphBuilder, type GraphBuilder, int, type Model } from '@murmuration/onnx';
-import { AutodiffError, differentiate } from '../../src/index.ts';
+import { AutodiffError } from '../../src/errors.ts';
+import { differentiate } from '../../src/index.ts';
 import { runModel, tensor } from '../run-model.ts';
 
 /** A model in opset 23 with input x of shape [2, 4] and the loss Σ weight · value. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { oneOfEach } from '../../../../test/thorough.ts';
-import { gradientRules, withoutGradient } from '../../src/index.ts';
+import { gradientRules, withoutGradient } from '../../src/rules/table.ts';
 import { cases } from './cases.ts';
 import { caseName, checkCase } from './rule-case.ts';
 

@@ -3,8 +3,7 @@
  * takes it. Every 32 values along the inputs have a scale; the largest of them is ±127.
  */
 
-import { fromHalves } from '@murmuration/base';
-import { type ByteQuantizer, createByteQuantizer, doubles } from '@murmuration/base/internal';
+import { type ByteQuantizer, createByteQuantizer, doubles, fromHalves } from '@murmuration/base';
 import { addDoubles, multiplyDoubles } from '@murmuration/base/wasm-code';
 import { type GraphBuilder, int, microsoft } from '@murmuration/onnx';
 import type { ByteMatrix, CheckpointTensor } from '../checkpoint.ts';

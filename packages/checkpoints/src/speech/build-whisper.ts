@@ -5,7 +5,7 @@
  * stands for. With 1,500 ones that is Whisper itself. After a short clip, a few silent rows can stand for all others: each
  * has the last position of its span, and attention weighs it by the span. A span of 0 is padding.
  */
-import { windowPositions, windowTokens } from '@murmuration/base/internal';
+import { windowPositions, windowTokens } from '@murmuration/base';
 import {
   createGraphBuilder,
   float,

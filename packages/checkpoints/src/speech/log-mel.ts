@@ -1,5 +1,5 @@
 /** Whisper's log-mel spectrogram as nodes, so that a run's graph defines it for all peers and trainers. */
-import { speechRate } from '@murmuration/base/internal';
+import { speechRate } from '@murmuration/base';
 import { float32Tensor, type GraphBuilder, int, ints, tensorAttribute, text } from '@murmuration/onnx';
 
 export const frameSamples = 400;

@@ -1,5 +1,5 @@
 /** The supported image models. */
-import { withHint } from '@murmuration/base/internal';
+import { withHint } from '@murmuration/base';
 import { CheckpointError } from '../errors.ts';
 import type { Config } from '../graphs/settings.ts';
 import type { ImageFamily } from './family.ts';

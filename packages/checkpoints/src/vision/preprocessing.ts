@@ -1,5 +1,5 @@
 /** What a model's `preprocessor_config.json` does to an image, with the defaults of the classes of `transformers`. */
-import { type ImageResize, imageResizeSchema } from '@murmuration/base/internal';
+import { type ImageResize, imageResizeSchema } from '@murmuration/base';
 import type { Checkpoint } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
 import { type Config, isConfig } from '../graphs/settings.ts';

@@ -4,15 +4,8 @@ import { test } from 'node:test';
 import { prepareTraining } from '@murmuration/autodiff';
 import { parametersOf } from '@murmuration/onnx';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';
-import {
-  addPart,
-  configIn,
-  graphOf,
-  hasPart,
-  isPartWeight,
-  mergePart,
-  parametersPerNeuron,
-} from '../../src/index.ts';
+import { addPart, configIn, graphOf, hasPart, isPartWeight, mergePart } from '../../src/index.ts';
+import { parametersPerNeuron } from '../../src/parts/add-part.ts';
 import { runGraph, tokensTensor } from '../graphs/run-graph.ts';
 import { withTrainedPart } from './trained-part.ts';
 

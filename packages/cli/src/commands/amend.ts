@@ -3,9 +3,11 @@ import {
   type AmendOptions,
   acceptAmendment,
   amend,
+  type Setting,
+  type SettingName,
   type SignedAmendment,
+  settingTable,
 } from '@murmuration/run';
-import { type Setting, type SettingName, settingTable } from '@murmuration/run/internal';
 import { processUsing } from '@murmuration/store';
 import { type Command, Option } from 'commander';
 import { printError } from '../print-error.ts';

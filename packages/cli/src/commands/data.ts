@@ -1,8 +1,7 @@
-import type { CountedRows, DocumentsReport } from '@murmuration/datasets';
-import type { DescribedClips } from '@murmuration/datasets/internal';
+import type { CountedRows, DescribedClips, DocumentsReport } from '@murmuration/datasets';
 import type { Guarantee } from '@murmuration/privacy';
 import type { DescribedTexts } from '@murmuration/run';
-import { describeRecordings } from '@murmuration/run/internal';
+import { describeRecordings } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { defaultStore } from '../default-store.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -110,7 +109,7 @@ the data.`,
     .action(async (paths: string[], options: ShowOptions) => {
       if (paths.length > 0) return showData(paths, options);
       const { store = defaultStore, tokenizer, label, duration, classes, schema } = options;
-      const { savedData } = await import('@murmuration/run/internal');
+      const { savedData } = await import('@murmuration/run');
       const saved = await savedData(store, dataSettingsIn(options));
       if (saved.paths.length === 0 || (tokenizer ?? label ?? duration ?? classes ?? schema))
         show.error(
@@ -253,7 +252,7 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
     (total.translations ?? []).map(({ path, languages }) => ({ path, reason: languages.join(', ') })),
   );
   await printFiles('Skipped', left);
-  const { remediesFor } = await import('@murmuration/datasets/internal');
+  const { remediesFor } = await import('@murmuration/datasets');
   const notes = [...remediesFor(left), ...findingsInWords(total, Number.POSITIVE_INFINITY)];
   for (const note of notes) sayWrapped(`\n${note}`, 0);
   const unreadable = left.filter(

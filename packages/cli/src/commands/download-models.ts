@@ -1,5 +1,5 @@
 import type { ModelUse } from '@murmuration/run';
-import { resolveModelOptions } from '@murmuration/run/internal';
+import { resolveModelOptions } from '@murmuration/run';
 import { withPreparation } from '../terminal/preparation-view.ts';
 
 /** The options with paths for the Hugging Face names in `--model` and `--tokenizer`. Shows the downloads. */

@@ -1,6 +1,7 @@
 import { type FileSettings, type TextSettings, textSettingsOf } from '@murmuration/base';
-import { baselineWarning } from '@murmuration/base/metrics/internal';
+import { baselineWarning } from '@murmuration/base/metrics';
 import {
+  bagOfWordsWarnings,
   type EvaluatedData,
   type EvaluatedSet,
   type EvaluateOptions,
@@ -8,11 +9,11 @@ import {
   evaluateAllSites,
   evaluateSets,
   limitInWords,
+  outcomeWarnings,
   partOperations,
   type SetProgress,
   valueInWords,
 } from '@murmuration/run';
-import { bagOfWordsWarnings, outcomeWarnings } from '@murmuration/run/internal';
 import { type Command, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { allSitesView } from '../terminal/all-sites-view.ts';
@@ -168,7 +169,7 @@ async function checkPatterns({ data, evaluation, exclude, include }: EvalOptions
     throw new CliError('--exclude and --include apply only to --data. Pass that, and omit --evaluation.', {
       code: 'bad-option',
     });
-  const { findTexts } = await import('@murmuration/datasets/internal');
+  const { findTexts } = await import('@murmuration/datasets');
   for (const warning of findTexts(data, { exclude, include, isEvaluationSet: true }).warnings)
     console.error(`Warning: ${printable(warning)}`);
 }

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { pixelRangeInWords, pixelRangeOf } from '@murmuration/base/internal';
+import { pixelRangeInWords, pixelRangeOf } from '@murmuration/base';
 import {
+  checkMayExport,
   exportModel,
   partOperations,
   type SavedModel,
@@ -9,7 +10,6 @@ import {
   saveModel,
   settingsOf,
 } from '@murmuration/run';
-import { checkMayExport } from '@murmuration/run/internal';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { withDownloads } from '../terminal/download-bars.ts';

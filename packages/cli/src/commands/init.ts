@@ -1,7 +1,15 @@
 import { classNamesOf, type FileSettings, frozenBytes, sampleKindOf } from '@murmuration/base';
 import { askedInWords } from '@murmuration/protocol';
-import { type FoundedRun, formatRunWord, limitInWords, parseRunLink } from '@murmuration/run';
-import { adapterOptions, type InitializedRun, initRun, type RunSettings } from '@murmuration/run/internal';
+import { adapterOptions } from '@murmuration/recipe/presets';
+import {
+  type FoundedRun,
+  formatRunWord,
+  type InitializedRun,
+  initRun,
+  limitInWords,
+  parseRunLink,
+  type RunSettings,
+} from '@murmuration/run';
 import type { GroupCost } from '@murmuration/tokenizer';
 import type { Command } from 'commander';
 import { printError } from '../print-error.ts';

@@ -1,6 +1,5 @@
 /** What the sender of a link should pass on with it. */
-import { settingsOf, statusOf } from '@murmuration/run';
-import { baseModelIn } from '@murmuration/run/internal';
+import { baseModelIn, settingsOf, statusOf } from '@murmuration/run';
 import { printError } from '../print-error.ts';
 import { endedWarning, invitationLines } from '../words/absence-in-words.ts';
 

@@ -1,9 +1,7 @@
 import { join } from 'node:path';
 import { second } from '@murmuration/base';
-import { leaveWaitMs, removeFolder, stopPeer } from '@murmuration/run';
-import { checkHasClassSums } from '@murmuration/run/internal';
-import { openStore } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { checkHasClassSums, leaveWaitMs, removeFolder, stopPeer } from '@murmuration/run';
+import { openStore, readStore } from '@murmuration/store';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';

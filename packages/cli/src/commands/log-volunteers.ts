@@ -1,5 +1,5 @@
 /** `murmur log --volunteers`. It prints whole ids, which a founder needs to exclude another host's volunteer. */
-import { readVolunteers } from '@murmuration/run/internal';
+import { readVolunteers } from '@murmuration/run';
 import { formatTable } from '../terminal/table.ts';
 import { formatCount } from '../words/format.ts';
 

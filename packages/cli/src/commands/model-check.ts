@@ -1,5 +1,5 @@
 import { FactError, second } from '@murmuration/base';
-import { knownOf, settledDataPaths, trainingRequest } from '@murmuration/run/internal';
+import { knownOf, settledDataPaths, trainingRequest } from '@murmuration/run';
 import { exitCodes } from '../exit-codes.ts';
 import { createCheckView } from '../terminal/check-progress.ts';
 import { sayWrapped } from '../terminal/say-wrapped.ts';

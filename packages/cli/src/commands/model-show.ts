@@ -1,7 +1,7 @@
 import type { Constant, ConstantKind } from '@murmuration/autodiff';
 import { FactError } from '@murmuration/base';
 import type { Dimension, Model, ValueInfo } from '@murmuration/onnx';
-import { knownOf, type TrainingOptions, trainingRequest } from '@murmuration/run/internal';
+import { knownOf, type TrainingOptions, trainingRequest } from '@murmuration/run';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { formatTable } from '../terminal/table.ts';
 import { formatCount } from '../words/format.ts';

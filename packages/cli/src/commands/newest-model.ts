@@ -59,6 +59,6 @@ export async function openWith<Opened>(
 }
 
 export async function openModel(options: NewestModelOptions): Promise<NewestModel> {
-  const { openChosenModel } = await import('@murmuration/run/internal');
+  const { openChosenModel } = await import('@murmuration/run');
   return openWith(options, openChosenModel);
 }

@@ -6,10 +6,10 @@ import {
   type FileSettings,
   foldName,
   nicknameLengthMax,
+  noPattern,
   problemOfNickname,
   type TextSettings,
 } from '@murmuration/base';
-import { noPattern } from '@murmuration/base/internal';
 import { type Guarantee, PrivacyError, parseGuarantee } from '@murmuration/privacy';
 import { type Overrides, parseOverride } from '@murmuration/recipe';
 import type { DeviceWish } from '@murmuration/training';

@@ -123,7 +123,7 @@ async function showRun(
       Promise.race([opened.promise, peer.finished.then(() => false)]),
     );
     if (isOpen) {
-      const { takesStrangers } = await import('@murmuration/page/internal');
+      const { takesStrangers } = await import('@murmuration/page');
       const isPublishable = !link.secret && takesStrangers(await settingsOf(directory));
       if (isPublishable !== publishLink) console.error(publishLink ? cannotPublish : howToPublish);
       const published = publishLink ? { ...link, peers } : undefined;

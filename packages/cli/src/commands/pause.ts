@@ -1,4 +1,4 @@
-import { isStatisticsOnly } from '@murmuration/base/internal';
+import { isStatisticsOnly } from '@murmuration/base';
 import { limitsOf, peerOf, settingsOf } from '@murmuration/run';
 import type { Command } from 'commander';
 import { pauseInWords } from '../words/limits-in-words.ts';

@@ -1,5 +1,5 @@
 import { computeSettingsOf, type TextSettings } from '@murmuration/base';
-import { readSites } from '@murmuration/peer/internal';
+import { readSites } from '@murmuration/peer';
 import type { PeerRequest } from '@murmuration/run';
 import { limitsChangeOf } from '../words/limits-from-words.ts';
 import { dataSettingsIn, type PeerOptions } from './options.ts';

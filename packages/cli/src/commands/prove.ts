@@ -1,8 +1,13 @@
 import { unitOf } from '@murmuration/base';
-import type { ProvenReceipts } from '@murmuration/protocol/internal';
-import { checkProofFile, proveShare, writeProofFile } from '@murmuration/run';
-import { checkReceiptFile, proveReceipts } from '@murmuration/run/internal';
-import { readStore } from '@murmuration/store/internal';
+import type { ProvenReceipts } from '@murmuration/protocol';
+import {
+  checkProofFile,
+  checkReceiptFile,
+  proveReceipts,
+  proveShare,
+  writeProofFile,
+} from '@murmuration/run';
+import { readStore } from '@murmuration/store';
 import type { Command } from 'commander';
 import { printError } from '../print-error.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';

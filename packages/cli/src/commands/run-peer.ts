@@ -1,15 +1,15 @@
 import type { Page } from '@murmuration/page';
 import type { Peer, PeerEvent, PeerStatus } from '@murmuration/peer';
-import { savePeer } from '@murmuration/peer/internal';
+import { savePeer } from '@murmuration/peer';
 import {
   currentLink,
   formatRunWord,
   type PeerRequest,
   partOperations,
+  reviewOperations,
   settingsOf,
   type TrainingPlan,
 } from '@murmuration/run';
-import { reviewOperations } from '@murmuration/run/internal';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';

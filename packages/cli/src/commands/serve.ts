@@ -60,7 +60,7 @@ async function openBook({ store, personal, allowUnprotected }: ServeOptions): Pr
   const { openSentBook } = await import('@murmuration/store');
   checkWay(store, 'serve');
   await checkLocalPartMayLeave(store);
-  const { checkPersonalMayLeave } = await import('@murmuration/peer/internal');
+  const { checkPersonalMayLeave } = await import('@murmuration/peer');
   if (personal) await checkPersonalMayLeave(store, allowUnprotected);
   return openSentBook(store);
 }

@@ -1,8 +1,6 @@
 /** The model behind `murmur serve`: one of text, or one of speech. */
-import type { Endpoint, EndpointInit } from '@murmuration/endpoint';
-import type { TranscriptionInit } from '@murmuration/endpoint/internal';
-import { settingsOf } from '@murmuration/run';
-import { speechOperations } from '@murmuration/run/internal';
+import type { Endpoint, EndpointInit, TranscriptionInit } from '@murmuration/endpoint';
+import { settingsOf, speechOperations } from '@murmuration/run';
 import { type NewestModelOptions, openModel, openWith } from './newest-model.ts';
 
 interface ServedModel {
@@ -23,7 +21,7 @@ async function openText(options: NewestModelOptions): Promise<ServedModel> {
 }
 
 async function openSpeech(options: NewestModelOptions): Promise<ServedModel> {
-  const { createSpeechEndpoint } = await import('@murmuration/endpoint/internal');
+  const { createSpeechEndpoint } = await import('@murmuration/endpoint');
   const { openSpeechModel } = await speechOperations();
   const model = await openWith(options, () => openSpeechModel(options.store, options));
   const { round } = await model.transcriber();

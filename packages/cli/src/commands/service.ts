@@ -1,5 +1,4 @@
-import { statusOf } from '@murmuration/run';
-import { savedData } from '@murmuration/run/internal';
+import { savedData, statusOf } from '@murmuration/run';
 import type { Command } from 'commander';
 import { entryFile } from '../entry-file.ts';
 import { CliError } from '../errors.ts';

@@ -7,7 +7,7 @@ import {
   type SettingName,
   settingGroups,
   settingTable,
-} from '@murmuration/run/internal';
+} from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { decimalNumber, wholeNumber } from './options.ts';
 import { settingParsers } from './setting-parsers.ts';

@@ -1,10 +1,16 @@
 /** The flags of settings that are no number, choice or plain text. */
 
 import { existsSync } from 'node:fs';
-import { classesSchema, type Preparation, preparations, type RunConfigInput } from '@murmuration/base';
-import { type PixelRange, pixelRangeSchema } from '@murmuration/base/internal';
+import {
+  classesSchema,
+  type PixelRange,
+  type Preparation,
+  pixelRangeSchema,
+  preparations,
+  type RunConfigInput,
+} from '@murmuration/base';
 import type { ChosenSet } from '@murmuration/run';
-import { classWeightRange, type NamedWeights, type SettingName } from '@murmuration/run/internal';
+import { classWeightRange, type NamedWeights, type SettingName } from '@murmuration/run';
 import { InvalidArgumentError } from 'commander';
 import { mayHaveLostCommas, quoteLists, restoringCommas } from '../words/comma-lists.ts';
 import { collect, collectAddresses, guaranteeOf, shortText } from './options.ts';

@@ -1,4 +1,4 @@
-import { startPeer } from '@murmuration/run/internal';
+import { startPeer } from '@murmuration/run';
 import type { Command } from 'commander';
 import { type PeerOptions, savedOptionsNote, wholeNumber, withPeerOptions } from './options.ts';
 

@@ -1,5 +1,4 @@
-import { minute } from '@murmuration/base';
-import { rulesOutPrivacy } from '@murmuration/base/internal';
+import { minute, rulesOutPrivacy } from '@murmuration/base';
 import type { MetricsReport } from '@murmuration/peer';
 import {
   checkpointLink,

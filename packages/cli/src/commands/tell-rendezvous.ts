@@ -7,7 +7,8 @@ export async function tellRendezvous(
   { peers }: Pick<RunLink, 'peers'>,
   mdns: boolean | undefined,
 ): Promise<boolean> {
-  const { consentedNodes, rendezvousHosts } = await import('@murmuration/peer/internal');
+  const { consentedNodes } = await import('@murmuration/peer');
+  const { rendezvousHosts } = await import('@murmuration/network');
   const nodes = rendezvousHosts(consentedNodes({ bootstrap: peers, mdns }));
   if (nodes.length > 0) printError(rendezvousInWords(nodes, '--no-mdns'));
   return nodes.length > 0;

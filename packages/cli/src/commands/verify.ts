@@ -1,8 +1,13 @@
-import { unitOf } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
-import type { ProvenReceipts } from '@murmuration/protocol/internal';
-import { checkEditionFile, checkProofFile, parseRunLink, type Verification, verify } from '@murmuration/run';
-import { checkReceiptFile } from '@murmuration/run/internal';
+import { genesisHeightOf, unitOf } from '@murmuration/base';
+import type { ProvenReceipts } from '@murmuration/protocol';
+import {
+  checkEditionFile,
+  checkProofFile,
+  checkReceiptFile,
+  parseRunLink,
+  type Verification,
+  verify,
+} from '@murmuration/run';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';

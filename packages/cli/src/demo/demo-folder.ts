@@ -1,8 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeTree } from '@murmuration/files';
-import { processUsing } from '@murmuration/store';
-import { checkSurvivesUpdate } from '@murmuration/store/internal';
+import { checkSurvivesUpdate, processUsing } from '@murmuration/store';
 import { CliError } from '../errors.ts';
 import { languages } from './defaults.ts';
 

@@ -3,16 +3,17 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { removeTree } from '@murmuration/files';
-import type { HomeActions, HomeForm } from '@murmuration/page/internal';
-import { consentedNodes } from '@murmuration/peer/internal';
+import type { HomeActions, HomeForm } from '@murmuration/page';
+import { consentedNodes } from '@murmuration/peer';
 import {
   type AmendmentPlan,
   acceptAmendment,
   formatRunWord,
   parseRunLink,
   type RunLink,
+  reviewOperations,
+  type StartReview,
 } from '@murmuration/run';
-import { reviewOperations, type StartReview } from '@murmuration/run/internal';
 import { makeKey } from '@murmuration/web';
 import { readRun } from '../overview/read-run.ts';
 import { reviewsMax } from './defaults.ts';

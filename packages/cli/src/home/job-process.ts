@@ -1,10 +1,16 @@
 /** Runs one task of the home screen. It stops cleanly when its input closes, also after a crash of its parent. */
 import { once } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
-import type { Activity } from '@murmuration/page/internal';
+import type { Activity } from '@murmuration/page';
 import type { PeerEvent } from '@murmuration/peer';
-import { leave, type PeerRequest, type Progress } from '@murmuration/run';
-import { reviewOperations, settledDataPaths, startPeer } from '@murmuration/run/internal';
+import {
+  leave,
+  type PeerRequest,
+  type Progress,
+  reviewOperations,
+  settledDataPaths,
+  startPeer,
+} from '@murmuration/run';
 import { exitCodes } from '../exit-codes.ts';
 import { createPeerLog } from '../terminal/peer-log.ts';
 import { stopOnSignals } from '../terminal/signals.ts';

@@ -1,7 +1,7 @@
 /** A child process for one review or one peer, so that neither blocks the home screen. `job-process.ts` is its other side. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import type { Activity, Problem } from '@murmuration/page/internal';
-import type { ReviewQuestions, StartForm, StartReview } from '@murmuration/run/internal';
+import type { Activity, Problem } from '@murmuration/page';
+import type { ReviewQuestions, StartForm, StartReview } from '@murmuration/run';
 import { entryFile } from '../entry-file.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { HomeProblem } from './problem.ts';

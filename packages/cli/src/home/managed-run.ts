@@ -7,10 +7,16 @@ import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { second } from '@murmuration/base';
 import { writeWholeFile } from '@murmuration/files';
-import { type Dashboard, type HomeRun, openDashboard } from '@murmuration/page/internal';
+import { type Dashboard, type HomeRun, openDashboard } from '@murmuration/page';
 import { checkLedgerIsRemembered, type PeerStatus } from '@murmuration/peer';
-import { removeFolder, statusOf } from '@murmuration/run';
-import { reviewOperations, type StartForm, type StartReview, stopHolder } from '@murmuration/run/internal';
+import {
+  removeFolder,
+  reviewOperations,
+  type StartForm,
+  type StartReview,
+  statusOf,
+  stopHolder,
+} from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
 import { readRun } from '../overview/read-run.ts';
 import { statusNow } from '../overview/run-in-words.ts';

@@ -1,6 +1,6 @@
 /** The library's messages for people without a terminal. */
-import { adviceIn } from '@murmuration/base/internal';
-import type { Problem } from '@murmuration/page/internal';
+import { adviceIn } from '@murmuration/base';
+import type { Problem } from '@murmuration/page';
 
 /** By an error's class, code and message; the first match counts. */
 const codes: readonly (readonly [RegExp, Problem['code']])[] = [

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseRunLink, type RunLink } from '@murmuration/run';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { ManagedRun } from './managed-run.ts';
 import { HomeProblem } from './problem.ts';
 

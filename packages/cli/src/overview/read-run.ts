@@ -1,6 +1,5 @@
 import type { PeerStatus, SavedStatus } from '@murmuration/peer';
-import { processUsing } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { processUsing, readStore } from '@murmuration/store';
 
 /** What is quickly known of a peer's folder. */
 export interface RunGlance {

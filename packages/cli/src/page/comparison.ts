@@ -1,5 +1,5 @@
 /** `murmur compare` for the dashboard, which polls it. It can take an hour, so it has a worker of its own. */
-import type { ComparisonState } from '@murmuration/page/internal';
+import type { ComparisonState } from '@murmuration/page';
 import type { ModelComparison } from '@murmuration/run';
 import { CliError } from '../errors.ts';
 import { hasRoom } from './model-process.ts';

@@ -2,7 +2,7 @@
 
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { expandHome } from '@murmuration/files/internal';
+import { expandHome } from '@murmuration/files';
 import type { ExportChoice, ExportFormat } from '@murmuration/page';
 import { exportKindsOf } from '@murmuration/run';
 import { Refusal } from '@murmuration/web';

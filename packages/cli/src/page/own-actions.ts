@@ -1,6 +1,7 @@
 /** What the owner of a data directory can do on its dashboard. */
 import type { Actions } from '@murmuration/page';
 import {
+  baseModelIn,
   currentLink,
   formatRunWord,
   limitsOf,
@@ -9,7 +10,6 @@ import {
   settingsOf,
   sumSent,
 } from '@murmuration/run';
-import { baseModelIn } from '@murmuration/run/internal';
 import { attendanceOf } from '../words/absence-in-words.ts';
 import { rulesInWords } from '../words/policy-in-words.ts';
 import { createComparison } from './comparison.ts';

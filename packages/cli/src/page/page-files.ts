@@ -1,8 +1,7 @@
 /** What a folder remembers of its page, so that a bookmark stays good. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { whenFreeSync, writeWholeFile } from '@murmuration/files';
-import { isHeld } from '@murmuration/files/internal';
+import { isHeld, whenFreeSync, writeWholeFile } from '@murmuration/files';
 import { makeKey } from '@murmuration/web';
 
 const read = (store: string, name: string): string => {

@@ -3,18 +3,16 @@ import { randomUUID } from 'node:crypto';
 import { FactError } from '@murmuration/base';
 import type { ChatPiece, ChatRequest } from '@murmuration/page';
 import {
+  chatOperations,
   compareModels,
+  generationThreads,
   type NewestModel,
   openNewestModel,
   type ReadyModel,
-  trainPersonal,
-} from '@murmuration/run';
-import {
-  chatOperations,
-  generationThreads,
   speechOperations,
   temperatureDefault as temperature,
-} from '@murmuration/run/internal';
+  trainPersonal,
+} from '@murmuration/run';
 import { Refusal, type RefusalFacts } from '@murmuration/web';
 import { type Prompt, promptOfText, type WriteOptions } from '@murmuration/writer';
 import { CliError } from '../errors.ts';

@@ -1,8 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { basename } from 'node:path';
 import { type TextSettings, textSettingsOf } from '@murmuration/base';
-import { type ListedEdition, partOperations } from '@murmuration/run';
-import { settledDataPaths } from '@murmuration/run/internal';
+import { type ListedEdition, partOperations, settledDataPaths } from '@murmuration/run';
 import type { Command } from 'commander';
 import { collect, withTextOptions } from '../commands/options.ts';
 import { layRows } from '../terminal/lay-rows.ts';

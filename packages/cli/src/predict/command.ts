@@ -1,6 +1,5 @@
-import { subtitleOf } from '@murmuration/base/internal';
-import { type PredictionSummary, type PredictOptions, predict } from '@murmuration/run';
-import { settledDataPaths } from '@murmuration/run/internal';
+import { subtitleOf } from '@murmuration/base';
+import { type PredictionSummary, type PredictOptions, predict, settledDataPaths } from '@murmuration/run';
 import type { Command } from 'commander';
 import {
   collect,

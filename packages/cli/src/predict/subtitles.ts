@@ -1,6 +1,6 @@
 /** Transcripts as subtitles or plain text. */
 import { extname } from 'node:path';
-import { type SubtitleFormat, subtitleFormats } from '@murmuration/base/internal';
+import { type SubtitleFormat, subtitleFormats } from '@murmuration/base';
 import { settingsOf } from '@murmuration/run';
 import { CliError } from '../errors.ts';
 
@@ -12,7 +12,7 @@ export async function subtitleFormatOf(
 ): Promise<SubtitleFormat | undefined> {
   const format = subtitleFormats.find((each) => extname(out ?? '').toLowerCase() === `.${each}`);
   if (!format || (await settingsOf(store)).data.kind !== 'speech') return undefined;
-  const { findRecordings } = await import('@murmuration/datasets/internal');
+  const { findRecordings } = await import('@murmuration/datasets');
   const { length } = findRecordings(paths);
   if (length <= 1) return format;
   throw new CliError(

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { stopHolder } from '@murmuration/run/internal';
+import { stopHolder } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
 import { CliError } from '../errors.ts';
 import { commandLine } from '../words/command-line.ts';

@@ -6,8 +6,7 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { second } from '@murmuration/base';
-import { lockFolder } from '@murmuration/store';
-import { takeStopRequest } from '@murmuration/store/internal';
+import { lockFolder, takeStopRequest } from '@murmuration/store';
 import { logBytesMax, restartSeconds, supervisorPollMs } from './defaults.ts';
 
 export const supervisorFolder = (store: string): string => join(store, 'service');

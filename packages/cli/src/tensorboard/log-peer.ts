@@ -5,7 +5,7 @@
 
 import { join } from 'node:path';
 import type { RunConfig } from '@murmuration/base';
-import { allMetricNames } from '@murmuration/base/metrics/internal';
+import { allMetricNames } from '@murmuration/base/metrics';
 import {
   evaluationSets,
   knownResults,

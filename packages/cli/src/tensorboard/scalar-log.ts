@@ -5,8 +5,7 @@
 import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MiB, second } from '@murmuration/base';
-import { makeFolder } from '@murmuration/files';
-import { isHeld } from '@murmuration/files/internal';
+import { isHeld, makeFolder } from '@murmuration/files';
 import { placeOfScalar, type Scalar, scalarEvent, versionEvent } from './event-messages.ts';
 import { readRecords, recordOf } from './records.ts';
 

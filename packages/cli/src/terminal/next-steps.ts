@@ -1,11 +1,9 @@
 /** What a peer's owner can type next: as a guest, and when training is done. */
 
-import { type RunConfig, tokenizerFileOf } from '@murmuration/base';
-import { isStatisticsOnly, taskTraitsOf } from '@murmuration/base/internal';
+import { isStatisticsOnly, type RunConfig, taskTraitsOf, tokenizerFileOf } from '@murmuration/base';
 import type { Peer, PeerStatus } from '@murmuration/peer';
-import { notableRise } from '@murmuration/peer/internal';
-import { bestRound, settingsOf } from '@murmuration/run';
-import { bagOfWordsWarnings, outcomeWarnings } from '@murmuration/run/internal';
+import { notableRise } from '@murmuration/peer';
+import { bagOfWordsWarnings, bestRound, outcomeWarnings, settingsOf } from '@murmuration/run';
 import { defaultStore } from '../default-store.ts';
 import { absenceParts } from '../words/absence-in-words.ts';
 import { commandLine } from '../words/command-line.ts';

@@ -1,7 +1,7 @@
 /** Shows what the library does before a peer starts: downloads, progress bars and notices, on stderr. */
 import type { PeerEvent } from '@murmuration/peer';
+import { fewPrivacyUnits } from '@murmuration/recipe/presets';
 import type { Progress } from '@murmuration/run';
-import { fewPrivacyUnits } from '@murmuration/run/internal';
 import { printError } from '../print-error.ts';
 import { createDownloadView, type DownloadView } from './download-view.ts';
 import { createProgressBar, type ProgressBar } from './progress-bar.ts';

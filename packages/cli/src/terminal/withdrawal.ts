@@ -1,7 +1,6 @@
 /** What `murmur leave` asks and shows about generative replay and class sums. */
 import { second } from '@murmuration/base';
-import { withdrawClassSums, withdrawFromReplay } from '@murmuration/run';
-import { replayOf } from '@murmuration/run/internal';
+import { replayOf, withdrawClassSums, withdrawFromReplay } from '@murmuration/run';
 import { printError } from '../print-error.ts';
 import { advise } from '../words/advice.ts';
 import { confirm } from './confirm.ts';

@@ -2,6 +2,10 @@
 
 import {
   classNamesOf,
+  imageResizeInWords,
+  imageResizeOf,
+  isStatisticsOnly,
+  maskedTraffic,
   namesInWords,
   type RunConfig,
   second,
@@ -9,14 +13,10 @@ import {
   type TableLabel,
   tokenizerFileOf,
 } from '@murmuration/base';
-import {
-  imageResizeInWords,
-  imageResizeOf,
-  isStatisticsOnly,
-  maskedTraffic,
-} from '@murmuration/base/internal';
+import { sumsLength } from '@murmuration/delta';
 import type { TrainingPlan } from '@murmuration/run';
-import { roundsMax, summedDataOf, sumsLength } from '@murmuration/run/internal';
+import { roundsMax } from '@murmuration/run';
+import { summedDataOf } from '@murmuration/secure';
 import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
 import { anonymousInWords } from '../words/pool-in-words.ts';
 import { classesInWords, splitInWords } from '../words/samples-in-words.ts';

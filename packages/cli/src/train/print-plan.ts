@@ -1,5 +1,4 @@
-import { classNamesOf, second } from '@murmuration/base';
-import { isMultiLabel } from '@murmuration/base/internal';
+import { classNamesOf, isMultiLabel, second } from '@murmuration/base';
 import type { TrainingPlan } from '@murmuration/run';
 import type { PeerOptions } from '../commands/options.ts';
 import { layRows } from '../terminal/lay-rows.ts';

@@ -1,4 +1,4 @@
-import type { TextSurvey } from '@murmuration/datasets/internal';
+import type { TextSurvey } from '@murmuration/datasets';
 import { counted } from './format.ts';
 import { printable } from './text-width.ts';
 

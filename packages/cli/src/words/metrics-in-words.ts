@@ -1,5 +1,5 @@
 import type { MetricsReport } from '@murmuration/peer';
-import { metricRows } from '@murmuration/run/internal';
+import { metricRows } from '@murmuration/run';
 import { counted } from './format.ts';
 
 /** The metrics of a status line, or the longer list of a log line. */

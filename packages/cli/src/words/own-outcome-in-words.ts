@@ -1,6 +1,6 @@
 /** Gain and recitation, beside recall and drift. Only the peer's owner sees them. */
-import type { Outcome } from '@murmuration/peer/internal';
-import { outcomeRows } from '@murmuration/run/internal';
+import type { Outcome } from '@murmuration/peer';
+import { outcomeRows } from '@murmuration/run';
 import { counted, formatBytes, formatShare } from './format.ts';
 
 type Figure<Name extends keyof Outcome> = Omit<NonNullable<Outcome[Name]>, 'round'> & {

@@ -1,5 +1,4 @@
-import { limitsOfPolicy, type PolicyKey, type PolicyValues } from '@murmuration/peer';
-import { allWays } from '@murmuration/peer/internal';
+import { allWays, limitsOfPolicy, type PolicyKey, type PolicyValues } from '@murmuration/peer';
 import { guaranteeInWords } from '@murmuration/privacy';
 import type { PolicyReport } from '@murmuration/run';
 import { formatBytes, formatMoment } from './format.ts';

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { expandHome } from '@murmuration/files/internal';
+import { expandHome } from '@murmuration/files';
 import { InvalidArgumentError } from 'commander';
 import { split } from 'shlex';
 

@@ -1,4 +1,4 @@
-import type { DescribedClips } from '@murmuration/datasets/internal';
+import type { DescribedClips } from '@murmuration/datasets';
 import type { EvaluatedData } from '@murmuration/run';
 import { counted, formatDuration } from './format.ts';
 

@@ -1,7 +1,7 @@
 /** Where a peer is, in rows that have a name and some parts. */
 
 import type { PeerStatus } from '@murmuration/peer';
-import { driftInWords } from '@murmuration/run/internal';
+import { driftInWords } from '@murmuration/run';
 import { absenceParts, lacksQuorum, trainsAlone } from './absence-in-words.ts';
 import { formatBytes, formatCount, formatDuration, formatShare } from './format.ts';
 import { restInBrief } from './limits-in-words.ts';

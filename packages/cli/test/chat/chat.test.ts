@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { FactError } from '@murmuration/base';
 import type { NewestModel } from '@murmuration/run';
-import { chatOperations } from '@murmuration/run/internal';
+import { chatOperations } from '@murmuration/run';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import type { WriteOptions, Writer } from '@murmuration/writer';
 import { chat } from '../../src/chat/chat.ts';

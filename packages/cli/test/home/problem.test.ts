@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { adviceIn, withHint } from '@murmuration/base/internal';
+import { adviceIn, withHint } from '@murmuration/base';
 import { inHomeWords } from '../../src/home/problem.ts';
 
 test('the home screen shows a problem without its hint, and all else as it is', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { test } from 'node:test';
-import { stopHolder } from '@murmuration/run/internal';
+import { stopHolder } from '@murmuration/run';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { logBytesMax } from '../../src/service/defaults.ts';
 import { supervise, supervisorFolder, supervisorLog } from '../../src/service/supervisor.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fewPrivacyUnits } from '@murmuration/run/internal';
+import { fewPrivacyUnits } from '@murmuration/recipe/presets';
 import { createPreparationView } from '../../src/terminal/preparation-view.ts';
 
 test('withoutShown drops a warning that was a notice, until the data are read again', (t) => {

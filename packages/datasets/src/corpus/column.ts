@@ -1,6 +1,5 @@
 import { closeSync, constants, fstatSync, fsyncSync, ftruncateSync, writeSync } from 'node:fs';
-import { readInto } from '@murmuration/files';
-import { openWhenFree } from '@murmuration/files/internal';
+import { openWhenFree, readInto } from '@murmuration/files';
 import { writtenPieceBytes } from '../defaults.ts';
 import { diskError } from '../errors.ts';
 

@@ -5,8 +5,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeFile, removeTree, writeWholeFile } from '@murmuration/files';
-import { throwIfHeld } from '@murmuration/files/internal';
+import { removeFile, removeTree, throwIfHeld, writeWholeFile } from '@murmuration/files';
 import { formatVersion, writtenPieceBytes } from '../defaults.ts';
 import { slackFolderAt } from '../documents/source/slack-folder.ts';
 import { inArchive } from '../documents/source/zip-archive.ts';

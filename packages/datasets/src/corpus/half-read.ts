@@ -1,8 +1,7 @@
 /** A file of which a part has been read: the next process makes tokens of the rest only. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree, writeWholeFile } from '@murmuration/files';
-import { throwIfHeld } from '@murmuration/files/internal';
+import { removeTree, throwIfHeld, writeWholeFile } from '@murmuration/files';
 import type { FileMark } from '../documents/text-taker.ts';
 import { diskError } from '../errors.ts';
 import type { Ends, SplitColumn } from './column.ts';

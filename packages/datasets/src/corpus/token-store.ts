@@ -9,8 +9,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { textSettingsOf } from '@murmuration/base';
-import { removeTree, whenFreeSync } from '@murmuration/files';
-import { throwIfHeld } from '@murmuration/files/internal';
+import { removeTree, throwIfHeld, whenFreeSync } from '@murmuration/files';
 import { commitEveryMs, formatVersion, writtenPieceBytes } from '../defaults.ts';
 import type { FileMark, ReadFile } from '../documents/text-taker.ts';
 import { diskError } from '../errors.ts';

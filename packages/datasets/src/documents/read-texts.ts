@@ -1,6 +1,5 @@
 import { basename } from 'node:path';
-import { textSettingsOf } from '@murmuration/base';
-import { problemOfFields, withHint } from '@murmuration/base/internal';
+import { problemOfFields, textSettingsOf, withHint } from '@murmuration/base';
 import { Ambiguous, DocumentsError, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
 import { MissingSpeaker } from './chats/speakers.ts';
 import { columnExamples } from './column-examples.ts';

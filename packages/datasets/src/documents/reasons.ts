@@ -1,5 +1,5 @@
 /** Why files were left out, in a few words for people. */
-import { withHint } from '@murmuration/base/internal';
+import { withHint } from '@murmuration/base';
 import { DocumentsError, heldReason } from '../errors.ts';
 import { formats } from './formats/formats.ts';
 import type { LeftFile } from './report.ts';

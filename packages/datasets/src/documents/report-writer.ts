@@ -1,4 +1,4 @@
-import { withHint } from '@murmuration/base/internal';
+import { withHint } from '@murmuration/base';
 import { fileWarningsMax, findingsMax, unreadFieldsMax } from '../defaults.ts';
 import { createQuota, type Finding } from './content/findings.ts';
 import { isClassField, pairRemedy } from './conversations/named-pair.ts';

@@ -1,6 +1,6 @@
 /** One picture, brought to the size and the channels that a model wants. */
 
-import type { ImageResize, PixelRange } from '@murmuration/base/internal';
+import type { ImageResize, PixelRange } from '@murmuration/base';
 import type { Metadata, Sharp, SharpOptions } from 'sharp';
 import { deepPicturesAtOnce, pixelsMax } from '../defaults.ts';
 import { ImagesError } from '../errors.ts';

@@ -1,5 +1,5 @@
 /** Scales and resizes images whose values are not bytes. In floats: a lesion can be a thousandth of a scan's range. */
-import type { ImageResize, PixelRange } from '@murmuration/base/internal';
+import type { ImageResize, PixelRange } from '@murmuration/base';
 
 interface Size {
   readonly height: number;

@@ -1,7 +1,6 @@
 /** The classes of a founder's images, read without a model. */
 import { statSync } from 'node:fs';
-import { type ClassMap, foldName } from '@murmuration/base';
-import { isNeutralClass } from '@murmuration/base/internal';
+import { type ClassMap, foldName, isNeutralClass } from '@murmuration/base';
 import { publishedPatientsMin } from '../defaults.ts';
 import { labelSplitterOf } from '../documents/formats/label-lists.ts';
 import { isMissing } from '../documents/formats/table-cell.ts';

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { PixelRange } from '@murmuration/base';
 import { foldName, unknownClassesInWords } from '@murmuration/base';
-import type { PixelRange } from '@murmuration/base/internal';
-import { readErrorOf, throwIfHeld } from '@murmuration/files/internal';
+import { readErrorOf, throwIfHeld } from '@murmuration/files';
 import { defaultUnit } from '@murmuration/privacy';
 import { checkUnitIsPatient } from '../batches/unit-samples.ts';
 import {

@@ -1,5 +1,5 @@
 /** What the model does not see of an image that can be read. */
-import type { PixelRange } from '@murmuration/base/internal';
+import type { PixelRange } from '@murmuration/base';
 import type { PictureHeader, Pixels } from './decode.ts';
 
 const flaws = {

@@ -1,6 +1,6 @@
 /** Which rows of an array come next. Neither a shuffled list of them nor the array itself has to lie in memory. */
 
-import { createPermutation } from '@murmuration/base/internal';
+import { createPermutation } from '@murmuration/base';
 import { heldOutShare } from '../defaults.ts';
 import { DataError } from '../errors.ts';
 import { risingOnce } from '../split/rising-once.ts';

@@ -1,5 +1,4 @@
-import { createRandom } from '@murmuration/base';
-import { createPermutation } from '@murmuration/base/internal';
+import { createPermutation, createRandom } from '@murmuration/base';
 import { DataError } from '../errors.ts';
 import { learnedLength, planSamples, type SamplePlan } from './sample-plan.ts';
 import { asTokenStream, type TokenRecord, type TokenStream, unlearned } from './token-stream.ts';

@@ -1,7 +1,7 @@
 /** Whether files that all peers may know, such as an example table, were taken from private data. */
 import { realpathSync } from 'node:fs';
 import type { DataSettings } from '@murmuration/base';
-import { pathKeys } from '@murmuration/files/internal';
+import { pathKeys } from '@murmuration/files';
 import { sketchMatch, sketchSizes } from '../defaults.ts';
 import { findFiles } from '../documents/selection/find-files.ts';
 import { readUnit } from '../split/unit-value.ts';

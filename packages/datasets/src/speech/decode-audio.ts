@@ -4,8 +4,7 @@ import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { EngineError } from '@murmuration/base';
-import { speechRate } from '@murmuration/base/internal';
+import { EngineError, speechRate } from '@murmuration/base';
 import { audioPieceBytes, sampleRates } from './defaults.ts';
 import { createResampler } from './resample.ts';
 

@@ -1,5 +1,4 @@
-import { KiB, MiB } from '@murmuration/base';
-import { windowTokens } from '@murmuration/base/internal';
+import { KiB, MiB, windowTokens } from '@murmuration/base';
 
 /** About 200 hours. Each is a file in the cache. */
 export const clipsMax = 200_000;

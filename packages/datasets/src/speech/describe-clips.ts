@@ -1,5 +1,5 @@
 /** What `murmur data show` and the home screen report of recordings. */
-import { speechRate } from '@murmuration/base/internal';
+import { speechRate } from '@murmuration/base';
 import { type Clip, findClips, type SkippedClip } from './find-clips.ts';
 import { readClips } from './read-clips.ts';
 import { withoutSecretClips } from './secret-clips.ts';

@@ -2,8 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { EngineError } from '@murmuration/base';
-import { withHint } from '@murmuration/base/internal';
+import { EngineError, withHint } from '@murmuration/base';
 import { type Cue, cuesOfSubtitles } from '../documents/formats/subtitles.ts';
 import { findFiles, pathOfFound } from '../documents/selection/find-files.ts';
 import { engineErrorOf } from '../errors.ts';

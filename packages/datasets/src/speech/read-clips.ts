@@ -1,6 +1,5 @@
 /** The audio of clips, and what makes one unusable. */
-import { EngineError } from '@murmuration/base';
-import { isSilent, speechRate, windowSamples, withHint } from '@murmuration/base/internal';
+import { EngineError, isSilent, speechRate, windowSamples, withHint } from '@murmuration/base';
 import { decodeAudio } from './decode-audio.ts';
 import { charactersPerSecondMax, namedClipsMax } from './defaults.ts';
 import { type Clip, nameOfClip, type SkippedClip } from './find-clips.ts';

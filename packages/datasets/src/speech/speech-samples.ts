@@ -1,7 +1,6 @@
 /** Recordings as a run's samples. */
 import { join } from 'node:path';
-import { createRandom, EngineError, type SettingsOf } from '@murmuration/base';
-import { windowSamples } from '@murmuration/base/internal';
+import { createRandom, EngineError, type SettingsOf, windowSamples } from '@murmuration/base';
 import { withCheckedSamples } from '../batches/checked-samples.ts';
 import { createInputs } from '../batches/inputs.ts';
 import type { SampleFiles, SampleReader } from '../batches/reader.ts';

@@ -1,5 +1,5 @@
 /** The files that say what is spoken: tables and ELAN. Each parser gets text in NFC, with `\n`. */
-import { withHint } from '@murmuration/base/internal';
+import { withHint } from '@murmuration/base';
 import { DomUtils, parseDocument } from 'htmlparser2';
 import Papa from 'papaparse';
 import { beginsWithRecord, rowsOfJson } from '../documents/formats/json-rows.ts';

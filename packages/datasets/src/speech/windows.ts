@@ -6,7 +6,7 @@ import {
   windowPositions,
   windowSamples,
   windowTokens,
-} from '@murmuration/base/internal';
+} from '@murmuration/base';
 import type { Inputs } from '../batches/inputs.ts';
 import { gapSamplesMax, joinedTokensMax, marginRows, silentRows, windowShares } from './defaults.ts';
 

@@ -1,4 +1,4 @@
-import { createPermutation } from '@murmuration/base/internal';
+import { createPermutation } from '@murmuration/base';
 import { createStudyMaterial, type Item, type StudyMaterial } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { effort } from './defaults.ts';

@@ -1,7 +1,6 @@
 /** Decides what a peer studies, by measured tokens. The plan, the review and the peer all ask here. */
 
-import { createRandom, KiB } from '@murmuration/base';
-import { withHint } from '@murmuration/base/internal';
+import { createRandom, KiB, withHint } from '@murmuration/base';
 import { clozeOf, type Item, isPassage, shortAnswers, turnsOf } from '@murmuration/recipe/ingredients';
 import { effort, namedFilesMax, passageLength, studied } from './defaults.ts';
 import { type Encoding, encoderOf } from './encode-exchange.ts';

@@ -1,6 +1,5 @@
 /** What a cell means: a missing value, a number in any locale's notation, or the name of a category. */
-import { foldName } from '@murmuration/base';
-import { areCodes, minusSigns, type TableReading } from '@murmuration/base/internal';
+import { areCodes, foldName, minusSigns, type TableReading } from '@murmuration/base';
 import { type Cell, isMissing } from '../documents/formats/table-cell.ts';
 
 export { type Cell, isMissing };

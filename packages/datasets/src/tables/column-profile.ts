@@ -1,5 +1,4 @@
-import { foldName } from '@murmuration/base';
-import { areCodes, minusSigns } from '@murmuration/base/internal';
+import { areCodes, foldName, minusSigns } from '@murmuration/base';
 import { profiledCells, profiledValuesMax, publishedPatientsMin } from '../defaults.ts';
 import {
   boundOf,

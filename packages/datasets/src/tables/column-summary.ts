@@ -1,6 +1,7 @@
 /** What a site's cells come to under a run's schema. It is exact, so it must never be sent, exported or published. */
+
+import type { Scaling, TableReading } from '@murmuration/base';
 import { createRandom, EngineError, namesInWords, type TableColumn, tableClip } from '@murmuration/base';
-import type { Scaling, TableReading } from '@murmuration/base/internal';
 import {
   judgedValuesMin,
   notableClippedShare,

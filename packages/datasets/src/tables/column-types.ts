@@ -1,6 +1,12 @@
 /** What a column is, by its name and values: a number, a category, or something that a model must not read. */
-import { namesInWords, type TableColumn, type TableLabel, tableClip } from '@murmuration/base';
-import { isNeutralClass, missingCodesOf } from '@murmuration/base/internal';
+import {
+  isNeutralClass,
+  missingCodesOf,
+  namesInWords,
+  type TableColumn,
+  type TableLabel,
+  tableClip,
+} from '@murmuration/base';
 import { inferredCategoriesMax, numericClassesMax, publishedPatientsMin } from '../defaults.ts';
 import { boundOf, unsavedFormula } from './cells.ts';
 import { isIdentifierName, isIndexName, isNamedAs } from './column-names.ts';

@@ -1,6 +1,13 @@
 /** How the cells of each type of column become model inputs. `table-export.ts` in `onnx` has the same as a graph. */
-import { EngineError, namesInWords, type TableColumn, tableClip } from '@murmuration/base';
-import { missingCodesOf, type Scaling, type TableReading } from '@murmuration/base/internal';
+import {
+  EngineError,
+  missingCodesOf,
+  namesInWords,
+  type Scaling,
+  type TableColumn,
+  type TableReading,
+  tableClip,
+} from '@murmuration/base';
 import type { TokenIds, Tokenizer } from '@murmuration/tokenizer';
 import type { ArrayType } from '../arrays/npy.ts';
 import type { InputArray } from '../batches/inputs.ts';

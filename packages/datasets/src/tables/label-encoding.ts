@@ -1,5 +1,12 @@
-import { type ClassMap, namesInWords, type TableLabel } from '@murmuration/base';
-import { applicableMap, isNeutralClass, type Scaling, type TableReading } from '@murmuration/base/internal';
+import {
+  applicableMap,
+  type ClassMap,
+  isNeutralClass,
+  namesInWords,
+  type Scaling,
+  type TableLabel,
+  type TableReading,
+} from '@murmuration/base';
 import { labelsIn } from '../documents/formats/label-lists.ts';
 import { type Cell, categoryIndexer } from './cells.ts';
 import { type Encoding, type InputPart, numberReader, RowValues } from './encodings.ts';

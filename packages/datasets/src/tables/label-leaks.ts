@@ -1,6 +1,5 @@
 /** Target leakage: columns that nearly give the label away, and are probably not known when a prediction is wanted. */
-import { classNamesOf, type SettingsOf } from '@murmuration/base';
-import { createPermutation } from '@murmuration/base/internal';
+import { classNamesOf, createPermutation, type SettingsOf } from '@murmuration/base';
 import { judgedValuesMin, leakingShare, profiledCells, publishedPatientsMin } from '../defaults.ts';
 import { isNamedAs } from './column-names.ts';
 import { momentsOf } from './distribution.ts';

@@ -1,4 +1,4 @@
-import type { TableReading } from '@murmuration/base/internal';
+import type { TableReading } from '@murmuration/base';
 import { columnKeyOf } from '../documents/formats/table-cell.ts';
 import type { SourceFile } from '../documents/source/source-file.ts';
 import type { Cell, DecimalMark } from './cells.ts';

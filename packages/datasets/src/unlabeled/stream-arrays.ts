@@ -1,8 +1,8 @@
 /** Images, or rows of NumPy arrays, to predict. */
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import type { ImageResize, PixelRange } from '@murmuration/base';
 import { EngineError } from '@murmuration/base';
-import type { ImageResize, PixelRange } from '@murmuration/base/internal';
 import { sizeInputs } from '../batches/inputs.ts';
 import type { SampleFiles } from '../batches/reader.ts';
 import { arrayFileName, openArrays } from '../batches/rows/array-files.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createPermutation } from '@murmuration/base/internal';
+import { createPermutation } from '@murmuration/base';
 import { fc } from '../../../../test/properties.ts';
 import { createRowSampler, splitByLabels, splitRows } from '../../src/sampling/rows.ts';
 

@@ -1,6 +1,5 @@
 /** What a site sends of its records' features, as one vector. Vectors of several sites add up. */
-import { sha256 } from '@murmuration/base';
-import { dot, type ProbeSettings, triangleSize } from '@murmuration/base/internal';
+import { dot, type ProbeSettings, sha256, triangleSize } from '@murmuration/base';
 
 export type ProbeShape = Pick<ProbeSettings, 'classes' | 'width' | 'multiple' | 'radius' | 'normalized'>;
 

@@ -1,5 +1,5 @@
 /** Linear discriminant analysis from noisy class sums. Only + − × ÷ √ in a fixed order, so all platforms get the same bits. */
-import { Cholesky, dot, triangleIn } from '@murmuration/base/internal';
+import { Cholesky, dot, triangleIn } from '@murmuration/base';
 import { type ClassSums, type ProbeShape, recordCount } from './class-sums.ts';
 
 /** The logit of a class is (`weights` · features + `bias`) ÷ temperature + `prior`. */

@@ -4,7 +4,7 @@
  * validate now and then. The result is kept only if it is better than the head, over all sites together.
  */
 import type { PeerId } from '@murmuration/base';
-import { addScaled, type ProbeSettings } from '@murmuration/base/internal';
+import { addScaled, type ProbeSettings } from '@murmuration/base';
 import { boundedSums, classSumsIn, isSameTag, recordCount, tagOf } from './class-sums.ts';
 import { discriminantsOf } from './discriminant.ts';
 import type { ProbeMessage, ReportMessage, StepMessage, SumsMessage } from './message.ts';

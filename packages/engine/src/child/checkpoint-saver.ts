@@ -1,7 +1,6 @@
 /** Decides when the engine writes a checkpoint: as often as its share of the write budget allows, if anything has changed. */
 import { computeDefaults } from '@murmuration/base';
-import { diskError, flushFile, WriteBudget, writeShares } from '@murmuration/files';
-import { heldFileOf, watcherOf } from '@murmuration/files/internal';
+import { diskError, flushFile, heldFileOf, WriteBudget, watcherOf, writeShares } from '@murmuration/files';
 import type { CheckpointContents } from '@murmuration/parameters';
 import {
   checkpointBurstMs,

@@ -3,11 +3,9 @@
  * saves. All three are served by one process, in the order of their calls.
  */
 
-import { type Cid, EngineError } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { type Cid, EngineError, genesisHeightOf } from '@murmuration/base';
 import { type EvaluatorParts, serveEvaluator } from '@murmuration/evaluator';
-import { whenFreeSync } from '@murmuration/files';
-import { reserveFiles } from '@murmuration/files/internal';
+import { reserveFiles, whenFreeSync } from '@murmuration/files';
 import {
   createObserverHead,
   errorFeedbackOf,

@@ -3,6 +3,7 @@ import { sha256 } from '@murmuration/files';
 import { DeltaReader } from '@murmuration/parameters';
 import { GenerativeReplay } from '@murmuration/replay';
 import {
+  generativeReplayOf,
   type OpenedRun,
   openRun,
   type PrivateRandomness,
@@ -11,7 +12,6 @@ import {
   type TrainingTrouble,
   type TrainProgress,
 } from '@murmuration/training';
-import { generativeReplayOf } from '@murmuration/training/internal';
 import {
   type CheckpointKind,
   type Checkpoints,

@@ -10,10 +10,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EngineError, toEngineError } from '@murmuration/base';
-import { diskError, flushFile } from '@murmuration/files';
-import { watcherOf } from '@murmuration/files/internal';
-import { machineMemory, memoryShareMax, watchMemory } from '@murmuration/machine';
-import { startWatchdog, type Watchdog } from '@murmuration/machine/internal';
+import { diskError, flushFile, watcherOf } from '@murmuration/files';
+import {
+  machineMemory,
+  memoryShareMax,
+  startWatchdog,
+  type Watchdog,
+  watchMemory,
+} from '@murmuration/machine';
 import type { DeviceChoice } from '@murmuration/training';
 import { childSettings, cleanUpTrainer, errorTailBytes, loadRuntime } from '@murmuration/training';
 import { callsMax, closeSilenceMs } from '../defaults.ts';

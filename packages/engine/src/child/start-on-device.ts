@@ -3,8 +3,13 @@
  * process frees all that a driver holds.
  */
 import type { EngineError } from '@murmuration/base';
-import { type DeviceChoice, rememberDevice, rememberedDevice } from '@murmuration/training';
-import { rankDevices, spareDevices } from '@murmuration/training/internal';
+import {
+  type DeviceChoice,
+  rankDevices,
+  rememberDevice,
+  rememberedDevice,
+  spareDevices,
+} from '@murmuration/training';
 import type { EngineInit } from '../engine.ts';
 
 interface Started {

@@ -7,8 +7,7 @@
 import { type CipherGCM, createCipheriv } from 'node:crypto';
 import { closeSync, constants, fdatasyncSync, fstatSync, ftruncateSync, openSync, writeSync } from 'node:fs';
 import { decodeCbor, EngineError, encodeCbor, vectorBytes } from '@murmuration/base';
-import { diskError, readInto } from '@murmuration/files';
-import { openWhenFree } from '@murmuration/files/internal';
+import { diskError, openWhenFree, readInto } from '@murmuration/files';
 import type { CheckpointArray, CheckpointReader } from '@murmuration/parameters';
 import { checkpointFactsBytesMax, flushedPieceBytes, pieceBytes } from '../defaults.ts';
 import { bytesOfVector, writeValues } from '../shards/file-vectors.ts';

@@ -4,8 +4,7 @@
  */
 import { closeSync } from 'node:fs';
 import { type Cid, EngineError } from '@murmuration/base';
-import { diskError, readInto } from '@murmuration/files';
-import { openWhenFree } from '@murmuration/files/internal';
+import { diskError, openWhenFree, readInto } from '@murmuration/files';
 
 /** A file whose hash the peer has checked. */
 export interface DeltaFile {

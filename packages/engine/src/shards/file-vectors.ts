@@ -2,8 +2,7 @@
 import { closeSync, fstatSync, ftruncateSync, mkdirSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Cid, vectorBytes } from '@murmuration/base';
-import { diskError, invalidStateFile, readInto, removeFile, sha256 } from '@murmuration/files';
-import { openWhenFree } from '@murmuration/files/internal';
+import { diskError, invalidStateFile, openWhenFree, readInto, removeFile, sha256 } from '@murmuration/files';
 import {
   type FileVector,
   nameOfVector,

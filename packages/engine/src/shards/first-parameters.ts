@@ -1,12 +1,12 @@
 import { copyVector, type Head, nameOfVector } from '@murmuration/parameters';
 import {
+  amendedGenesis,
   checkSeeded,
   firstParameters,
   type RunModel,
   seededPieces,
   type TrainingInit,
 } from '@murmuration/training';
-import { amendedGenesis } from '@murmuration/training/internal';
 import { withNamedFile, writeValues } from './file-vectors.ts';
 
 /** Makes a head's θ that of the run's genesis. Throws as `firstParameters`. */

@@ -1,6 +1,8 @@
 /** Where an engine's vectors lie, and how many threads work on them. */
+
+import { shardCount } from '@murmuration/delta';
 import { machineCores, machineMemory } from '@murmuration/machine';
-import { type ShardRunner, shardCount, type Vector } from '@murmuration/parameters';
+import type { ShardRunner, Vector } from '@murmuration/parameters';
 import type { TrainingInit } from '@murmuration/training';
 import { inMemoryShare, shardsPerThread, shardThreadsMax } from '../defaults.ts';
 import { createFileVector } from './file-vectors.ts';

@@ -1,7 +1,8 @@
 /** A worker thread that runs shard jobs; `thread-pool.ts` is the other side. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { toErrorMessage } from '@murmuration/base';
-import { createJobRunner, DeltaError } from '@murmuration/parameters';
+import { DeltaError } from '@murmuration/delta';
+import { createJobRunner } from '@murmuration/parameters';
 import { nodePlatform } from './file-vectors.ts';
 import type { JobRequest, JobResponse, WorkerInit } from './thread-pool.ts';
 

@@ -5,13 +5,8 @@
 import { once } from 'node:events';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { EngineError, type ErrorMessage, toEngineError } from '@murmuration/base';
-import {
-  createJobRunner,
-  DeltaError,
-  type DeltaErrorCode,
-  type ShardJob,
-  type ShardRunner,
-} from '@murmuration/parameters';
+import { DeltaError, type DeltaErrorCode } from '@murmuration/delta';
+import { createJobRunner, type ShardJob, type ShardRunner } from '@murmuration/parameters';
 import { jobsPerWorker, shardTimeoutMs } from '../defaults.ts';
 import { nodePlatform } from './file-vectors.ts';
 

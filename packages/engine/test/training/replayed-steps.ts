@@ -15,7 +15,7 @@ import {
 import { graphOf } from '@murmuration/checkpoints';
 import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
 import { createObserverHead, errorFeedbackOf } from '@murmuration/parameters';
-import { type Absence, withPrivateTuning } from '@murmuration/training/internal';
+import { type Absence, withPrivateTuning } from '@murmuration/training';
 import { bytesOf } from '../../../../test/npy-files.ts';
 import { genesis } from '../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';

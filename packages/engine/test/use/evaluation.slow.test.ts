@@ -3,11 +3,11 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Evaluation } from '@murmuration/evaluator';
+import { evaluateText, openTextModel } from '@murmuration/evaluator';
 import { bytesOf, npyFile } from '../../../../test/npy-files.ts';
 import { block, createSetting, genesis, peer, settingOf } from '../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { classifier, writeSamples } from '../../../../test/tiny-classifier.ts';
-import { evaluateText, openTextModel } from '../../src/index.ts';
 import { executionOf, french, startEngineHere } from '../setting.ts';
 
 /** A text that no engine here trains on. */

@@ -3,8 +3,7 @@
  * tokens, which lose a script that the encoder does not know. So the baseline gets the same split, and the same rows in the
  * same order as the model's evaluation.
  */
-import { classNamesOf, dataSettingsOf, textColumnOf } from '@murmuration/base';
-import { isMultiLabel, splitSeedOf } from '@murmuration/base/internal';
+import { classNamesOf, dataSettingsOf, isMultiLabel, splitSeedOf, textColumnOf } from '@murmuration/base';
 import {
   createInputs,
   type EvaluationRequest,

@@ -1,5 +1,5 @@
 /** Logistic regression on TF-IDF, as scikit-learn's `TfidfVectorizer(sublinear_tf=True)` defines that, fitted by SGD. */
-import { createPermutation } from '@murmuration/base/internal';
+import { createPermutation } from '@murmuration/base';
 import { bagOfWords } from '../defaults.ts';
 
 export interface LabeledWords {

@@ -1,4 +1,4 @@
-import type { Curve } from '@murmuration/base/metrics/internal';
+import type { Curve } from '@murmuration/base/metrics';
 import { calibrationGroupsMax, calibrationUnitsMin, intervalUnitsMin } from '../defaults.ts';
 import type { Estimate, OfRow, Sample } from './estimates.ts';
 import { rankIn } from './rank-in.ts';

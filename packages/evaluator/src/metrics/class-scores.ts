@@ -1,4 +1,4 @@
-import type { Curve } from '@murmuration/base/metrics/internal';
+import type { Curve } from '@murmuration/base/metrics';
 import { calibrationCurves } from './calibration-curve.ts';
 import { type Estimate, type OfRow, type Sample, sigmoid } from './estimates.ts';
 import { calibrationIntercept, calibrationSlope } from './logistic-calibration.ts';

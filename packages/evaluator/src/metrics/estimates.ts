@@ -3,7 +3,7 @@
  * infinitesimal jackknife). Its variance is the sum of the squared influences, which are first summed within each patient:
  * the cluster-robust sandwich estimator (Liang & Zeger 1986).
  */
-import type { Interval, Uncertainty } from '@murmuration/base/metrics/internal';
+import type { Interval, Uncertainty } from '@murmuration/base/metrics';
 import { intervalUnitsMin } from '../defaults.ts';
 
 export type OfRow = (row: number) => number;

@@ -1,5 +1,10 @@
-import { classNamesOf, type SampleSettings } from '@murmuration/base';
-import { isMultiLabel, type TaskTraits, taskTraitsOf } from '@murmuration/base/internal';
+import {
+  classNamesOf,
+  isMultiLabel,
+  type SampleSettings,
+  type TaskTraits,
+  taskTraitsOf,
+} from '@murmuration/base';
 import type { EvaluationBatch, Inputs, InputValues } from '@murmuration/datasets';
 import type { RunModel } from '@murmuration/training';
 import { ClassificationTally } from './classification-tally.ts';

@@ -1,4 +1,4 @@
-import type { Uncertainty } from '@murmuration/base/metrics/internal';
+import type { Uncertainty } from '@murmuration/base/metrics';
 
 /** Of a binary classifier, where the outcome is the second class, and of a regression with one output. */
 interface Calibration {

@@ -1,4 +1,4 @@
-import type { Curve } from '@murmuration/base/metrics/internal';
+import type { Curve } from '@murmuration/base/metrics';
 import { rocSegments } from '../defaults.ts';
 import type { Estimate, OfRow } from './estimates.ts';
 import { rankIn } from './rank-in.ts';

@@ -1,5 +1,5 @@
 import type { SettingsOf } from '@murmuration/base';
-import type { Uncertainty } from '@murmuration/base/metrics/internal';
+import type { Uncertainty } from '@murmuration/base/metrics';
 import type { EvaluationBatch, Inputs } from '@murmuration/datasets';
 import { calibrationCurves } from './calibration-curve.ts';
 import { concordance } from './concordance.ts';

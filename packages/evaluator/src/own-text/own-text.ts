@@ -1,11 +1,15 @@
 /** What the model has gained on a peer's text, and what it recites of it. Both are for the owner alone. */
 import type { TextSettings } from '@murmuration/base';
 import type { Checkpoint } from '@murmuration/checkpoints';
-import type { MeasuredPart } from '@murmuration/datasets';
-import type { TextExamples } from '@murmuration/datasets/internal';
+import type { MeasuredPart, TextExamples } from '@murmuration/datasets';
 import type { OpenedRun, TrainingInit } from '@murmuration/training';
-import { createRememberingModel, createWriter, type RememberingModel } from '@murmuration/writer';
-import { checkpointAt, storageWithin } from '@murmuration/writer/internal';
+import {
+  checkpointAt,
+  createRememberingModel,
+  createWriter,
+  type RememberingModel,
+  storageWithin,
+} from '@murmuration/writer';
 import { reciting } from '../defaults.ts';
 import type { HeldParameters } from '../held-parameters.ts';
 import type { Inference } from '../inference.ts';

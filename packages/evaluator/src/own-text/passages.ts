@@ -3,8 +3,9 @@
  * it, and none if it may be copied from the prompt. So labels, scaffolding and slot values have almost none, and a span of
  * so many bits holds about as much in any script and with any tokenizer.
  */
+
+import type { TextExamples } from '@murmuration/datasets';
 import { unlearned } from '@murmuration/datasets';
-import type { TextExamples } from '@murmuration/datasets/internal';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { copied, nGrams, recitedBits } from '../defaults.ts';
 

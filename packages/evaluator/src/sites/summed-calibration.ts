@@ -1,4 +1,4 @@
-import type { Curve } from '@murmuration/base/metrics/internal';
+import type { Curve } from '@murmuration/base/metrics';
 import { mergedUntil, type ScoreSums, sumOver } from '@murmuration/secure';
 import { calibrationGroupsMax } from '../defaults.ts';
 import { sigmoid, wilson } from '../metrics/estimates.ts';

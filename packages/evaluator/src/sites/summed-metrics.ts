@@ -1,4 +1,4 @@
-import type { Scaling } from '@murmuration/base/internal';
+import type { Scaling } from '@murmuration/base';
 import { cellMinOf, type ScoreSums, type SummedSettings, scoredClassesOf } from '@murmuration/secure';
 import { summedRowsMax } from '../defaults.ts';
 import { ClassificationTally } from '../metrics/classification-tally.ts';

@@ -1,5 +1,5 @@
 /** The review's repairs: whose replies, which mail and which columns are learned. */
-import type { AskedTable, Reading, ReviewQuestions } from '@murmuration/run/internal';
+import type { AskedTable, Reading, ReviewQuestions } from '@murmuration/run';
 import { useState } from 'preact/hooks';
 import { Choice, Field, Path, Select, submitting } from './controls.tsx';
 import { shortened } from './reviewed-files.tsx';

@@ -1,4 +1,4 @@
-import type { StartReview } from '@murmuration/run/internal';
+import type { StartReview } from '@murmuration/run';
 import { useEffect, useState } from 'preact/hooks';
 import { ActionError } from '../connection.ts';
 import { Facts } from '../facts.tsx';

@@ -1,5 +1,5 @@
 /** The owner's side of a review for speech: clips to hear beside their text, and those that are skipped. */
-import type { StartReview } from '@murmuration/run/internal';
+import type { StartReview } from '@murmuration/run';
 import { English, Path } from './controls.tsx';
 import { shortened } from './reviewed-files.tsx';
 import { useSession } from './session.ts';

@@ -1,5 +1,5 @@
 /** The owner's side of the review: files, findings and passages. */
-import type { ReviewedFile, StartReview } from '@murmuration/run/internal';
+import type { ReviewedFile, StartReview } from '@murmuration/run';
 import { useMemo, useState } from 'preact/hooks';
 import { Choice, English, Field, Path } from './controls.tsx';
 import { useSession } from './session.ts';

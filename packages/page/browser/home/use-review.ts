@@ -1,4 +1,4 @@
-import type { ReviewQuestions, StartReview } from '@murmuration/run/internal';
+import type { ReviewQuestions, StartReview } from '@murmuration/run';
 import { useEffect, useState } from 'preact/hooks';
 import type { Activity, HomeForm } from '../../src/home-actions.ts';
 import { errorOf, eventsOf, post } from '../connection.ts';

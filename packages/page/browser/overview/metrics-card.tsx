@@ -1,9 +1,4 @@
-import {
-  type DescribedMetric,
-  describeMetrics,
-  drawCurve,
-  metricKindOf,
-} from '@murmuration/base/metrics/internal';
+import { type DescribedMetric, describeMetrics, drawCurve, metricKindOf } from '@murmuration/base/metrics';
 import { h } from 'preact';
 import type { ViewProps } from '../view-props.ts';
 import type { Words } from '../words.ts';

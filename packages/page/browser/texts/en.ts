@@ -1,4 +1,4 @@
-import { curveLabels } from '@murmuration/base/metrics/internal';
+import { curveLabels } from '@murmuration/base/metrics';
 
 /** What the page says. `{name}` stands for a value; where a number changes the words, there is a text for each form. */
 export const en = {

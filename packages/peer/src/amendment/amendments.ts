@@ -1,10 +1,15 @@
 /** The follower of amendments over a real peer's store, network, policy and links. */
 import { type Cid, encodeCbor, encodeRunConfig, type RunConfig, runIdOf } from '@murmuration/base';
 import { whenFree } from '@murmuration/files';
-import type { PoolNetwork } from '@murmuration/network/internal';
-import { differencesOf } from '@murmuration/protocol/internal';
-import { Cancellation } from '@murmuration/session';
-import { AmendmentFollower, type AmendmentPorts, Runner, type Task } from '@murmuration/session/internal';
+import type { PoolNetwork } from '@murmuration/network';
+import { differencesOf } from '@murmuration/protocol';
+import {
+  AmendmentFollower,
+  type AmendmentPorts,
+  Cancellation,
+  Runner,
+  type Task,
+} from '@murmuration/session';
 import { type Store, verifySignature } from '@murmuration/store';
 import type { Clock } from '../clock.ts';
 import { PeerError } from '../errors.ts';

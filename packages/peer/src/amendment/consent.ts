@@ -1,5 +1,5 @@
 import type { PeerId, RunConfig } from '@murmuration/base';
-import { differencesOf } from '@murmuration/protocol/internal';
+import { differencesOf } from '@murmuration/protocol';
 
 export interface Owner {
   readonly peer: PeerId;

@@ -1,9 +1,9 @@
 /** R607: Whose ledger ends where this founder's does. Its peer asks, and `murmur amend` reads the result from the store. */
 import type { Cid, PeerId } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { genesisHeightOf } from '@murmuration/base';
 import type { Network } from '@murmuration/network';
 import { type ReplicaView, readLedgerEntry } from '@murmuration/protocol';
-import { type NamedRun, successionExchangeMs } from '@murmuration/session/internal';
+import { type NamedRun, successionExchangeMs } from '@murmuration/session';
 import type { Store } from '@murmuration/store';
 import type { Clock } from '../clock.ts';
 import { getJson, putJson } from '../json-settings.ts';

@@ -1,6 +1,6 @@
 /** A link names the first run of a chain, and the successor that was current when it was printed. */
 import type { Cid, RunConfig } from '@murmuration/base';
-import { nameSecret } from '@murmuration/protocol/internal';
+import { nameSecret } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { getJson, putJson } from '../json-settings.ts';

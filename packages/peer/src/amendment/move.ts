@@ -1,9 +1,8 @@
 import { join } from 'node:path';
 import { type Cid, encodeRunConfig, type RunConfig, runIdOf } from '@murmuration/base';
-import { flushFolderSync, removeTree } from '@murmuration/files';
-import { removeMatching } from '@murmuration/files/internal';
-import { encodeState, genesisState } from '@murmuration/protocol/internal';
-import type { Successor } from '@murmuration/session/internal';
+import { flushFolderSync, removeMatching, removeTree } from '@murmuration/files';
+import { encodeState, genesisState } from '@murmuration/protocol';
+import type { Successor } from '@murmuration/session';
 import { importBlob, type Store, verifyBlob } from '@murmuration/store';
 import { loadExclusions, saveStatements } from '../connecting/stored-exclusions.ts';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';

@@ -10,8 +10,8 @@ import {
   type Succession,
   signedBy,
   successionTo,
-} from '@murmuration/protocol/internal';
-import { approvalMs, type NamedRun, type OwnAmendment } from '@murmuration/session/internal';
+} from '@murmuration/protocol';
+import { approvalMs, type NamedRun, type OwnAmendment } from '@murmuration/session';
 import { hashBytes, type Store } from '@murmuration/store';
 import type { Clock } from '../clock.ts';
 import { readCommand, writeCommand } from '../commands/commands.ts';

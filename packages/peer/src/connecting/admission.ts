@@ -5,8 +5,7 @@
  */
 
 import type { PeerId, RunConfig } from '@murmuration/base';
-import type { Network, Notices } from '@murmuration/network';
-import type { PoolNetwork } from '@murmuration/network/internal';
+import type { Network, Notices, PoolNetwork } from '@murmuration/network';
 import { type Exclusions, parseExclusion } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { noticeTargetsMax } from '../defaults.ts';

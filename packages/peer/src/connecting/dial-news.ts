@@ -1,5 +1,5 @@
 import type { DialReport, Surroundings } from '@murmuration/network';
-import { isUnanswered, rendezvousHosts } from '@murmuration/network/internal';
+import { isUnanswered, rendezvousHosts } from '@murmuration/network';
 import type { PeerEvent } from '../events/peer-event.ts';
 
 /**

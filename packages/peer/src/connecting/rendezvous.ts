@@ -1,12 +1,13 @@
 /** Consent to rendezvous, which shows a peer's IP address to the nodes of a DHT. */
-import { whyOff } from '@murmuration/base/internal';
-import { type NetworkInit, reachOf } from '@murmuration/network';
+import { whyOff } from '@murmuration/base';
 import {
   defaultRendezvous,
   isRendezvousNode,
+  type NetworkInit,
+  reachOf,
   rendezvousHosts,
   rendezvousNodeOf,
-} from '@murmuration/network/internal';
+} from '@murmuration/network';
 import type { PeerConfigInput } from '../peer-config.ts';
 import { readPolicy } from '../policy/policy.ts';
 import { isPort } from './listen-addresses.ts';

@@ -8,6 +8,7 @@ import {
   createNetwork,
   type DialReport,
   isInOurNetwork,
+  isRendezvousNode,
   isWebSocket,
   type Network,
   type NetworkComponents,
@@ -15,9 +16,7 @@ import {
   reachOf,
   type Surroundings,
 } from '@murmuration/network';
-import { isRendezvousNode } from '@murmuration/network/internal';
-import { lockFolder, type Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { lockFolder, readStore, type Store } from '@murmuration/store';
 import { sleep, systemClock } from '../clock.ts';
 import { trialAddressesMax, trialLookMs, trialMaxMs, trialRouterMs, trialSearchMs } from '../defaults.ts';
 import { type PeerConfig, parsePeerConfig, savedConfig } from '../peer-config.ts';

@@ -8,9 +8,8 @@ import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/d
 import type { CheckpointPlan, SavingProgress } from '@murmuration/engine';
 import type { DialReport, Surroundings } from '@murmuration/network';
 import type { Guarantee } from '@murmuration/privacy';
-import type { NamedResult, Report } from '@murmuration/protocol';
-import type { SettingChange } from '@murmuration/protocol/internal';
-import type { PendingAmendment, VolunteerStatus } from '@murmuration/session/internal';
+import type { NamedResult, Report, SettingChange } from '@murmuration/protocol';
+import type { PendingAmendment, VolunteerStatus } from '@murmuration/session';
 import type { FasterTrainer } from '@murmuration/trainer';
 import type { DeviceChoice, TrainingTrouble } from '@murmuration/training';
 import type { StartedCopy } from '../connecting/copies.ts';

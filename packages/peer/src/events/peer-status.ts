@@ -1,9 +1,8 @@
 import type { PeerId } from '@murmuration/base';
 import type { Surroundings, Traffic } from '@murmuration/network';
 import type { Role } from '@murmuration/protocol';
-import type { PendingAmendment, PoolSummary, VolunteerStatus } from '@murmuration/session/internal';
-import type { DeviceChoice, StepParts, TimeUse } from '@murmuration/training';
-import type { ProbeStatus } from '@murmuration/training/internal';
+import type { PendingAmendment, PoolSummary, VolunteerStatus } from '@murmuration/session';
+import type { DeviceChoice, ProbeStatus, StepParts, TimeUse } from '@murmuration/training';
 import type { StartedCopy } from '../connecting/copies.ts';
 import type { PeerLimits, Rest, UnenforcedLimit } from '../limits/peer-limits.ts';
 import type { HeldOutStatus } from '../measured-rounds.ts';

@@ -1,5 +1,4 @@
-import { hasGivenWeights, type RunConfig } from '@murmuration/base';
-import { fineTunesText } from '@murmuration/base/internal';
+import { fineTunesText, hasGivenWeights, type RunConfig } from '@murmuration/base';
 import { modelTypeOf, originIn } from '@murmuration/checkpoints';
 import { readModel } from '@murmuration/onnx';
 import { modelNameLengthMax } from '../defaults.ts';

@@ -4,8 +4,7 @@
  */
 import { frozenValues } from '@murmuration/autodiff';
 import type { Cid, RunConfig } from '@murmuration/base';
-import { lazyGraphOf, originIn } from '@murmuration/checkpoints';
-import { openFolderWeights } from '@murmuration/checkpoints/internal';
+import { lazyGraphOf, openFolderWeights, originIn } from '@murmuration/checkpoints';
 import { type Model, parametersOf, readModel } from '@murmuration/onnx';
 import { importSources } from '@murmuration/store';
 import { cachedRevisionsMax } from '../defaults.ts';
@@ -36,7 +35,7 @@ export async function importCachedWeights(
     const model = readModel(graph);
     const repository = originIn(model)?.repository;
     if (!repository) return false;
-    const { cachedSnapshots } = await import('@murmuration/hub/internal');
+    const { cachedSnapshots } = await import('@murmuration/hub');
     const importFrom = async (folder: string): Promise<boolean> => {
       const source = weightsIn(folder, model, run)[cid === run.initial.tensors ? 'initial' : 'frozen'];
       if (source?.bytes !== bytes) return false;

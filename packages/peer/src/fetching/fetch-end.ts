@@ -1,8 +1,8 @@
 /** Whether a run has ended, for a visitor. It reads the newest part of a peer's ledger unverified, so it may only warn. */
 import type { PeerId, RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { genesisHeightOf } from '@murmuration/base';
 import type { Network } from '@murmuration/network';
-import { readLastRound } from '@murmuration/protocol/internal';
+import { readLastRound } from '@murmuration/protocol';
 import { endPagesMax, endPeersMax } from '../defaults.ts';
 
 type Ledgers = Pick<Network, 'connected' | 'fetchEpochs' | 'fetchState' | 'fetchEntries'>;

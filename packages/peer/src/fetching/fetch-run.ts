@@ -8,8 +8,8 @@ import {
   tokenizerFileOf,
 } from '@murmuration/base';
 import { setBytesMax } from '@murmuration/evaluations';
+import type { PoolNetwork } from '@murmuration/network';
 import { type DownloadProgress, type Network, NetworkError } from '@murmuration/network';
-import type { PoolNetwork } from '@murmuration/network/internal';
 import { DownloadMeter, type DownloadReport, retryDelayMs } from '@murmuration/session';
 import { diskOf, type Store, StoreError, verifyBlob } from '@murmuration/store';
 import { sleep } from '../clock.ts';

@@ -1,9 +1,8 @@
 /** R327: A peer that is far behind lets its ledger begin at a recent block. */
 
 import type { PeerId } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
-import { baseOf } from '@murmuration/protocol';
-import { firstEntryAt, type KnownEpoch, renewalRecordsOf } from '@murmuration/protocol/internal';
+import { genesisHeightOf } from '@murmuration/base';
+import { baseOf, firstEntryAt, type KnownEpoch, renewalRecordsOf } from '@murmuration/protocol';
 import { hashBytes, type Store } from '@murmuration/store';
 import { fetchProvenBase, isServed, type LedgerNetwork, offeredHeight } from '../ledger/fetch-epochs.ts';
 import { baseSetting, type NamedRun } from '../ledger/ledger-base.ts';

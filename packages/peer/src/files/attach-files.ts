@@ -1,5 +1,5 @@
 /** Names each file before the model memorizes it, and refuses patterns that the run's reader would not apply. */
-import { problemOfPatterns } from '@murmuration/base/internal';
+import { problemOfPatterns } from '@murmuration/base';
 import { saveConfig } from '../peer-config.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import { checkPatterns } from './saved-patterns.ts';

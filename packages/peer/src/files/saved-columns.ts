@@ -6,10 +6,14 @@
 
 import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { dataSettingsOf, noTextSettings, type TextSettings, textSettingsOf } from '@murmuration/base';
-import { withHint } from '@murmuration/base/internal';
-import { DocumentsError } from '@murmuration/datasets';
-import { findTexts, isWithin, shownNamesMax, surveyFiles } from '@murmuration/datasets/internal';
+import {
+  dataSettingsOf,
+  noTextSettings,
+  type TextSettings,
+  textSettingsOf,
+  withHint,
+} from '@murmuration/base';
+import { DocumentsError, findTexts, isWithin, shownNamesMax, surveyFiles } from '@murmuration/datasets';
 import type { Settings } from '@murmuration/store';
 import { earlierColumnsMax, previewBytesMax } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';

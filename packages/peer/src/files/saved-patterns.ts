@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { FileSettings } from '@murmuration/base';
-import { patternsOf, problemOfPatterns } from '@murmuration/base/internal';
-import { type ChosenFiles, movedExclusions } from '@murmuration/datasets/internal';
+import { patternsOf, problemOfPatterns } from '@murmuration/base';
+import { type ChosenFiles, movedExclusions } from '@murmuration/datasets';
 import { PeerError } from '../errors.ts';
 
 /** The next start may be in another working directory. */

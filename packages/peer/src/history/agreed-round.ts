@@ -4,9 +4,8 @@
  */
 import { join } from 'node:path';
 import type { RunConfig } from '@murmuration/base';
-import { saveVector } from '@murmuration/files/internal';
-import { readLedgerEntry } from '@murmuration/protocol';
-import { improvingHeights } from '@murmuration/protocol/internal';
+import { saveVector } from '@murmuration/files';
+import { improvingHeights, readLedgerEntry } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { runAt, storedChain } from '../ledger/stored-chain.ts';

@@ -1,6 +1,5 @@
 import { EngineError } from '@murmuration/base';
-import { deltaRules, execute, readDelta, statisticsIn } from '@murmuration/delta';
-import { probeIn } from '@murmuration/delta/internal';
+import { deltaRules, execute, probeIn, readDelta, statisticsIn } from '@murmuration/delta';
 import { readNamed } from '@murmuration/files';
 import type { AggregationInput, Block } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';

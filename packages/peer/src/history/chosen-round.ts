@@ -1,5 +1,5 @@
 import type { RunConfig } from '@murmuration/base';
-import { isStatisticsOnly } from '@murmuration/base/internal';
+import { isStatisticsOnly } from '@murmuration/base';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import type { StateChoice } from '../releases/kept-state.ts';

@@ -1,8 +1,7 @@
 /** The stored personal model: the shared model of one round, after local fine-tuning on the owner's data. */
 import { join } from 'node:path';
 import { type Cid, EngineError, type RunConfig } from '@murmuration/base';
-import { readVector } from '@murmuration/files';
-import { localModelAt } from '@murmuration/files/internal';
+import { localModelAt, readVector } from '@murmuration/files';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { isRolledBack, storedChain } from '../ledger/stored-chain.ts';

@@ -1,5 +1,5 @@
 import type { Cid } from '@murmuration/base';
-import { saveVector } from '@murmuration/files/internal';
+import { saveVector } from '@murmuration/files';
 import type { Store } from '@murmuration/store';
 import { readRound } from './read-round.ts';
 

@@ -1,6 +1,6 @@
 /** What a store has of a run that was amended. A newcomer has nothing, and a peer that slept lacks the end. */
 import type { LedgerEntry } from '@murmuration/protocol';
-import { storedBase } from '@murmuration/protocol/internal';
+import { storedBase } from '@murmuration/protocol';
 import { hashBytes } from '@murmuration/store';
 import type { LedgerStart } from './ledger-base.ts';
 import type { StoredRun } from './stored-chain.ts';

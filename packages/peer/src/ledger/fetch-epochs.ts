@@ -2,8 +2,13 @@
 
 import type { PeerId } from '@murmuration/base';
 import { type Network, NetworkError } from '@murmuration/network';
-import { type LedgerEntry, ProtocolError } from '@murmuration/protocol';
-import { EpochChain, firstEntryAt, type KnownEpoch } from '@murmuration/protocol/internal';
+import {
+  EpochChain,
+  firstEntryAt,
+  type KnownEpoch,
+  type LedgerEntry,
+  ProtocolError,
+} from '@murmuration/protocol';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { sleep, systemClock } from '../clock.ts';
 import type { NamedRun } from './ledger-base.ts';

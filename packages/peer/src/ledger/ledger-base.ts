@@ -1,8 +1,7 @@
 /** Where to begin reading a stored ledger, so that the time does not grow with its length. */
 import type { Cid, RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
-import { baseOf } from '@murmuration/protocol';
-import { restartHeightMax, storedBase } from '@murmuration/protocol/internal';
+import { genesisHeightOf } from '@murmuration/base';
+import { baseOf, restartHeightMax, storedBase } from '@murmuration/protocol';
 import { hashBytes, type Store } from '@murmuration/store';
 import { basesTriedMax, ledgerReadWhole, restartRoundsMax } from '../defaults.ts';
 import { LedgerIndex } from './ledger-index.ts';

@@ -1,5 +1,5 @@
 /** Reads stored entries from the newest mark on, and extends the `LedgerIndex`. A crash loses the work since that mark. */
-import { EpochSteps, encodeState, renewalRecordsOf } from '@murmuration/protocol/internal';
+import { EpochSteps, encodeState, renewalRecordsOf } from '@murmuration/protocol';
 import { hashBytes, type Store } from '@murmuration/store';
 import { markSpacing } from '../defaults.ts';
 import { firstStart, type NamedRun, startAt } from './ledger-base.ts';

@@ -2,8 +2,7 @@
  * Where a ledger that is to be audited comes from: the folder of a peer (which may be running), or other peers of its
  * run.
  */
-import { type Cid, decodeRunConfig, encodeCbor, type RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { type Cid, decodeRunConfig, encodeCbor, genesisHeightOf, type RunConfig } from '@murmuration/base';
 import type { LedgerEntry } from '@murmuration/protocol';
 import { type Entries, openStore } from '@murmuration/store';
 import { PeerError } from '../errors.ts';

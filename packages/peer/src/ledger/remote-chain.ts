@@ -1,7 +1,7 @@
 /** An auditor's way from a link's first run to the newest one, by the successions that peers pass on. */
 import { type Cid, encodeCbor, type PeerId, type RunConfig } from '@murmuration/base';
 import type { Network, Notices } from '@murmuration/network';
-import { type Succession, Successions, successionIn } from '@murmuration/protocol/internal';
+import { type Succession, Successions, successionIn } from '@murmuration/protocol';
 import { verifySignature } from '@murmuration/store';
 import { noticeTargetsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';

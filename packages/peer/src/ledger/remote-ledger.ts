@@ -7,11 +7,11 @@ import {
   type Cid,
   decodeRunConfig,
   FactError,
+  genesisHeightOf,
   matchesCid,
   type PeerId,
   type RunConfig,
 } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
 import { createNetwork, type Network, NetworkError } from '@murmuration/network';
 import { baseOf, type LedgerEntry, readLedgerEntry } from '@murmuration/protocol';
 import { retryDelayMs, syncEntriesMax } from '@murmuration/session';

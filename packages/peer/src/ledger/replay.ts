@@ -4,15 +4,16 @@
  */
 import { type Cid, FactError, nameVector, type RunConfig, vectorBytes } from '@murmuration/base';
 import {
+  announcedNorm,
   type DecodedDelta,
   type DeltaRules,
   deltaNorm,
   deltaRules,
   execute,
+  probeIn,
   readDelta,
   statisticsIn,
 } from '@murmuration/delta';
-import { announcedNorm, probeIn } from '@murmuration/delta/internal';
 import { initializeParameters, parametersOf, readModel } from '@murmuration/onnx';
 import type { AggregationInput, Block } from '@murmuration/protocol';
 import { hashBytes } from '@murmuration/store';

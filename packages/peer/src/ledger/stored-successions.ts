@@ -1,5 +1,5 @@
 import { decodeCbor } from '@murmuration/base';
-import type { Succession } from '@murmuration/protocol/internal';
+import type { Succession } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 
 export const successionsSetting = 'successions';

@@ -4,10 +4,11 @@ import {
   type AuditedOpening,
   baseOf,
   createAudit,
+  EpochChain,
+  genesisState,
   type LedgerFault,
   ProtocolError,
 } from '@murmuration/protocol';
-import { EpochChain, genesisState } from '@murmuration/protocol/internal';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { auditAhead, openingsMax, replayParametersMax } from '../defaults.ts';

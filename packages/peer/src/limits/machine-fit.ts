@@ -7,8 +7,8 @@ import {
   type RunSizes,
   roleNeeds,
   sizesOfRun,
+  withHint,
 } from '@murmuration/base';
-import { withHint } from '@murmuration/base/internal';
 import { machineMemory } from '@murmuration/machine';
 import { diskOf, folderBytes } from '@murmuration/store';
 import { memoryShareMax } from '../defaults.ts';

@@ -3,9 +3,9 @@
  * nobody can be asked, the answer is no, and the peer gets no tag.
  */
 import type { Cid } from '@murmuration/base';
-import { fineTunesText } from '@murmuration/base/internal';
+import { fineTunesText } from '@murmuration/base';
 import { recipeOf } from '@murmuration/recipe';
-import { isGenerativeReplayOn } from '@murmuration/training/internal';
+import { isGenerativeReplayOn } from '@murmuration/training';
 import { fetchTokenizer } from '../fetching/fetch-run.ts';
 import { takesJobs, trainsWith } from '../peer-config.ts';
 import type { RunNetwork } from '../ports.ts';

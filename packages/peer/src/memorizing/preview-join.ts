@@ -1,15 +1,21 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cid, dataSettingsOf, type RunConfig, second } from '@murmuration/base';
-import { fineTunesText, splitSeedOf, withHint } from '@murmuration/base/internal';
-import { checkTexts } from '@murmuration/datasets';
-import { noValidation } from '@murmuration/datasets/internal';
+import {
+  type Cid,
+  dataSettingsOf,
+  fineTunesText,
+  type RunConfig,
+  second,
+  splitSeedOf,
+  withHint,
+} from '@murmuration/base';
+import { checkTexts, noValidation } from '@murmuration/datasets';
 import { removeTree } from '@murmuration/files';
 import { createNetwork, type OnSend } from '@murmuration/network';
 import { readModel } from '@murmuration/onnx';
 import { explainRecipe, type RecipeValue, recipeOf, recipeWarnings, withoutUnset } from '@murmuration/recipe';
 import { openStore, processUsing, type Store, StoreError } from '@murmuration/store';
-import { factsOf } from '@murmuration/training/internal';
+import { factsOf } from '@murmuration/training';
 import { checkCombination } from '../check-combination.ts';
 import { Admission } from '../connecting/admission.ts';
 import { rendezvousOf } from '../connecting/rendezvous.ts';

@@ -3,7 +3,7 @@
 import type { Cid } from '@murmuration/base';
 import { whenFree } from '@murmuration/files';
 import type { Network } from '@murmuration/network';
-import { isRendezvousNode } from '@murmuration/network/internal';
+import { isRendezvousNode } from '@murmuration/network';
 import { type Catalog, Keeper, type KeeperInit, type KnownKeeper, modelSecretOf } from '@murmuration/parts';
 import { type OpenedBook, openSentBook, openStore, type Store } from '@murmuration/store';
 import { every } from '../clock.ts';

@@ -1,6 +1,5 @@
 /** What a `policy.toml` can say. Each key is optional: what is not there is not restricted. */
-import { DigestError, parseCid, publicKeyOf } from '@murmuration/base';
-import { studySchema } from '@murmuration/base/internal';
+import { DigestError, parseCid, publicKeyOf, studySchema } from '@murmuration/base';
 import { PrivacyError, parseGuarantee } from '@murmuration/privacy';
 import * as z from 'zod';
 import type { PeerLimits } from '../limits/peer-limits.ts';

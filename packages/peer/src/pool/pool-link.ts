@@ -1,8 +1,8 @@
 /** Connects the network to the current run's pools. It outlives sessions, runs and networks. */
 
 import type { PeerId, RunConfig } from '@murmuration/base';
-import type { PoolNetwork } from '@murmuration/network/internal';
-import type { PoolSummary, VolunteerStatus } from '@murmuration/session/internal';
+import type { PoolNetwork } from '@murmuration/network';
+import type { PoolSummary, VolunteerStatus } from '@murmuration/session';
 import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import { newcomerLingerMs, volunteerNoticesMs } from '../defaults.ts';
 import type { PeerEvent } from '../events/peer-event.ts';

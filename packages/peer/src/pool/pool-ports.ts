@@ -1,13 +1,13 @@
 /** A real peer's side of a pool: its key, store, network and engine. */
 
-import type { FullEngine } from '@murmuration/engine/internal';
+import type { FullEngine } from '@murmuration/engine';
 import type { RoundLoop } from '@murmuration/session';
 import {
   type HostPorts,
   Register,
   type RegisteredVolunteer,
   type VolunteerPorts,
-} from '@murmuration/session/internal';
+} from '@murmuration/session';
 import { type Store, verifySignature } from '@murmuration/store';
 import { readCommand } from '../commands/commands.ts';
 import { attempt } from '../connecting/attempt.ts';

@@ -1,5 +1,5 @@
 import type { RunConfig } from '@murmuration/base';
-import { genesisState } from '@murmuration/protocol/internal';
+import { genesisState } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { invitedRoleIn } from '../connecting/stored-invitation.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';

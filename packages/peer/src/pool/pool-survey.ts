@@ -1,7 +1,7 @@
 /** What the members of a public run say of their pools. Nothing verifies it. */
 import { encodeCbor, type PeerId } from '@murmuration/base';
-import type { PoolNetwork } from '@murmuration/network/internal';
-import { type PoolSummary, readPoolReply } from '@murmuration/session/internal';
+import type { PoolNetwork } from '@murmuration/network';
+import { type PoolSummary, readPoolReply } from '@murmuration/session';
 import { poolSurveyMs } from '../defaults.ts';
 
 export interface ReportedPool extends PoolSummary {

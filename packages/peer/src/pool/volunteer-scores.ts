@@ -7,8 +7,8 @@
  */
 import type { PeerId } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
-import type { ScoredPooledDelta } from '@murmuration/parameters/internal';
-import type { PooledDelta } from '@murmuration/session/internal';
+import type { ScoredPooledDelta } from '@murmuration/parameters';
+import type { PooledDelta } from '@murmuration/session';
 import { scoredBytesMax, volunteerTrial } from '../defaults.ts';
 
 export interface VolunteerScoresComponents {

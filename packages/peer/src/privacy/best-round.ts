@@ -1,4 +1,4 @@
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { savedConfig } from '../peer-config.ts';
 

@@ -1,7 +1,7 @@
 /** A part that begins with a local part publishes all that its source has trained, under the source's guarantee or none. */
 import { join } from 'node:path';
-import { ProtectedContents } from '@murmuration/budget/internal';
-import { checkpointStepsWithoutNoise } from '@murmuration/engine/internal';
+import { ProtectedContents } from '@murmuration/budget';
+import { checkpointStepsWithoutNoise } from '@murmuration/engine';
 import { isAtLeast, parseGuarantee } from '@murmuration/privacy';
 import { type AskedPrivacy, askedInWords } from '@murmuration/protocol';
 import { openStore, type Store } from '@murmuration/store';

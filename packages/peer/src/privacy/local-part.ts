@@ -5,8 +5,7 @@
 import { join } from 'node:path';
 import { decodeRunConfig } from '@murmuration/base';
 import { checkpointSteps } from '@murmuration/engine';
-import { processUsing } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { processUsing, readStore } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { hasHadPrivacy } from './protected-data.ts';
 

@@ -1,10 +1,9 @@
 /** Recognizes protected data by their path, their bytes, or their decoded contents in any format. */
 import type { DataSettings } from '@murmuration/base';
 import type { ProtectedPath } from '@murmuration/budget';
-import { ProtectedContents, withPending } from '@murmuration/budget/internal';
+import { ProtectedContents, withPending } from '@murmuration/budget';
 import { type Sketch, sketchData } from '@murmuration/datasets';
-import { whenFree } from '@murmuration/files';
-import { readErrorOf, throwIfHeld } from '@murmuration/files/internal';
+import { readErrorOf, throwIfHeld, whenFree } from '@murmuration/files';
 
 async function originalOf(sketch: Sketch, contents: ProtectedContents): Promise<ProtectedPath | undefined> {
   const [found] = contents.originals((known) => sketch.fileSharing(known));

@@ -14,16 +14,14 @@ import {
   isMarkedRestored,
   markRestored,
   noteProtected,
+  type PendingProtection,
+  ProtectedContents,
   type ProtectedPath,
+  pendingProtection,
+  protectionFiles,
   registerPeer,
   unregisterPeer,
 } from '@murmuration/budget';
-import {
-  type PendingProtection,
-  ProtectedContents,
-  pendingProtection,
-  protectionFiles,
-} from '@murmuration/budget/internal';
 import { dataRevision, type Sketch } from '@murmuration/datasets';
 import { removeTree } from '@murmuration/files';
 import type { Guarantee } from '@murmuration/privacy';

@@ -1,5 +1,4 @@
-import { type DataSettings, dataSettingsOf } from '@murmuration/base';
-import { withHint } from '@murmuration/base/internal';
+import { type DataSettings, dataSettingsOf, withHint } from '@murmuration/base';
 import { type ProtectedPath, protectedPathIn } from '@murmuration/budget';
 import type { PeerConfigInput } from '../peer-config.ts';
 import { readPolicy } from '../policy/policy.ts';

@@ -1,7 +1,7 @@
 /** R328: A peer with a bounded retention keeps a window of entries. */
 
 import type { RunConfig } from '@murmuration/base';
-import { firstEntryAt } from '@murmuration/protocol/internal';
+import { firstEntryAt } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { ledgerWindow } from '../defaults.ts';
 import { baseSetting, type NamedRun, startAt } from '../ledger/ledger-base.ts';

@@ -3,9 +3,8 @@
  * these files lies with the tokens, so a restored backup lacks it.
  */
 import { join } from 'node:path';
-import { withHint } from '@murmuration/base/internal';
-import { filesRead } from '@murmuration/datasets';
-import { firstTableAmong } from '@murmuration/datasets/internal';
+import { withHint } from '@murmuration/base';
+import { filesRead, firstTableAmong } from '@murmuration/datasets';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { getJson, putJson } from '../json-settings.ts';

@@ -1,5 +1,5 @@
 import type { Cid, RunConfig } from '@murmuration/base';
-import { isStatisticsOnly, originOf, rulesOutPrivacy } from '@murmuration/base/internal';
+import { isStatisticsOnly, originOf, rulesOutPrivacy } from '@murmuration/base';
 import { isAtLeast } from '@murmuration/privacy';
 import { checkInvitation, type Invitation, parseInvitation } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';

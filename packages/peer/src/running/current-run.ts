@@ -1,7 +1,7 @@
 import { type PeerId, runDigest } from '@murmuration/base';
-import { heldFileOf } from '@murmuration/files/internal';
+import { heldFileOf } from '@murmuration/files';
 import type { Verdict } from '@murmuration/network';
-import { isOfOtherRun } from '@murmuration/protocol/internal';
+import { isOfOtherRun } from '@murmuration/protocol';
 import { hashBytes } from '@murmuration/store';
 import { findFasterTrainer } from '@murmuration/trainer';
 import { fetchBase } from '../fetching/fetch-checkpoint.ts';

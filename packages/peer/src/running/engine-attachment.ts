@@ -1,10 +1,11 @@
 /** How a feature attaches to an engine: what it receives of the session, and the hooks that it returns. */
 
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
-import type { EncodedDelta, EngineInit, EngineState, TrainProgress } from '@murmuration/engine';
-import type { FullEngine } from '@murmuration/engine/internal';
+import type { EngineInit, EngineState, FullEngine } from '@murmuration/engine';
+import type { EncodedDelta } from '@murmuration/parameters';
 import type { ReplicaView, Report, Role, Testimony } from '@murmuration/protocol';
 import type { Hooks, Ports, RoundLoop } from '@murmuration/session';
+import type { TrainProgress } from '@murmuration/training';
 import type { PeerStatus } from '../events/peer-status.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
 import type { PeerConfig } from '../peer-config.ts';

@@ -1,5 +1,5 @@
-import { isStatisticsOnly } from '@murmuration/base/internal';
-import { blobProtocol } from '@murmuration/network/internal';
+import { isStatisticsOnly } from '@murmuration/base';
+import { blobProtocol } from '@murmuration/network';
 import { sleep } from '../clock.ts';
 import {
   lastRoundLingerMs,

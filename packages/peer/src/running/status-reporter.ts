@@ -1,6 +1,5 @@
-import { type PeerId, unitOf } from '@murmuration/base';
-import { isStatisticsOnly } from '@murmuration/base/internal';
-import type { TrainProgress } from '@murmuration/engine';
+import { isStatisticsOnly, type PeerId, unitOf } from '@murmuration/base';
+import type { TrainProgress } from '@murmuration/training';
 import { toString as textOf } from 'uint8arrays/to-string';
 import type { Copies } from '../connecting/copies.ts';
 import { saveStatusEveryMs, stepSilenceMaxMs } from '../defaults.ts';

@@ -1,7 +1,7 @@
 import { hasGivenWeights, type PeerId, type RunConfig } from '@murmuration/base';
-import type { RosterView } from '@murmuration/protocol/internal';
+import type { RosterView } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
-import type { Absence } from '@murmuration/training/internal';
+import type { Absence } from '@murmuration/training';
 import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import { withdrawnPeers } from '../memorizing/stored-withdrawals.ts';

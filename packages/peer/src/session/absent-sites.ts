@@ -4,7 +4,7 @@
  * accuracy. The site that is furthest behind never pauses, so its return always resumes the run.
  */
 import type { PeerId } from '@murmuration/base';
-import type { RosterView } from '@murmuration/protocol/internal';
+import type { RosterView } from '@murmuration/protocol';
 import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import type { RunAttachment } from '../running/attachment.ts';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';

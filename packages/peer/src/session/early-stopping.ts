@@ -7,11 +7,11 @@
  * the loss on the quiz has stopped falling, or after a bounded effort. A peer that must not memorize is done after a few epochs.
  */
 import type { RunConfig } from '@murmuration/base';
-import { taskTraitsOf } from '@murmuration/base/internal';
+import { taskTraitsOf } from '@murmuration/base';
 import type { EngineState } from '@murmuration/engine';
 import { type Recipe, recipeOf } from '@murmuration/recipe';
 import type { Store } from '@murmuration/store';
-import { exposureOf } from '@murmuration/training/internal';
+import { exposureOf } from '@murmuration/training';
 import {
   fittedShare,
   forgottenRecall,

@@ -14,8 +14,7 @@ import {
   type TextSettings,
 } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
-import { WriteBudget, writeShares } from '@murmuration/files';
-import { heldFileOf } from '@murmuration/files/internal';
+import { heldFileOf, WriteBudget, writeShares } from '@murmuration/files';
 import type { BlockId } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import {

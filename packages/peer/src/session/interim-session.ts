@@ -1,4 +1,4 @@
-import type { ReadingProgress } from '@murmuration/engine';
+import type { ReadingProgress } from '@murmuration/datasets';
 import { interimReadingMinSeconds } from '../defaults.ts';
 import type { Session } from './session.ts';
 

@@ -1,8 +1,8 @@
 /** Accuracy, AUC and the other metrics of measured rounds, as the data directory keeps them. They never leave the peer. */
 
 import { type MetricName, metricValues } from '@murmuration/base';
-import { type MetricKind, metricKindOf } from '@murmuration/base/metrics/internal';
-import type { Evaluation } from '@murmuration/engine';
+import { type MetricKind, metricKindOf } from '@murmuration/base/metrics';
+import type { Evaluation } from '@murmuration/evaluator';
 import type { Store } from '@murmuration/store';
 import { keptClassesMax, keptReportsMax } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';

@@ -2,8 +2,8 @@
  * A peer that trains a language or speech model goes on without a quorum. Its steps stay in the local parameters, and so in every
  * checkpoint. When it meets a voter, blocks move those parameters along, and its next delta has the steps.
  */
-import { taskTraitsOf } from '@murmuration/base/internal';
-import type { RosterView } from '@murmuration/protocol/internal';
+import { taskTraitsOf } from '@murmuration/base';
+import type { RosterView } from '@murmuration/protocol';
 import { offline } from '../defaults.ts';
 import type { PeerStatus } from '../events/peer-status.ts';
 import type { EngineScope } from '../running/engine-attachment.ts';

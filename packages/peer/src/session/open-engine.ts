@@ -1,5 +1,4 @@
-import type { EngineInit, EngineState } from '@murmuration/engine';
-import type { FullEngine } from '@murmuration/engine/internal';
+import type { EngineInit, EngineState, FullEngine } from '@murmuration/engine';
 import { genesisBlockId } from '@murmuration/protocol';
 import { refuseTrainerWithoutClip } from '../check-trainer.ts';
 import { PeerError } from '../errors.ts';

@@ -2,10 +2,10 @@
  * Measures recitation and generated answers on a peer's text, and stops a peer that must not memorize once the model
  * recites. A peer with differential privacy has no such watch: their cost, and a stop, would depend on its data.
  */
-import type { Cid } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
-import type { EngineError, EngineState } from '@murmuration/engine';
-import type { FullEngine, OwnText } from '@murmuration/engine/internal';
+import type { Cid, EngineError } from '@murmuration/base';
+import { genesisHeightOf } from '@murmuration/base';
+import type { EngineState, FullEngine } from '@murmuration/engine';
+import type { OwnText } from '@murmuration/evaluator';
 import type { Store } from '@murmuration/store';
 import { finalAnswers, recitationSamples } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';

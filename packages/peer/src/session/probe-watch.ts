@@ -1,10 +1,10 @@
 /** Early stopping in a run with a probe (R160): a peer is unfinished while θ shows that it owes a message. */
 import type { Cid } from '@murmuration/base';
-import type { EncodedDelta } from '@murmuration/engine';
-import type { RosterView } from '@murmuration/protocol/internal';
+import type { EncodedDelta } from '@murmuration/parameters';
+import type { RosterView } from '@murmuration/protocol';
 import type { TrainerPort } from '@murmuration/session';
 import type { Store } from '@murmuration/store';
-import type { ProbeOrder, ProbeStatus } from '@murmuration/training/internal';
+import type { ProbeOrder, ProbeStatus } from '@murmuration/training';
 import { excludedPeers } from '../connecting/stored-exclusions.ts';
 import { probeValidationSteps, validationBatches } from '../defaults.ts';
 import { PeerError } from '../errors.ts';

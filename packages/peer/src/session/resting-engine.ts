@@ -1,4 +1,4 @@
-import type { FullEngine } from '@murmuration/engine/internal';
+import type { FullEngine } from '@murmuration/engine';
 import type { Clock } from '../clock.ts';
 
 /** An engine that can rest: without a process it takes no memory, and whoever calls it begins another one. */

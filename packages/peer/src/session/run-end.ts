@@ -1,7 +1,7 @@
 /** The end of a run: what the ledger and the founders say, kept in a setting, and what this founder wants. */
 import type { PeerId, RunConfig } from '@murmuration/base';
 import type { ReplicaView } from '@murmuration/protocol';
-import { genesisState } from '@murmuration/protocol/internal';
+import { genesisState } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { patienceRounds } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';

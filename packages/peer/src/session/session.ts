@@ -5,13 +5,13 @@
  * store, by the same path as after a crash of the whole process.
  */
 
-import { type PeerId, strangersVersion } from '@murmuration/base';
-import { isStatisticsOnly } from '@murmuration/base/internal';
-import type { EngineInit, EngineState, TrainProgress } from '@murmuration/engine';
+import { isStatisticsOnly, type PeerId, strangersVersion } from '@murmuration/base';
+import type { EngineInit, EngineState } from '@murmuration/engine';
 import type { Verdict } from '@murmuration/network';
 import type { Replica, ReplicaView } from '@murmuration/protocol';
 import { type Hooks, RoundLoop } from '@murmuration/session';
-import { jobFolderOf } from '@murmuration/trainer/internal';
+import { jobFolderOf } from '@murmuration/trainer';
+import type { TrainProgress } from '@murmuration/training';
 import { sleep } from '../clock.ts';
 import { behindMin, handOverMaxMs } from '../defaults.ts';
 import { engineInitOf } from '../engine-init.ts';

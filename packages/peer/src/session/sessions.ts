@@ -4,8 +4,8 @@
  */
 
 import type { FactError } from '@murmuration/base';
-import { isStatisticsOnly } from '@murmuration/base/internal';
-import { heldFileOf, isLocked, watcherOf } from '@murmuration/files/internal';
+import { isStatisticsOnly } from '@murmuration/base';
+import { heldFileOf, isLocked, watcherOf } from '@murmuration/files';
 import { sleep } from '../clock.ts';
 import type { OtherReleases } from '../connecting/other-releases.ts';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';

@@ -5,9 +5,8 @@
 
 import { basename, join } from 'node:path';
 import { EngineError } from '@murmuration/base';
-import { dataRevision, eraseRemoved, type LeftFile, passedOverReason } from '@murmuration/datasets';
-import { isUnread } from '@murmuration/datasets/internal';
-import { heldFileOf, readErrorOf, watcherOf } from '@murmuration/files/internal';
+import { dataRevision, eraseRemoved, isUnread, type LeftFile, passedOverReason } from '@murmuration/datasets';
+import { heldFileOf, readErrorOf, watcherOf } from '@murmuration/files';
 import { lockFolder, StoreError } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { hasReadFilteredText } from '../files/studied-files.ts';

@@ -1,6 +1,6 @@
 /** How much data one validation reads. The first evaluation prepares the model, so it is not timed. */
 import type { SampleSettings } from '@murmuration/base';
-import { type TaskTraits, taskTraitsOf } from '@murmuration/base/internal';
+import { type TaskTraits, taskTraitsOf } from '@murmuration/base';
 import { heldOutBatchesMax, heldOutRows } from '../defaults.ts';
 
 /** What an evaluation of at most `bytesMax` bytes read, and how long it took. */

@@ -1,5 +1,4 @@
-import { runDigest } from '@murmuration/base';
-import { isStatisticsOnly } from '@murmuration/base/internal';
+import { isStatisticsOnly, runDigest } from '@murmuration/base';
 import { StepSums, stepExtras, summedDataOf } from '@murmuration/secure';
 import { verifySignature } from '@murmuration/store';
 import { lingerMs, newcomerLingerMs } from '../defaults.ts';

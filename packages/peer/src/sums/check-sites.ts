@@ -1,6 +1,6 @@
 /** A peer's figures enter a sum only with the sites that its owner has listed. */
 import type { PeerId, RunConfig } from '@murmuration/base';
-import { conflictIn } from '@murmuration/base/internal';
+import { conflictIn } from '@murmuration/base';
 import { problemOfSites } from '@murmuration/secure';
 import { readPeerList } from '../connecting/allow-list.ts';
 import { PeerError } from '../errors.ts';

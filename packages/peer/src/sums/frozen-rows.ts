@@ -4,7 +4,7 @@
  * differential privacy, the budget bounds what several runs reveal together.
  */
 import { type Cid, dataSettingsOf } from '@murmuration/base';
-import { SummedData } from '@murmuration/budget/internal';
+import { SummedData } from '@murmuration/budget';
 import { sketchData } from '@murmuration/datasets';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';

@@ -8,11 +8,12 @@
 
 import { EventEmitter, once } from 'node:events';
 import { EngineError, type RunConfig } from '@murmuration/base';
-import type { EncodedDelta, Engine, EngineState, LocalTrainer, TrainProgress } from '@murmuration/engine';
+import type { Engine, EngineState } from '@murmuration/engine';
+import type { EncodedDelta } from '@murmuration/parameters';
 import type { ReplicaView } from '@murmuration/protocol';
 import { decodeStep, encodeStep, SecureError, type StepSums } from '@murmuration/secure';
 import type { Store } from '@murmuration/store';
-import type { SiteGradient, SiteTrainer } from '@murmuration/training';
+import type { LocalTrainer, SiteGradient, SiteTrainer, TrainProgress } from '@murmuration/training';
 import { engineBehindMs, roundAttemptsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';

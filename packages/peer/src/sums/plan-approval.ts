@@ -1,6 +1,5 @@
 /** A site answers only the analysis plan that its owner has passed. */
-import type { RunConfig } from '@murmuration/base';
-import type { AnalysisPlan, StudySettings } from '@murmuration/base/internal';
+import type { AnalysisPlan, RunConfig, StudySettings } from '@murmuration/base';
 import { PeerError } from '../errors.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { checkPlan, readPlan, studyOfPlan } from './plan-file.ts';

@@ -1,15 +1,18 @@
 /** An analysis plan as a person writes it, in TOML. Two files of the same meaning give equal settings. */
-import { describeIssues, foldName, type SettingsOf, type TableColumn } from '@murmuration/base';
 import {
   type AnalysisPlan,
+  describeIssues,
+  foldName,
   problemOfOrder,
   problemOfPlan,
+  type SettingsOf,
   type StudySettings,
   studySchema,
+  type TableColumn,
   usualCellMin,
   usualStudyOf,
-} from '@murmuration/base/internal';
-import { columnKeyOf } from '@murmuration/datasets/internal';
+} from '@murmuration/base';
+import { columnKeyOf } from '@murmuration/datasets';
 import { changingText } from '@murmuration/files';
 import { parse, TomlError } from 'smol-toml';
 import * as z from 'zod';

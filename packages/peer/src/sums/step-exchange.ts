@@ -1,4 +1,4 @@
-import type { FeedNetwork } from '@murmuration/network/internal';
+import type { FeedNetwork } from '@murmuration/network';
 import { SecureError, type StepSums } from '@murmuration/secure';
 
 /** Carries the statements of masked training between peers, until the network stops. */

@@ -6,7 +6,7 @@ import {
   type RosterView,
   signWithdrawal,
   type Withdrawal,
-} from '@murmuration/protocol/internal';
+} from '@murmuration/protocol';
 import { verifySignature } from '@murmuration/store';
 import { StatementTable } from '../connecting/statement-table.ts';
 import {

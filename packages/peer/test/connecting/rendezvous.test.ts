@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { defaultRendezvous, rendezvousHosts } from '@murmuration/network/internal';
+import { defaultRendezvous, rendezvousHosts } from '@murmuration/network';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { consentedNodes } from '../../src/connecting/rendezvous.ts';
 

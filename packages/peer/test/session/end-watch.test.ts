@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { PeerId } from '@murmuration/base';
-import type { FullEngine } from '@murmuration/engine/internal';
+import type { FullEngine } from '@murmuration/engine';
 import type { ReplicaEvent, ReplicaView } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { systemClock } from '../../src/clock.ts';

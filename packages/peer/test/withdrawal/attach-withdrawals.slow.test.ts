@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { cidOf, decodeCbor, peerIdOf, runDigest } from '@murmuration/base';
-import { signWithdrawal } from '@murmuration/protocol/internal';
+import { signWithdrawal } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { statementsMax } from '../../src/defaults.ts';
 import { isStricter, pastChoices } from '../../src/memorizing/past-choices.ts';

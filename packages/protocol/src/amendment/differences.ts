@@ -1,7 +1,13 @@
 /** R605: How a successor's settings differ, and what a peer does about each difference. */
 
-import { encodeCbor, type RunConfig, strangersVersion } from '@murmuration/base';
-import { choicesOfRun, conflictIn, skippedRoundsOf } from '@murmuration/base/internal';
+import {
+  choicesOfRun,
+  conflictIn,
+  encodeCbor,
+  type RunConfig,
+  skippedRoundsOf,
+  strangersVersion,
+} from '@murmuration/base';
 import { equals } from 'uint8arrays/equals';
 
 export interface SettingChange {

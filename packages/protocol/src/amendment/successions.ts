@@ -1,6 +1,5 @@
 /** A succession is the founders' signed statement that a run has ended, and which run follows it. It travels as a notice. */
-import { type Cid, decodeCbor, type RunConfig, runIdOf } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { type Cid, decodeCbor, genesisHeightOf, type RunConfig, runIdOf } from '@murmuration/base';
 import { equals } from 'uint8arrays/equals';
 import { foundersMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';

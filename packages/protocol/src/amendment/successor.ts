@@ -1,6 +1,13 @@
 /** R602: The settings of a successor, which every founder derives from the amendment and its own ledger. */
-import { type Cid, formatFor, type PeerId, parseRunConfig, type RunConfig } from '@murmuration/base';
-import { originOf, skippedRoundsOf } from '@murmuration/base/internal';
+import {
+  type Cid,
+  formatFor,
+  originOf,
+  type PeerId,
+  parseRunConfig,
+  type RunConfig,
+  skippedRoundsOf,
+} from '@murmuration/base';
 import { toString as toText } from 'uint8arrays/to-string';
 import type { Block } from '../block.ts';
 import { genesisState } from '../ledger/genesis-state.ts';

@@ -1,7 +1,13 @@
 /** A block that connects to our chain, checked against its parent by every rule that needs no θ. */
 
-import { type Cid, cidOfDigest, encodeCbor, type PeerId, type RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import {
+  type Cid,
+  cidOfDigest,
+  encodeCbor,
+  genesisHeightOf,
+  type PeerId,
+  type RunConfig,
+} from '@murmuration/base';
 import { equals } from 'uint8arrays/equals';
 import type { Block, BlockId, Contribution } from '../block.ts';
 import { recoveryBlocksMax } from '../defaults.ts';

@@ -5,8 +5,15 @@
  * in the same epoch, so the first certificate from the checkpoint on tells it.
  */
 
-import { type Cid, DigestError, decodeCbor, encodeCbor, type RunConfig, runDigest } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import {
+  type Cid,
+  DigestError,
+  decodeCbor,
+  encodeCbor,
+  genesisHeightOf,
+  type RunConfig,
+  runDigest,
+} from '@murmuration/base';
 import { equals } from 'uint8arrays/equals';
 import type { BlockId, LedgerEntry } from '../block.ts';
 import { entryBytesMax, stateBytesMax } from '../defaults.ts';

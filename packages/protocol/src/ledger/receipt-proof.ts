@@ -11,12 +11,12 @@ import {
   decodeRunConfig,
   encodeCbor,
   encodeRunConfig,
+  originOf,
   type PeerId,
   type RunConfig,
   RunConfigError,
   runIdOf,
 } from '@murmuration/base';
-import { originOf } from '@murmuration/base/internal';
 import { membersMax, runBytesMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
 import { bytesField, bytesListField, integerField, readFields } from '../statements/fields.ts';

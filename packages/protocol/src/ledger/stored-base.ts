@@ -1,5 +1,5 @@
 /** R367: Where a peer may begin to read its own ledger, instead of at the first entry. */
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { genesisHeightOf } from '@murmuration/base';
 import type { LedgerEntry } from '../block.ts';
 import { ProtocolError } from '../errors.ts';
 import type { Hash } from '../rules.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EpochChain, EpochSteps, encodeState, storedBase } from '../../src/internal.ts';
+import { EpochChain, EpochSteps, encodeState, storedBase } from '../../src/index.ts';
 import { createRegular, replicaOf } from '../../src/replica.ts';
 import { forgeEntry, reopenLedger, writeLedger } from '../ledgers.ts';
 

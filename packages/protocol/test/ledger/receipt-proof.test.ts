@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeCbor } from '@murmuration/base';
-import { createShareProver } from '../../src/index.ts';
 import {
   checkReceiptProof,
+  createShareProver,
   encodeReceiptProof,
   parseReceipt,
-  type ReceiptTerms,
   signReceipt,
-} from '../../src/internal.ts';
+} from '../../src/index.ts';
+import type { ReceiptTerms } from '../../src/statements/receipt.ts';
 import { createKey, type Key } from '../harness.ts';
 import { writeLedger } from '../ledgers.ts';
 

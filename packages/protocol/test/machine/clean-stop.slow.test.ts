@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatFor } from '@murmuration/base';
-import { createReplica, type ReplicaInit } from '@murmuration/protocol';
+import { createReplica } from '@murmuration/protocol';
+import type { ReplicaInit } from '../../src/machine/interface.ts';
 import { type BusPeer, createBus, createKey } from '../harness.ts';
 
 const trusted = { earlyStopping: true, alwaysOn: true } as const;

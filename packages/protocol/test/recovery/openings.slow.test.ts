@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { encodeCbor, type PeerId, runIdOf, sparesVersion } from '@murmuration/base';
-import { createOpening, encodeOpening, type Opening, parseOpening, signOpening } from '@murmuration/protocol';
+import { createOpening, type Opening, parseOpening, signOpening } from '@murmuration/protocol';
 import { fc } from '../../../../test/properties.ts';
 import {
   attemptsAhead,
@@ -17,7 +17,7 @@ import { noteOpening } from '../../src/machine/votes/known-openings.ts';
 import { createRegular, replicaOf } from '../../src/replica.ts';
 import { quorumOf } from '../../src/roster.ts';
 import type { LedgerState } from '../../src/state.ts';
-import { fitsOpening, forgedOpening, openersNeeded } from '../../src/statements/opening.ts';
+import { encodeOpening, fitsOpening, forgedOpening, openersNeeded } from '../../src/statements/opening.ts';
 import { encodeOpeningStatement } from '../../src/statements/statement.ts';
 import { type BusPeer, createBus, createKey, createRun, type Key, tensorsAfter } from '../harness.ts';
 import { rekeyOf } from '../ledgers.ts';

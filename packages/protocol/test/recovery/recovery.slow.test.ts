@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom, type Random } from '@murmuration/base';
-import { createOpening, encodeOpening, parseOpening, type Replica, signOpening } from '@murmuration/protocol';
+import { createOpening, parseOpening, type Replica, signOpening } from '@murmuration/protocol';
 import { isThorough, sampleOf } from '../../../../test/thorough.ts';
+import { encodeOpening } from '../../src/statements/opening.ts';
 import { signatureOf } from '../signed-watch.ts';
 import { createWorld, type World, type WorldPeer } from './recovery-world.ts';
 

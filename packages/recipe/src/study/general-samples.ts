@@ -1,6 +1,5 @@
 /** The general exchanges as samples. None depends on a peer's data. */
-import { createRandom } from '@murmuration/base';
-import { createPermutation } from '@murmuration/base/internal';
+import { createPermutation, createRandom } from '@murmuration/base';
 import { general } from './defaults.ts';
 import { type Exchange, generalExchanges } from './general-exchanges.ts';
 import { type Encode, turnsOf } from './item.ts';

@@ -3,8 +3,7 @@
  * answer's opening shows whether the model finds the passage, and the loss on the rest whether it can recite it. Short
  * answers follow the first error, and whole ones the second. Without grades, each pass has every item once.
  */
-import { createRandom } from '@murmuration/base';
-import { createPermutation } from '@murmuration/base/internal';
+import { createPermutation, createRandom } from '@murmuration/base';
 import { practice, shortAnswers } from './defaults.ts';
 
 export interface Lesson {

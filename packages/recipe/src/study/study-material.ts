@@ -3,8 +3,7 @@
  * conversation's answer follows rewordings of its prompt. A sample is a function of the files, a seed and a position, so
  * nothing is stored. All facts are trained on: validation holds out prompts instead.
  */
-import { createRandom, type Random } from '@murmuration/base';
-import { createPermutation } from '@murmuration/base/internal';
+import { createPermutation, createRandom, type Random } from '@murmuration/base';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { faqClozeShare, quiz, rewordedShare, shortAnswers } from './defaults.ts';
 import { type Encode, type Item, isPassage, turnsOf } from './item.ts';

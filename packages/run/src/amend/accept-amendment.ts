@@ -1,5 +1,5 @@
 import { decodeRunConfig } from '@murmuration/base';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import type { AmendmentPlan } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
@@ -13,8 +13,7 @@ export interface AcceptOptions {
 
 /** Records the owner's consent to a peer's pending amendment. Throws `RunError` `bad-option`, `not-confirmed`. */
 export async function acceptAmendment({ directory, confirm }: AcceptOptions): Promise<AmendmentPlan> {
-  const { lastStatus } = await import('@murmuration/peer');
-  const { noteAmendment } = await import('@murmuration/peer/internal');
+  const { lastStatus, noteAmendment } = await import('@murmuration/peer');
   const { reviewOf } = await import('./review.ts');
   return readStore(directory, async (store) => {
     const { run, runId } = await runOf(store);

@@ -8,28 +8,28 @@ import { removeFile } from '@murmuration/files';
 import {
   alreadySigned,
   forkAt,
-  matchingSuccessor,
   noteAmendment,
   ownAmendment,
   signSuccession,
   stagedPath,
   stageRound,
   storedSuccessions,
-} from '@murmuration/peer/internal';
-import { openersNeeded } from '@murmuration/protocol';
+} from '@murmuration/peer';
 import {
   type Amendment,
   differencesOf,
   type Fork,
   genesisState,
   hasQuorum,
+  openersNeeded,
   signedBy,
   signersOf,
   successorOf,
   whyUnamendable,
-} from '@murmuration/protocol/internal';
+} from '@murmuration/protocol';
+import { matchingSuccessor } from '@murmuration/session';
 import type { Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { toString as toText } from 'uint8arrays/to-string';
 import type { AmendmentPlan } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';

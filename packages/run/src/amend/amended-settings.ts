@@ -1,9 +1,8 @@
 /** The settings that founders can change, named as the flags of `murmur amend`. */
 
 import { formatFor, parseRunConfig, type RunConfig } from '@murmuration/base';
-import { deltaBytesMax, statisticsCount } from '@murmuration/delta';
-import { messageBytesMax } from '@murmuration/delta/internal';
-import { afterHold } from '@murmuration/peer/internal';
+import { deltaBytesMax, messageBytesMax, statisticsCount } from '@murmuration/delta';
+import { afterHold } from '@murmuration/peer';
 import { foundersNeeded } from '@murmuration/protocol';
 import { type Setting, type SettingName, settingTable } from '../create/setting-table.ts';
 import { flagOf, type RunSettings, withStored } from '../create/settings.ts';

@@ -8,12 +8,10 @@ import {
   peerIdOf,
   publicKeyOf,
   type RunConfig,
+  skippedRoundsOf,
 } from '@murmuration/base';
-import { skippedRoundsOf } from '@murmuration/base/internal';
-import { loadExclusions } from '@murmuration/peer';
-import { forkAt, stageRound, volunteersIn } from '@murmuration/peer/internal';
-import { openersOf } from '@murmuration/protocol';
-import { type Amendment, isAuthentic, parseAmendment, type RollBack } from '@murmuration/protocol/internal';
+import { forkAt, loadExclusions, stageRound, volunteersIn } from '@murmuration/peer';
+import { type Amendment, isAuthentic, openersOf, parseAmendment, type RollBack } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
 import { badOption } from '../errors.ts';

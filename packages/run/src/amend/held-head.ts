@@ -1,8 +1,8 @@
 /** R607: A succession discards every later round, so a founder signs only at a round that the voters confirm as the newest. */
 import { type Cid, type PeerId, type RunConfig, second } from '@murmuration/base';
-import { forkAt, holdLeaseMs, lastSurvey, noteAmendment } from '@murmuration/peer/internal';
-import { quorumOf } from '@murmuration/protocol';
-import { type Amendment, type Fork, signersOf } from '@murmuration/protocol/internal';
+import { forkAt, lastSurvey, noteAmendment } from '@murmuration/peer';
+import { type Amendment, type Fork, quorumOf, signersOf } from '@murmuration/protocol';
+import { holdLeaseMs } from '@murmuration/session';
 import { processUsing, type Store } from '@murmuration/store';
 import { badOption, RunError } from '../errors.ts';
 

@@ -1,5 +1,5 @@
 import type { RunConfig } from '@murmuration/base';
-import { scalesVersion } from '@murmuration/base/internal';
+import { scalesVersion } from '@murmuration/base';
 import { lastStatus, savedConfig } from '@murmuration/peer';
 import type { Store } from '@murmuration/store';
 import { type AmendmentPlan, planOf } from '../audit/amendment-plan.ts';

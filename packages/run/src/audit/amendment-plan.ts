@@ -1,7 +1,7 @@
 /** What an amendment changes, for whoever signs it, accepts it or reads the ledger. */
 import type { PeerId, RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
-import { differencesOf, type SettingChange } from '@murmuration/protocol/internal';
+import { genesisHeightOf } from '@murmuration/base';
+import { differencesOf, type SettingChange } from '@murmuration/protocol';
 
 /** The effects of an amendment: changed settings, roll-back, exclusions and a new secret. */
 export interface AmendmentPlan {

@@ -12,13 +12,12 @@ import {
   runDigest,
   unitOf,
 } from '@murmuration/base';
-import { deltaLimits, type IndexedDelta, indexDelta } from '@murmuration/delta';
-import { classSumsIn } from '@murmuration/delta/internal';
+import { classSumsIn, deltaLimits, type IndexedDelta, indexDelta } from '@murmuration/delta';
 import { parametersOf, readModel } from '@murmuration/onnx';
-import type { StoredRun } from '@murmuration/peer/internal';
+import type { StoredRun } from '@murmuration/peer';
 import { type Contribution, readLedgerEntry } from '@murmuration/protocol';
 import type { SentLine, Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { type DeltaTensor, tensorsIn } from './delta-tensors.ts';
@@ -122,7 +121,7 @@ async function openDelta(
   bytes: Uint8Array,
   round: number | undefined,
 ): Promise<OpenedDelta> {
-  const { storedChain } = await import('@murmuration/peer/internal');
+  const { storedChain } = await import('@murmuration/peer');
   // An amendment may have changed the limits of a delta, whose header names its run.
   const head = Buffer.from(bytes.subarray(0, 256));
   const stored = storedChain(store).find(({ runId }) => head.includes(Buffer.from(runDigest(runId))));

@@ -2,12 +2,13 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import {
   type CheckedEdition,
   checkEdition,
+  checkReceiptProof,
   checkShareProof,
   isEdition,
+  type ProvenReceipts,
   type Share,
   shareProofBytesMax,
 } from '@murmuration/protocol';
-import { checkReceiptProof, type ProvenReceipts } from '@murmuration/protocol/internal';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';

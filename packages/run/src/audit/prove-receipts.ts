@@ -1,8 +1,12 @@
 import { decodeCbor, type PeerId } from '@murmuration/base';
-import { checkShareProof } from '@murmuration/protocol';
-import { encodeReceiptProof, genesisState, parseReceipt, type Receipt } from '@murmuration/protocol/internal';
-import { hashBytes } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import {
+  checkShareProof,
+  encodeReceiptProof,
+  genesisState,
+  parseReceipt,
+  type Receipt,
+} from '@murmuration/protocol';
+import { hashBytes, readStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { proveUpTo } from './prove-share.ts';

@@ -1,6 +1,5 @@
 import { type PeerId, publicKeyOf } from '@murmuration/base';
-import { baseOf } from '@murmuration/protocol';
-import { LedgerProver } from '@murmuration/protocol/internal';
+import { baseOf, LedgerProver } from '@murmuration/protocol';
 import { hashBytes } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 
@@ -30,7 +29,7 @@ export async function proveUpTo({
   height: last = Number.POSITIVE_INFINITY,
   onProgress,
 }: Omit<ProveOptions, 'peer'> & { readonly peer?: string; readonly height?: number }): Promise<Uint8Array> {
-  const { openLedgerNear } = await import('@murmuration/peer/internal');
+  const { openLedgerNear } = await import('@murmuration/peer');
   const source = await openLedgerNear(directory, () => last, true);
   try {
     const { run, runId, base, epochs } = source;

@@ -1,5 +1,5 @@
 import type { PeerId, RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { genesisHeightOf } from '@murmuration/base';
 import type { LedgerSource } from '@murmuration/peer';
 import {
   type AuditedBlock,
@@ -134,7 +134,7 @@ async function readBlocks(ledger: LedgerSource, to: number, onBlock: (audited: A
  */
 export async function readLog(options: LogOptions): Promise<Log> {
   const { directory, peer, last, onRound, onProgress } = options;
-  const { openLedgerNear } = await import('@murmuration/peer/internal');
+  const { openLedgerNear } = await import('@murmuration/peer');
   const firstOf = (newest: number): number =>
     Math.max(options.from ?? 1, last === undefined ? 1 : Math.min(options.to ?? newest, newest) - last + 1);
   const source = await openLedgerNear(directory, (newest) => firstOf(newest) - 1);

@@ -1,6 +1,6 @@
 import type { Cid, PeerId } from '@murmuration/base';
 import type { SentLine } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 
 /** The options of `readSent`. */
 export interface SentOptions {

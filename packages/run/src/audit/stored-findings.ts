@@ -1,5 +1,5 @@
 import { runDigest } from '@murmuration/base';
-import { storedTranscripts } from '@murmuration/peer/internal';
+import { storedTranscripts } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { type Findings, openTranscript, readSums, SecureError, summedDataOf } from '@murmuration/secure';
 import { type Store, verifySignature } from '@murmuration/store';

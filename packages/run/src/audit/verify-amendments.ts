@@ -1,6 +1,6 @@
 /** R601, R602: Whether each run of a chain follows from the one before, as far as that one's ledger is at hand. */
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
-import { genesisHeightOf, originOf } from '@murmuration/base/internal';
+import { genesisHeightOf, originOf } from '@murmuration/base';
 import { type LedgerSource, type LedgerVerdict, verifyLedger } from '@murmuration/peer';
 import type { LedgerFault } from '@murmuration/protocol';
 import {
@@ -13,7 +13,7 @@ import {
   signersOf,
   successionIn,
   successionTo,
-} from '@murmuration/protocol/internal';
+} from '@murmuration/protocol';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { amendmentsOf, type PastAmendment } from './amendments-of.ts';
 

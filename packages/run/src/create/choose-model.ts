@@ -1,4 +1,4 @@
-import { weightsSeedOf } from '@murmuration/base/internal';
+import { weightsSeedOf } from '@murmuration/base';
 import { isCheckpoint } from '@murmuration/checkpoints';
 import { freshNonce, pathModel, textModel } from '@murmuration/peer';
 import { readTokenizer } from '@murmuration/training';

@@ -1,6 +1,5 @@
 /** From class weights by name to a weighted loss, for every kind of classifier. */
-import { classIndexer, classNamesOf, namesInWords, samplesSchema } from '@murmuration/base';
-import { isMultiLabel } from '@murmuration/base/internal';
+import { classIndexer, classNamesOf, isMultiLabel, namesInWords, samplesSchema } from '@murmuration/base';
 import type { RunModel } from '@murmuration/peer';
 import { badOption, type RunError } from '../errors.ts';
 import type { NamedWeights } from './settings.ts';

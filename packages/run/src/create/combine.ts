@@ -1,5 +1,5 @@
 /** What the features of a request mean for each other. */
-import { conflictIn, whyOff } from '@murmuration/base/internal';
+import { conflictIn, whyOff } from '@murmuration/base';
 import { type Guarantee, singleUnits } from '@murmuration/privacy';
 import { badOption } from '../errors.ts';
 import { notify } from './progress.ts';

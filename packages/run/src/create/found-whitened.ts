@@ -1,11 +1,10 @@
 /** Creates a run whose adapters begin with a whitened A. That runs the model, so a dry run leaves it out. */
 import { frozenOf, storeWeights } from '@murmuration/autodiff';
-import { assert, createLayout, peerIdOf, tokenizerFileOf } from '@murmuration/base';
-import { weightsSeedOf } from '@murmuration/base/internal';
+import { assert, createLayout, peerIdOf, tokenizerFileOf, weightsSeedOf } from '@murmuration/base';
 import { machineCores } from '@murmuration/machine';
 import { freshNonce } from '@murmuration/peer';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
-import { whitenedParameters } from '@murmuration/training/internal';
+import { whitenedParameters } from '@murmuration/training';
 import { checkedDraft, type FoundedRun, type FoundOptions } from '../govern/found.ts';
 import { foundWith } from './found-options.ts';
 import { beginStep } from './progress.ts';

@@ -1,5 +1,5 @@
 /** The pixel range of a new run. It never depends on the founder's data: other peers may have other images. */
-import { type PixelRange, pixelRangeKey, pixelRangeSchema } from '@murmuration/base/internal';
+import { type PixelRange, pixelRangeKey, pixelRangeSchema } from '@murmuration/base';
 import type { RunModel } from '@murmuration/peer';
 import { badOption } from '../errors.ts';
 
@@ -16,7 +16,7 @@ function exportedRange({ graph }: RunModel): PixelRange | undefined {
 export async function withPixelRange(model: RunModel, given: PixelRange | undefined): Promise<RunModel> {
   const { data, graph } = model;
   if (data.kind === 'arrays') {
-    const { pictureInputOf } = await import('@murmuration/datasets/internal');
+    const { pictureInputOf } = await import('@murmuration/datasets');
     const { frozenOf } = await import('@murmuration/autodiff');
     const { parametersOf } = await import('@murmuration/onnx');
     const weights = new Set([...parametersOf(graph), ...frozenOf(graph)].map(({ name }) => name));

@@ -1,7 +1,6 @@
 /** All peers see a run's settings without noise, so none may be derived from private data. */
 import { dataSettingsOf } from '@murmuration/base';
-import { whyPolicyProtects } from '@murmuration/peer';
-import { whyDataAreProtected } from '@murmuration/peer/internal';
+import { whyDataAreProtected, whyPolicyProtects } from '@murmuration/peer';
 import { badOption } from '../errors.ts';
 import { settledDataPaths } from './data-paths.ts';
 import type { Request } from './request.ts';

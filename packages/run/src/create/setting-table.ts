@@ -3,13 +3,13 @@ import type { LossSettings, Trainable } from '@murmuration/autodiff';
 import {
   aggregationRules,
   classesSchema,
+  pixelRangeSchema,
   preparations,
   type RunConfigInput,
   runDefaults,
   sampleKindNames,
   second,
 } from '@murmuration/base';
-import { pixelRangeSchema } from '@murmuration/base/internal';
 import * as z from 'zod';
 import { contextDefault } from '../prepare/model-from-file.ts';
 import type { ChosenSet } from '../use/named-sets.ts';

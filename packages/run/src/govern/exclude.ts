@@ -1,7 +1,7 @@
 import { type PeerId, publicKeyOf, type RunConfig, runDigest } from '@murmuration/base';
 import type { SavedStatus } from '@murmuration/peer';
 import { type Exclusions, type ExclusionTerms, signExclusion } from '@murmuration/protocol';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
@@ -35,8 +35,7 @@ export interface ExclusionState {
 export async function exclude({ directory, peer, readmit = false }: ExcludeOptions): Promise<ExclusionState> {
   publicKeyOf(peer);
   const excluded = peer as PeerId;
-  const { lastStatus, loadExclusions, writeCommand } = await import('@murmuration/peer');
-  const { readmitVolunteer } = await import('@murmuration/peer/internal');
+  const { lastStatus, loadExclusions, writeCommand, readmitVolunteer } = await import('@murmuration/peer');
   return readStore(directory, async (store) => {
     const { run, runId } = await runOf(store);
     const { identity } = store;

@@ -1,6 +1,6 @@
 import type { PeerId, RunConfig } from '@murmuration/base';
-import { isStatisticsOnly } from '@murmuration/base/internal';
-import { readStore } from '@murmuration/store/internal';
+import { isStatisticsOnly } from '@murmuration/base';
+import { readStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 

@@ -65,8 +65,7 @@ export async function found(options: FoundOptions): Promise<FoundedRun> {
   const { directory, addresses = [], closed = false, signal, onProgress } = options;
   // As `start` prints them, with the peer's own id, or without.
   const places = addresses.map((address) => checkMultiaddr(address).replace(/\/p2p\/[^/]+$/, ''));
-  const { announceAt, storeRun } = await import('@murmuration/peer');
-  const { saveConfig } = await import('@murmuration/peer/internal');
+  const { announceAt, storeRun, saveConfig } = await import('@murmuration/peer');
   const hadDirectory = existsSync(directory);
   const store = openStore({ directory });
   const isNew = !hadDirectory && !store.runId;

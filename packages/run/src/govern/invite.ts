@@ -1,7 +1,6 @@
-import { DigestError, decodeRunConfig, type PeerId, publicKeyOf } from '@murmuration/base';
-import { originOf } from '@murmuration/base/internal';
+import { DigestError, decodeRunConfig, originOf, type PeerId, publicKeyOf } from '@murmuration/base';
 import { createInvitation, type InvitedRole, parseInvitation, signInvitation } from '@murmuration/protocol';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { linkOf } from '../join/current-link.ts';
 import { formatRunLink } from '../join/link-url.ts';

@@ -9,6 +9,7 @@ import {
   createOpening,
   createReplica,
   genesisBlockId,
+  mayRegainSeat,
   type Opening,
   openersNeeded,
   openersOf,
@@ -18,7 +19,6 @@ import {
   rivalVoters,
   signaturesMissing,
 } from '@murmuration/protocol';
-import { mayRegainSeat } from '@murmuration/protocol/internal';
 import { hashBytes, openStore, type Store, verifySignature } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
 import { toString as toText } from 'uint8arrays/to-string';
@@ -122,7 +122,7 @@ export async function recover(options: RecoverOptions): Promise<Recovery> {
 
 /** The ledger's end, as a replica reads it. */
 async function viewOf(store: Store, run: RunConfig, runId: Cid): Promise<ReplicaView> {
-  const { restartOf } = await import('@murmuration/peer/internal');
+  const { restartOf } = await import('@murmuration/peer');
   const [last] = store.entries(store.lastHeight() ?? 0, 1);
   const applied = last && { block: readLedgerEntry(last.bytes, runId).id, height: last.height };
   const { base, height } = restartOf(store, { run, runId }, { applied });

@@ -12,7 +12,7 @@ import {
   signRelease,
 } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import type { ReleasedRound } from '../audit/evaluations-of.ts';
 import { resultInWords } from '../audit/result-in-words.ts';
 import { RunError } from '../errors.ts';

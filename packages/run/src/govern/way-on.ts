@@ -1,8 +1,7 @@
 /** How a run goes on that has lost members for good. */
 
 import type { PeerId, RunConfig } from '@murmuration/base';
-import { openersNeeded, rivalVoters } from '@murmuration/protocol';
-import { mayRegainSeat } from '@murmuration/protocol/internal';
+import { mayRegainSeat, openersNeeded, rivalVoters } from '@murmuration/protocol';
 
 /** The commands that continue training after a run has lost its quorum. */
 export interface WayOn {

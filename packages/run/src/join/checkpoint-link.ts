@@ -1,7 +1,7 @@
 import type { Cid } from '@murmuration/base';
 import { type Checkpoint, readLedgerEntry } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { linkOf } from './current-link.ts';

@@ -1,6 +1,6 @@
 import type { LinkAddresses, LinkAddressOptions } from '@murmuration/peer';
 import type { Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import type { RunLink } from './run-link.ts';
 

@@ -1,5 +1,5 @@
 import { EngineError, GiB, MiB, type RoleNeeds, roleNeeds, sizesOfRun, thisRelease } from '@murmuration/base';
-import { syncServiceOf } from '@murmuration/files/internal';
+import { syncServiceOf } from '@murmuration/files';
 import { machineMemory } from '@murmuration/machine';
 import { machineRoom, misfitInWords, roleOf, savedConfig, shortfallOf } from '@murmuration/peer';
 import { diskOf, folderBytes } from '@murmuration/store';

@@ -1,7 +1,7 @@
 import { type RunConfig, unitOf } from '@murmuration/base';
 import type { MeasuredRound } from '@murmuration/peer';
 import type { BestState } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { Participants } from './participants.ts';
@@ -29,8 +29,7 @@ export interface BestRound {
  * round has been evaluated.
  */
 export async function bestRound(directory: string): Promise<BestRound> {
-  const { bestOf, measuredRounds } = await import('@murmuration/peer');
-  const { agreedModel, bestReplay } = await import('@murmuration/peer/internal');
+  const { bestOf, measuredRounds, agreedModel, bestReplay } = await import('@murmuration/peer');
   return readStore(directory, async (store) => {
     const { run } = await runOf(store);
     const rounds = measuredRounds(store);

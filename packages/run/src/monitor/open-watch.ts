@@ -1,7 +1,6 @@
 /** Opens a data directory for monitoring. The modules that read it are loaded on first use: most commands need none. */
 import { type Cid, decodeRunConfig } from '@murmuration/base';
-import { openStore, type Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { openStore, readStore, type Store } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { type Stall, stallOf } from './stall.ts';
 import type { RunStatus } from './status.ts';
@@ -51,7 +50,7 @@ export async function statusOf(directory: string): Promise<RunStatus> {
 
 /** The name of the pretrained model that the run of a data directory began with. */
 export async function baseModelIn(directory: string): Promise<string | undefined> {
-  const { baseModelOf } = await import('@murmuration/peer/internal');
+  const { baseModelOf } = await import('@murmuration/peer');
   return readStore(directory, async (store) => {
     const settings = store.runId && (await store.getBlob(store.runId));
     const run = settings && decodeRunConfig(settings);

@@ -1,6 +1,5 @@
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
-import { excludedPeers, knownNicknames, lastStatus, type SavedStatus } from '@murmuration/peer';
-import { storedChain } from '@murmuration/peer/internal';
+import { excludedPeers, knownNicknames, lastStatus, type SavedStatus, storedChain } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { processUsing, type Store } from '@murmuration/store';
 import { toString as textOf } from 'uint8arrays/to-string';

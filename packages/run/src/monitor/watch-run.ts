@@ -13,9 +13,9 @@ import {
   roundMetrics,
   type SavedStatus,
   stepsLeftMin,
+  storedChain,
   untimedRounds,
 } from '@murmuration/peer';
-import { storedChain } from '@murmuration/peer/internal';
 import type { Store } from '@murmuration/store';
 import type { RunEvaluations } from '../audit/evaluations-of.ts';
 import { editionIn } from '../parts/edition-in.ts';

@@ -1,8 +1,7 @@
 import type { Cid } from '@murmuration/base';
 import type { LimitsChange, OwnersWish, PeerLimits, Rest, UnenforcedLimit } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
-import { processUsing, type Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { processUsing, readStore, type Store } from '@murmuration/store';
 import { runOf } from '../run-of.ts';
 import type { LimitCost, RoundPace } from './limit-costs.ts';
 
@@ -57,10 +56,8 @@ export async function limitsOf(
   change: LimitsChange = {},
   paused?: boolean,
 ): Promise<LimitsReport> {
-  const { changedLimits, checkLimitsIn, lastStatus, readWish, runOrTrunkOf, writeCommand } = await import(
-    '@murmuration/peer'
-  );
-  const { unenforcedLimits } = await import('@murmuration/peer/internal');
+  const { changedLimits, checkLimitsIn, lastStatus, readWish, runOrTrunkOf, writeCommand, unenforcedLimits } =
+    await import('@murmuration/peer');
   const { costsOf } = await import('./limit-costs.ts');
   checkLimitsIn(directory, change);
   return readStore(directory, async (store) => {

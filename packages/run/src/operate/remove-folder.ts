@@ -1,7 +1,6 @@
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree } from '@murmuration/files';
-import { removeMatching } from '@murmuration/files/internal';
+import { removeMatching, removeTree } from '@murmuration/files';
 import { openStore, processUsing } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 

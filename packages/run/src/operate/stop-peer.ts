@@ -1,8 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { second } from '@murmuration/base';
-import { processUsing } from '@murmuration/store';
-import { requestStop, takeStopRequest } from '@murmuration/store/internal';
+import { processUsing, requestStop, takeStopRequest } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { hungMs, stopAnswerMs, stopPollMs, stopWaitMs } from './defaults.ts';
 

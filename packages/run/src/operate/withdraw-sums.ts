@@ -37,8 +37,7 @@ export async function withdrawClassSums({
   signal,
 }: WithdrawOptions): Promise<void> {
   await checkHasClassSums(directory);
-  const { createPeer } = await import('@murmuration/peer');
-  const { recordSumsWithdrawal } = await import('@murmuration/peer/internal');
+  const { createPeer, recordSumsWithdrawal } = await import('@murmuration/peer');
   const store = openStore({ directory });
   try {
     recordSumsWithdrawal(store);

@@ -1,8 +1,7 @@
 /** An owner's request that the other peers do not replay its text. */
 import { decodeRunConfig } from '@murmuration/base';
-import type { Delivery } from '@murmuration/peer/internal';
-import { openStore } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import type { Delivery } from '@murmuration/peer';
+import { openStore, readStore } from '@murmuration/store';
 import { badOption, RunError } from '../errors.ts';
 import { leaveWaitMs } from './leave.ts';
 
@@ -22,7 +21,7 @@ export interface WithdrawOptions {
  */
 export async function withdrawFromReplay(options: WithdrawOptions): Promise<Delivery> {
   const { directory, waitMs = leaveWaitMs, signal = new AbortController().signal } = options;
-  const { deliverWithdrawal } = await import('@murmuration/peer/internal');
+  const { deliverWithdrawal } = await import('@murmuration/peer');
   const runId = readStore(directory, (store) => store.runId);
   if (!runId)
     throw badOption(
@@ -43,8 +42,7 @@ export async function withdrawFromReplay(options: WithdrawOptions): Promise<Deli
 
 /** `possible`: the peer may have taught text that others replay. `withdrawn`: its owner's choices ask them not to. */
 export async function replayOf(directory: string): Promise<'none' | 'possible' | 'withdrawn'> {
-  const { savedConfig } = await import('@murmuration/peer');
-  const { isStricter, pastChoices } = await import('@murmuration/peer/internal');
+  const { savedConfig, isStricter, pastChoices } = await import('@murmuration/peer');
   return readStore(directory, async (store) => {
     const settings = store.runId && (await store.getBlob(store.runId));
     const run = settings ? decodeRunConfig(settings) : undefined;

@@ -1,6 +1,5 @@
 import { Catalog } from '@murmuration/parts';
-import { savedConfig, savedKeeperOptions } from '@murmuration/peer';
-import { consentedNodes } from '@murmuration/peer/internal';
+import { consentedNodes, savedConfig, savedKeeperOptions } from '@murmuration/peer';
 import type { RunLink } from '../join/run-link.ts';
 
 /** The rendezvous nodes that a command may contact in a model's network. `peer`: the settings of the directory's peer. */

@@ -10,8 +10,7 @@ import {
   measuredRounds,
 } from '@murmuration/peer';
 import { partsMax, signOffer } from '@murmuration/protocol';
-import { openSentBook, openStore, type Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { openSentBook, openStore, readStore, type Store } from '@murmuration/store';
 import { proveUpTo } from '../audit/prove-share.ts';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';

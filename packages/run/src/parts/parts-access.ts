@@ -1,6 +1,6 @@
 /** A command's view of a model with parts: the directory's catalog, and a visiting node that brings it up to date. */
 import { second } from '@murmuration/base';
-import { isRendezvousNode, rendezvousHosts } from '@murmuration/network/internal';
+import { isRendezvousNode, rendezvousHosts } from '@murmuration/network';
 import { Catalog, type EditionPart, isModelLink, type KnownKeeper, PartsError } from '@murmuration/parts';
 import {
   checkPeerIn,
@@ -19,8 +19,7 @@ import {
   saveLinkAddresses,
   trunkFilesOf,
 } from '@murmuration/peer';
-import { openStore, StoreError, verifyBlob } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { openStore, readStore, StoreError, verifyBlob } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import type { RunLink } from '../join/run-link.ts';
 import { runOf, settingsOf } from '../run-of.ts';

@@ -7,10 +7,10 @@ import {
   createRememberingModel,
   createWriter,
   type RememberingModel,
+  storageFor,
   type Writer,
   WriterError,
 } from '@murmuration/writer';
-import { storageFor } from '@murmuration/writer/internal';
 import { type CertifiedModel, type CommonModel, readCommonModel } from '../use/common-model.ts';
 import type { NewestModel, NewestModelOptions, PartWish, ReadyModel } from '../use/newest-model.ts';
 import { PartsAccess, type PartsPlace } from './parts-access.ts';

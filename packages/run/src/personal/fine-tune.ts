@@ -3,9 +3,8 @@
  * checkpoint with the lowest validation loss, which may be the one that it began with.
  */
 import { type Cid, cidOfDigest, encodeCbor, type RunConfig, sha256 } from '@murmuration/base';
-import type { EngineState } from '@murmuration/engine';
-import type { FullEngine } from '@murmuration/engine/internal';
-import type { LocalModel } from '@murmuration/files/internal';
+import type { EngineState, FullEngine } from '@murmuration/engine';
+import type { LocalModel } from '@murmuration/files';
 import type { Recipe } from '@murmuration/recipe';
 import { personalSteps } from '@murmuration/recipe/presets';
 import { validated } from './defaults.ts';

@@ -1,7 +1,5 @@
-import { classesOf } from '@murmuration/autodiff';
-import { withOnlyClasses } from '@murmuration/autodiff/internal';
-import { dataSettingsOf } from '@murmuration/base';
-import { isMultiLabel } from '@murmuration/base/internal';
+import { classesOf, withOnlyClasses } from '@murmuration/autodiff';
+import { dataSettingsOf, isMultiLabel } from '@murmuration/base';
 import { readModel, writeModel } from '@murmuration/onnx';
 import type { LonePeer } from '../monitor/baseline/lone-engine.ts';
 import { countClasses } from '../prepare/count-classes.ts';

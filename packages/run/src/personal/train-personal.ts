@@ -1,16 +1,17 @@
 import { join } from 'node:path';
-import { type LocalModel, saveVector } from '@murmuration/files/internal';
-import { measuredRounds, PeerError } from '@murmuration/peer';
+import { type LocalModel, saveVector } from '@murmuration/files';
 import {
+  measuredRounds,
   notableRise,
+  PeerError,
   type PersonalFacts,
   personalModelCaveat,
   personalPath,
   readRound,
   recordedRound,
-} from '@murmuration/peer/internal';
+} from '@murmuration/peer';
 import type { Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { runOf } from '../run-of.ts';
 import type { PersonalModel, PersonalOptions } from './personal.ts';
 import { Workshop } from './workshop.ts';

@@ -2,13 +2,11 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { dataSettingsOf, EngineError, encodeCbor, sha256 } from '@murmuration/base';
-import { fineTunesText } from '@murmuration/base/internal';
+import { dataSettingsOf, EngineError, encodeCbor, fineTunesText, sha256 } from '@murmuration/base';
 import { dataRevision } from '@murmuration/datasets';
-import type { FullEngine } from '@murmuration/engine/internal';
-import { readVector, removeTree } from '@murmuration/files';
-import { type LocalModel, localModelAt, recordLocalModel } from '@murmuration/files/internal';
-import { ledgerOf, personalFolder } from '@murmuration/peer/internal';
+import type { FullEngine } from '@murmuration/engine';
+import { type LocalModel, localModelAt, readVector, recordLocalModel, removeTree } from '@murmuration/files';
+import { ledgerOf, personalFolder } from '@murmuration/peer';
 import { type Recipe, recipeOf } from '@murmuration/recipe';
 import { lockFolder, type Store, StoreError } from '@murmuration/store';
 import { generationThreads } from '../chat/chosen-model.ts';

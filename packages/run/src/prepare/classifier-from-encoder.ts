@@ -1,9 +1,13 @@
 /** A run that fine-tunes a text encoder as a classifier. */
 import type { FrozenBits, Trainable, TrainingRequest } from '@murmuration/autodiff';
-import { createLayout, type SettingsOf } from '@murmuration/base';
-import { weightsSeedOf } from '@murmuration/base/internal';
-import { type Classifier, classifierGraphOf, classifierOf, openCheckpoint } from '@murmuration/checkpoints';
-import { withMeanPooling } from '@murmuration/checkpoints/internal';
+import { createLayout, type SettingsOf, weightsSeedOf } from '@murmuration/base';
+import {
+  type Classifier,
+  classifierGraphOf,
+  classifierOf,
+  openCheckpoint,
+  withMeanPooling,
+} from '@murmuration/checkpoints';
 import { initializeParameters, type Model, parametersOf } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/peer';
 import { RunError } from '../errors.ts';

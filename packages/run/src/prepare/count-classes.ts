@@ -1,5 +1,10 @@
-import { classNamesOf, createLayout, type DataSettings, samplesSchema } from '@murmuration/base';
-import { isMultiLabel } from '@murmuration/base/internal';
+import {
+  classNamesOf,
+  createLayout,
+  type DataSettings,
+  isMultiLabel,
+  samplesSchema,
+} from '@murmuration/base';
 import type { RunModel } from '@murmuration/peer';
 
 /** Samples that are read at once. */

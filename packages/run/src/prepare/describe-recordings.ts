@@ -1,4 +1,4 @@
-import type { DescribedClips } from '@murmuration/datasets/internal';
+import type { DescribedClips } from '@murmuration/datasets';
 import { settingsOf } from '../run-of.ts';
 
 /**
@@ -9,7 +9,7 @@ export async function describeRecordings(
   paths: readonly string[],
   { directory, field }: { readonly directory?: string | undefined; readonly field?: string | undefined },
 ): Promise<DescribedClips | undefined> {
-  const { describeClips, holdsClips } = await import('@murmuration/datasets/internal');
+  const { describeClips, holdsClips } = await import('@murmuration/datasets');
   const run = directory === undefined ? undefined : await settingsOf(directory).catch(() => undefined);
   return (run ? run.data.kind === 'speech' : holdsClips(paths)) ? describeClips(paths, field) : undefined;
 }

@@ -1,6 +1,6 @@
-import { problemOfPatterns } from '@murmuration/base/internal';
+import { problemOfPatterns } from '@murmuration/base';
 import type { CountedRows } from '@murmuration/datasets';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { badOption } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import type { TextsOptions } from './describe-texts.ts';

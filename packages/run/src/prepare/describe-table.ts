@@ -1,7 +1,12 @@
-import { type DataSettings, dataSettingsOf, EngineError, type SettingsOf } from '@murmuration/base';
-import { problemOfPatterns } from '@murmuration/base/internal';
+import {
+  type DataSettings,
+  dataSettingsOf,
+  EngineError,
+  problemOfPatterns,
+  type SettingsOf,
+} from '@murmuration/base';
 import type { TableReport, TableSchema } from '@murmuration/datasets';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { badOption } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
@@ -101,7 +106,7 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
     ...(needsReading && { columns: found.columns.map((column) => ({ ...column, reading: 2 })) }),
   };
   if (!schema.label) return { kind: 'table', schema };
-  const { combinationsInWords } = await import('@murmuration/datasets/internal');
+  const { combinationsInWords } = await import('@murmuration/datasets');
   const combinations = !saved && 'classes' in schema.label && combinationsInWords(schema.label.classes);
   if (combinations) warnings.push(combinations);
   try {

@@ -1,11 +1,18 @@
 import { join, resolve } from 'node:path';
-import { type DataSettings, dataSettingsOf, FactError, MiB } from '@murmuration/base';
-import { patternsOf, replacingFields, splitSeedOf } from '@murmuration/base/internal';
+import {
+  type DataSettings,
+  dataSettingsOf,
+  FactError,
+  MiB,
+  patternsOf,
+  replacingFields,
+  splitSeedOf,
+} from '@murmuration/base';
 import type { CheckedRun, ReadingProgress, TextsReport, TextTaker } from '@murmuration/datasets';
 import { type Owner, type Recipe, recipeOf } from '@murmuration/recipe';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
-import { withThinking } from '@murmuration/tokenizer/internal';
+import { withThinking } from '@murmuration/tokenizer';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { FirstConversation } from './first-conversation.ts';
@@ -90,7 +97,7 @@ async function readerOf(directory: string, given: TextsOptions): Promise<Reader>
     const isInherited =
       graph &&
       engineInitOf({ run, runId, graph }, store, config).inherited?.some((path) => paths.includes(path));
-    const { followColumns, leftOutWarnings, settledPatterns } = await import('@murmuration/peer/internal');
+    const { followColumns, leftOutWarnings, settledPatterns } = await import('@murmuration/peer');
     const chosen = {
       ...dataSettingsOf(given),
       ...replacingFields(given),
@@ -99,7 +106,7 @@ async function readerOf(directory: string, given: TextsOptions): Promise<Reader>
     const { columns = {}, problem } = await followColumns(store, chosen);
     const saved = savedConfig(store);
     const { exclude } = settledPatterns(chosen, saved);
-    const { keptFilesIn } = await import('@murmuration/datasets/internal');
+    const { keptFilesIn } = await import('@murmuration/datasets');
     return {
       keeps: keptFilesIn(join(directory, 'engine', 'texts')),
       inherits: isInherited ? trainedFilesIn(join(directory, 'engine', 'texts')) : undefined,
@@ -128,7 +135,7 @@ async function check(
   { tokenizer, run, unit, inherits, keeps, weights, lossOf }: Reader,
   bytes: number,
 ): Promise<Pick<DescribedTexts, 'training' | 'study' | 'warnings' | 'refusal'>> {
-  const { checkWithMasks, readStudy, reportAsStudied } = await import('@murmuration/datasets/internal');
+  const { checkWithMasks, readStudy, reportAsStudied } = await import('@murmuration/datasets');
   const isWhole = bytes <= checkedBytesMax;
   const bytesMax = isWhole ? undefined : checkedBytesMax;
   const ofPart = (text: string): string =>
@@ -170,10 +177,9 @@ async function read(
   options: TextsOptions,
   { tokenizer, unit, inherits, keeps, run }: Reader,
 ): Promise<TextsReport & Pick<DescribedTexts, 'read'>> {
-  const { countTokens, createPace, readTexts, UnitCounter, unitFieldOf } = await import(
+  const { countTokens, createPace, readTexts, UnitCounter, unitFieldOf, learnsAllIn } = await import(
     '@murmuration/datasets'
   );
-  const { learnsAllIn } = await import('@murmuration/datasets/internal');
   const secondsLeft = createPace();
   const tokens = countTokens(tokenizer);
   const first = new FirstConversation(tokenizer);

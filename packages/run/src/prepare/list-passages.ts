@@ -1,4 +1,4 @@
-import type { StudyFiles } from '@murmuration/datasets/internal';
+import type { StudyFiles } from '@murmuration/datasets';
 import type { Turn } from '@murmuration/tokenizer';
 
 /** A passage with its titles and, in a FAQ, its question; or a conversation. */
@@ -17,7 +17,7 @@ export async function listPassages(
   paths: readonly string[],
   settings: Omit<StudyFiles, 'paths'>,
 ): Promise<ListedPassages> {
-  const { readItems } = await import('@murmuration/datasets/internal');
+  const { readItems } = await import('@murmuration/datasets');
   const { files, unread } = await readItems({ ...settings, paths });
   const passages = files.flatMap(({ path, items }) =>
     items.map((item): ListedPassage => {

@@ -2,7 +2,7 @@
 import { type DataSettings, dataSettingsOf, KiB, MiB } from '@murmuration/base';
 import type { TextPiece, TextTaker } from '@murmuration/datasets';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { withThinking } from '@murmuration/tokenizer/internal';
+import { withThinking } from '@murmuration/tokenizer';
 import { SampledTexts } from './sampled-texts.ts';
 import { sourceAt, tokenizerOf } from './tokenizer-at.ts';
 

@@ -1,8 +1,7 @@
 /** A run around an ONNX file: its graph made ready to train, and the sizes of a step that go with it. */
 import type { LossSettings, Tie, TrainingRequest } from '@murmuration/autodiff';
 import { createLayout, runDefaults, type SampleKind, sampleKinds } from '@murmuration/base';
-import { isCheckpoint, openCheckpoint, readModelHeader } from '@murmuration/checkpoints';
-import { withTrainedStop } from '@murmuration/checkpoints/internal';
+import { isCheckpoint, openCheckpoint, readModelHeader, withTrainedStop } from '@murmuration/checkpoints';
 import type { RunModel } from '@murmuration/peer';
 import { checkTextSizes } from './check-text-sizes.ts';
 import { classNamesFor } from './file-classes.ts';

@@ -1,8 +1,12 @@
 /** Refuses a model that is too large, from its header. Every figure is a lower bound: what could work is never refused. */
 import type { FrozenBits, Trainable } from '@murmuration/autodiff';
 import { type Role, type RunConfig, type RunSizes, roleNeeds } from '@murmuration/base';
-import { checkArchitecture, type ModelHeader, weightShapes } from '@murmuration/checkpoints';
-import { architectureKindOf } from '@murmuration/checkpoints/internal';
+import {
+  architectureKindOf,
+  checkArchitecture,
+  type ModelHeader,
+  weightShapes,
+} from '@murmuration/checkpoints';
 import { countOf } from '@murmuration/onnx';
 import type { Alternative, MachineRoom } from '@murmuration/peer';
 import { RunError } from '../errors.ts';

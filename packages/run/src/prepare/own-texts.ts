@@ -1,5 +1,5 @@
 import { join, sep } from 'node:path';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 
 /** A peer's data paths and the amount of text read from them. */
 export interface OwnTexts {

@@ -1,10 +1,10 @@
 /** How long a site computes in a run with a probe, on one AVX2 core, from the sizes of model and data alone. */
 import { fixDimensions } from '@murmuration/autodiff';
-import { sumsLength, tuningRules } from '@murmuration/delta/internal';
+import { sumsLength, tuningRules } from '@murmuration/delta';
 import { countOf, inferShapes, type Model } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/peer';
 import { probePresets } from '@murmuration/recipe/presets';
-import { probeTuning } from '@murmuration/training/internal';
+import { probeTuning } from '@murmuration/training';
 
 /** Of a forward pass, and of starting a peer. A step of LoRA costs `stepFactor` forward passes. */
 const cost = { multiplyAddSeconds: 3e-11, startSeconds: 8, stepFactor: 2.6 } as const;

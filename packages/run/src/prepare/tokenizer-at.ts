@@ -1,5 +1,10 @@
-import { byteTokenizer, openTokenizer, type Tokenizer, type TokenizerSource } from '@murmuration/tokenizer';
-import { withThinking } from '@murmuration/tokenizer/internal';
+import {
+  byteTokenizer,
+  openTokenizer,
+  type Tokenizer,
+  type TokenizerSource,
+  withThinking,
+} from '@murmuration/tokenizer';
 import { RunError } from '../errors.ts';
 
 /** Throws `RunError` `bad-option` where `thinking` is given and the chat template has no switch. */

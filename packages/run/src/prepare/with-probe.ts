@@ -1,8 +1,7 @@
 import { adaptersOf } from '@murmuration/autodiff';
-import { assert, createLayout, type TensorSlot } from '@murmuration/base';
-import { type ProbeSettings, probeLimits } from '@murmuration/base/internal';
+import { assert, createLayout, type ProbeSettings, probeLimits, type TensorSlot } from '@murmuration/base';
 import type { Classifier } from '@murmuration/checkpoints';
-import { stateLength } from '@murmuration/delta/internal';
+import { stateLength } from '@murmuration/delta';
 import { type ParameterDeclaration, parametersKey, parametersOf } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/peer';
 

@@ -1,6 +1,6 @@
 import { minute, second, tokenizerFileOf } from '@murmuration/base';
 import { machineCores } from '@murmuration/machine';
-import type { JoinPlan } from '@murmuration/peer/internal';
+import type { JoinPlan } from '@murmuration/peer';
 import { recipeOf } from '@murmuration/recipe';
 import { passages, unknownData, usualLength } from '@murmuration/recipe/presets';
 import { planRun } from '../train/recipes/fine-tuning-plan.ts';

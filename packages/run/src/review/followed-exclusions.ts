@@ -1,6 +1,6 @@
-import { isPresent } from '@murmuration/datasets/internal';
-import { previewLeftOut } from '@murmuration/peer/internal';
-import { readStore } from '@murmuration/store/internal';
+import { isPresent } from '@murmuration/datasets';
+import { previewLeftOut } from '@murmuration/peer';
+import { readStore } from '@murmuration/store';
 import type { PeerRequest } from '../create/request.ts';
 import { savedIn } from '../train/start-peer.ts';
 import type { StartForm } from './start-form.ts';

@@ -2,10 +2,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { modelNameOf } from '@murmuration/checkpoints';
-import { entriesBelow, languageModelSizeAt, ollamaModelsIn } from '@murmuration/checkpoints/internal';
-import { hubSettings } from '@murmuration/hub';
-import { cachedSnapshots } from '@murmuration/hub/internal';
+import { entriesBelow, languageModelSizeAt, modelNameOf, ollamaModelsIn } from '@murmuration/checkpoints';
+import { cachedSnapshots, hubSettings } from '@murmuration/hub';
 
 export interface ModelOnDisk {
   /** For display: `qwen3:0.6b`. */

@@ -1,5 +1,5 @@
-import { speechRate } from '@murmuration/base/internal';
-import { describeClips, noClips, readClips, spreadOver } from '@murmuration/datasets/internal';
+import { speechRate } from '@murmuration/base';
+import { describeClips, noClips, readClips, spreadOver } from '@murmuration/datasets';
 import { playedClips } from './defaults.ts';
 import type { FilesReview } from './review-files.ts';
 

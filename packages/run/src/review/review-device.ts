@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { answerOf } from '@murmuration/machine/internal';
-import { findCards, latestDevice } from '@murmuration/training/internal';
+import { answerOf } from '@murmuration/machine';
+import { findCards, latestDevice } from '@murmuration/training';
 import { savedIn } from '../train/start-peer.ts';
 
 /**

@@ -1,14 +1,16 @@
 import { basename, isAbsolute } from 'node:path';
-import { adviceIn } from '@murmuration/base/internal';
-import { DocumentsError, type LeftFile, noText } from '@murmuration/datasets';
+import { adviceIn } from '@murmuration/base';
 import {
+  DocumentsError,
   findTexts,
   isMail,
   isPresent,
   isWithin,
+  type LeftFile,
+  noText,
   surveyFiles,
   type TextSurvey,
-} from '@murmuration/datasets/internal';
+} from '@murmuration/datasets';
 import { listPassages } from '../prepare/list-passages.ts';
 import { checkedBytesMax, listedFilesMax, sampled } from './defaults.ts';
 import { type Questions, questionsOf } from './questions.ts';

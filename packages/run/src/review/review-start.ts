@@ -2,24 +2,24 @@
 import { isAbsolute, join } from 'node:path';
 import { dataSettingsOf, type RunConfig, roleNeeds, sizesOfRun } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
-import { unitFieldOf } from '@murmuration/datasets';
-import { holdsClips, keptFilesIn } from '@murmuration/datasets/internal';
+import { holdsClips, keptFilesIn, unitFieldOf } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
-import { lastStatus, PeerError, parsePeerConfig } from '@murmuration/peer';
 import {
   audienceOf,
   checkAskedPrivacy,
   consentedNodes,
   type DataReview,
   type JoinPlan,
+  lastStatus,
   leftOutWarnings,
+  PeerError,
+  parsePeerConfig,
   protectionWarnings,
   reviewInRun,
   settledPatterns,
-} from '@murmuration/peer/internal';
+} from '@murmuration/peer';
 import { privateExamplesMin } from '@murmuration/recipe/presets';
-import { openStore } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { openStore, readStore } from '@murmuration/store';
 import type { Following } from '../create/progress.ts';
 import { checkedRequest, type PeerRequest } from '../create/request.ts';
 import { badOption } from '../errors.ts';

@@ -1,7 +1,7 @@
 /** All that an owner chooses on the home screen, and the request that it stands for. */
 import type { RunConfig, TextSettings } from '@murmuration/base';
 import type { Peer } from '@murmuration/peer';
-import { keepColumns, recordChoices, saveConfig, settledPatterns } from '@murmuration/peer/internal';
+import { keepColumns, recordChoices, saveConfig, settledPatterns } from '@murmuration/peer';
 import { openStore } from '@murmuration/store';
 import type { PeerRequest } from '../create/request.ts';
 import { settingsOf } from '../run-of.ts';

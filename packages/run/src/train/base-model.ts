@@ -4,9 +4,8 @@ import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { KiB, nameBlob } from '@murmuration/base';
 import { type HubName, parseHubName } from '@murmuration/hub';
-import { getJson, putJson } from '@murmuration/peer/internal';
-import { hashBytes, openStore } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { getJson, putJson } from '@murmuration/peer';
+import { hashBytes, openStore, readStore } from '@murmuration/store';
 
 const setting = 'base-model';
 

@@ -1,5 +1,5 @@
-import { defaultRendezvous } from '@murmuration/network/internal';
-import { consentedNodes } from '@murmuration/peer/internal';
+import { defaultRendezvous } from '@murmuration/network';
+import { consentedNodes } from '@murmuration/peer';
 import { isPrivateRun } from '../create/private-data.ts';
 import type { Request } from '../create/request.ts';
 import { modelRendezvous } from '../parts/model-rendezvous.ts';

@@ -1,7 +1,7 @@
 /** Notices for an owner whose choice about memorizing has changed, or makes no study material. */
-import { withHint } from '@murmuration/base/internal';
+import { withHint } from '@murmuration/base';
 import type { PeerConfigInput, PeerEvent } from '@murmuration/peer';
-import { lapsedConsent, noReplay } from '@murmuration/peer/internal';
+import { lapsedConsent, noReplay } from '@murmuration/peer';
 import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 

@@ -1,7 +1,6 @@
 /** The entry points of training. Their code is loaded on the first call: most programs and commands do not need it. */
 
-import type { Peer } from '@murmuration/peer';
-import type { JoinPlan } from '@murmuration/peer/internal';
+import type { JoinPlan, Peer } from '@murmuration/peer';
 import type { PeerRequest, TrainRequest } from '../create/request.ts';
 import { badOption } from '../errors.ts';
 import { formatRunWord } from '../join/link-word.ts';

@@ -5,11 +5,11 @@
 
 import { peerIdOf, type RunConfig, second } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
-import type { TextSurvey } from '@murmuration/datasets/internal';
-import { checkPatterns, protectionWarnings } from '@murmuration/peer/internal';
+import type { TextSurvey } from '@murmuration/datasets';
+import { checkPatterns, protectionWarnings } from '@murmuration/peer';
 import { type Owner, type RecipeValue, recipeWarnings } from '@murmuration/recipe';
-import { keepingTokenizer } from '@murmuration/tokenizer/internal';
-import { factsOf } from '@murmuration/training/internal';
+import { keepingTokenizer } from '@murmuration/tokenizer';
+import { factsOf } from '@murmuration/training';
 import { combine } from '../create/combine.ts';
 import { settledDataPaths } from '../create/data-paths.ts';
 import { foundOptions, foundWith } from '../create/found-options.ts';

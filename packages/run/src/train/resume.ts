@@ -2,11 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { foldName, type RunConfig, type SettingsOf } from '@murmuration/base';
-import { isMultiLabel } from '@murmuration/base/internal';
-import { declaresSchema, readSchema, type TableSchema } from '@murmuration/datasets';
-import { columnKeyOf } from '@murmuration/datasets/internal';
-import { checkRunPlan } from '@murmuration/peer/internal';
+import { foldName, isMultiLabel, type RunConfig, type SettingsOf } from '@murmuration/base';
+import { columnKeyOf, declaresSchema, readSchema, type TableSchema } from '@murmuration/datasets';
+import { checkRunPlan } from '@murmuration/peer';
 import { overridesIn } from '@murmuration/recipe';
 import { notify } from '../create/progress.ts';
 import { isSetting, nameOfLabels, type Request } from '../create/request.ts';

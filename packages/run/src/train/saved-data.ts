@@ -1,5 +1,4 @@
-import { type TextSettings, textSettingsOf } from '@murmuration/base';
-import { replacingFields } from '@murmuration/base/internal';
+import { replacingFields, type TextSettings, textSettingsOf } from '@murmuration/base';
 
 /** What a data directory's peer reads, and how, if it is started with the given settings. */
 export async function savedData(

@@ -1,28 +1,24 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { describeIssues } from '@murmuration/base';
-import { problemOfFields, replacingFields } from '@murmuration/base/internal';
-import { expandHome } from '@murmuration/files/internal';
+import { describeIssues, problemOfFields, replacingFields } from '@murmuration/base';
+import { expandHome } from '@murmuration/files';
 import {
   createPeer,
+  type FollowedColumns,
+  followColumns,
+  type JoinPlan,
   type Peer,
   type PeerConfigInput,
   PeerError,
   type PeerInit,
   type PeerLimits,
   parsePeerConfig,
-  savedConfig,
-} from '@murmuration/peer';
-import {
-  type FollowedColumns,
-  followColumns,
-  type JoinPlan,
   previewJoin,
   rendezvousOf,
-} from '@murmuration/peer/internal';
-import { StoreError } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
-import { attachPrefix, jobFolderOf } from '@murmuration/trainer/internal';
+  savedConfig,
+} from '@murmuration/peer';
+import { readStore, StoreError } from '@murmuration/store';
+import { attachPrefix, jobFolderOf } from '@murmuration/trainer';
 import * as z from 'zod';
 import { settledDataPaths } from '../create/data-paths.ts';
 import { notify } from '../create/progress.ts';

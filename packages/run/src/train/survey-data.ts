@@ -1,6 +1,6 @@
 import { dataSettingsOf } from '@murmuration/base';
-import { surveyTexts } from '@murmuration/datasets/internal';
-import { checkPatterns, settledPatterns } from '@murmuration/peer/internal';
+import { surveyTexts } from '@murmuration/datasets';
+import { checkPatterns, settledPatterns } from '@murmuration/peer';
 import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 import type { TrainingPlan } from './plan.ts';

@@ -2,10 +2,17 @@ import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeTree } from '@murmuration/files';
-import { checkCertificate, type Peer, parsePeerConfig } from '@murmuration/peer';
-import { checkCombination, checkHostData, checkMemorize, checkTrainer } from '@murmuration/peer/internal';
+import {
+  checkCertificate,
+  checkCombination,
+  checkHostData,
+  checkMemorize,
+  checkTrainer,
+  type Peer,
+  parsePeerConfig,
+} from '@murmuration/peer';
 import { overridesIn } from '@murmuration/recipe';
-import { checkSurvivesUpdate } from '@murmuration/store/internal';
+import { checkSurvivesUpdate } from '@murmuration/store';
 import { withoutRepeats } from '../create/progress.ts';
 import {
   checkedRequest,

@@ -1,10 +1,15 @@
 import { join } from 'node:path';
-import { type Cid, EngineError, type RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { type Cid, EngineError, genesisHeightOf, type RunConfig } from '@murmuration/base';
 import { checkpointPosition } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
-import { bestOf, isCertified, LedgerFollower, measuredRounds } from '@murmuration/peer';
-import { applyStored, bestReplay } from '@murmuration/peer/internal';
+import {
+  applyStored,
+  bestOf,
+  bestReplay,
+  isCertified,
+  LedgerFollower,
+  measuredRounds,
+} from '@murmuration/peer';
 import type { Block } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 

@@ -1,21 +1,31 @@
 /** The common model of a folder, whose peer may be running: it is read, and nothing of the peer is disturbed. */
 
 import { join } from 'node:path';
-import { type Cid, nameVector, type RunConfig, tokenizerFileOf } from '@murmuration/base';
-import { taskTraitsOf, withHint } from '@murmuration/base/internal';
+import {
+  type Cid,
+  nameVector,
+  type RunConfig,
+  taskTraitsOf,
+  tokenizerFileOf,
+  withHint,
+} from '@murmuration/base';
 import { type Checkpoint, checkpointIn, mergePart } from '@murmuration/checkpoints';
 import { openStoredModel } from '@murmuration/engine';
 import type { CommonState, StoredModel } from '@murmuration/evaluator';
 import type { Model } from '@murmuration/onnx';
-import { type KeptState, keptState, runFiles, runOrTrunkOf, type StateChoice } from '@murmuration/peer';
 import {
   agreedModel,
   chosenRound,
   isDefaultChoice,
+  type KeptState,
+  keptState,
   noRound,
   recordedRound,
+  runFiles,
+  runOrTrunkOf,
+  type StateChoice,
   storedChain,
-} from '@murmuration/peer/internal';
+} from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { hashBytes, openStore, type Store } from '@murmuration/store';
 import type { Tokenizer, TokenizerSource } from '@murmuration/tokenizer';

@@ -1,4 +1,4 @@
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { runOf } from '../run-of.ts';
 
 /**

@@ -1,11 +1,15 @@
 /** Measures a set of prompts with batched generation. The weights stay exact, so the result is that of the peers. */
 import type { Checkpoint } from '@murmuration/checkpoints';
-import { type MeasuredModel, millionths, type PromptItem, type SetResult } from '@murmuration/evaluations';
-import { keepsTo } from '@murmuration/evaluations/internal';
+import {
+  keepsTo,
+  type MeasuredModel,
+  millionths,
+  type PromptItem,
+  type SetResult,
+} from '@murmuration/evaluations';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
 import { loadRuntime } from '@murmuration/training';
-import { createRememberingModel, type LanguageModel, type Reading } from '@murmuration/writer';
-import { storageFor } from '@murmuration/writer/internal';
+import { createRememberingModel, type LanguageModel, type Reading, storageFor } from '@murmuration/writer';
 import { readCommonModel } from './common-model.ts';
 
 export interface PromptedModel extends Pick<MeasuredModel, 'context' | 'tokenizer'> {

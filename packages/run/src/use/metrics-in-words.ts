@@ -1,5 +1,5 @@
 import type { MetricName } from '@murmuration/base';
-import { type DescribedMetric, describeMetrics } from '@murmuration/base/metrics/internal';
+import { type DescribedMetric, describeMetrics } from '@murmuration/base/metrics';
 import type { MetricsReport } from '@murmuration/peer';
 
 /** A metric as the cells of a table. Those that it lacks are empty. */

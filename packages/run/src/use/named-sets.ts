@@ -1,8 +1,7 @@
 /** Evaluation sets by what people name them with: a file, or the name of a shipped one. */
 import { existsSync } from 'node:fs';
 import { evaluationSetsMax } from '@murmuration/base';
-import { DocumentsError } from '@murmuration/datasets';
-import { loadScan } from '@murmuration/datasets/internal';
+import { DocumentsError, loadScan } from '@murmuration/datasets';
 import {
   bitsPerByteMax,
   type EvaluationSet,

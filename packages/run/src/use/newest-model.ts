@@ -20,9 +20,9 @@ import {
   createRereadingModel,
   createWriter,
   type RememberingModel,
+  storageFor,
   type Writer,
 } from '@murmuration/writer';
-import { storageFor } from '@murmuration/writer/internal';
 import type { CertifiedModel, CommonModel } from './common-model.ts';
 import { createCachedModel } from './quantized-cache.ts';
 

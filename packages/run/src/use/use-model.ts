@@ -2,8 +2,7 @@
 
 import type { ClassMap, FileSettings, TextSettings } from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
-import type { Evaluation } from '@murmuration/evaluator';
-import type { GeneratedAnswers, Recitation } from '@murmuration/evaluator/internal';
+import type { Evaluation, GeneratedAnswers, Recitation } from '@murmuration/evaluator';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
 import type { ModelPlace, NewestModel } from './newest-model.ts';
 import { openNewestModel } from './open-model.ts';

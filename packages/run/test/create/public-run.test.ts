@@ -4,23 +4,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { encodeCbor, encodeRunConfig } from '@murmuration/base';
-import { savedConfig } from '@murmuration/peer';
-import { putJson } from '@murmuration/peer/internal';
-import { parseInvitation } from '@murmuration/protocol';
-import { signReceipt } from '@murmuration/protocol/internal';
+import { putJson, savedConfig } from '@murmuration/peer';
+import { parseInvitation, signReceipt } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { amendedSettings } from '../../src/amend/amended-settings.ts';
 import { initRun } from '../../src/create/init-run.ts';
 import {
   backUp,
+  checkReceiptFile,
   invite,
   parseRunLink,
   planTraining,
+  proveReceipts,
   restore,
   train,
   writeProofFile,
 } from '../../src/index.ts';
-import { checkReceiptFile, proveReceipts } from '../../src/internal.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-public-'));
 after(() => rmSync(folder, { recursive: true }));

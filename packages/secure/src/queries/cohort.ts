@@ -1,5 +1,5 @@
 /** Rows and patients, then each variable's counts by category, or its moments and histogram. */
-import { type Scaling, usualCellMin } from '@murmuration/base/internal';
+import { type Scaling, usualCellMin } from '@murmuration/base';
 import { type Asking, ask } from './asking.ts';
 import { histogramShareMin, sideBins, sumClip } from './defaults.ts';
 import { addAt, sumOver, toFixedPoint, within } from './fixed-point.ts';

@@ -1,5 +1,5 @@
 /** The terms of a regression. They follow from the settings and the cohort's sum, which every site has. */
-import { taskKindOf } from '@murmuration/base/internal';
+import { taskKindOf } from '@murmuration/base';
 import type { Cohort, CohortColumn } from './cohort.ts';
 import { sumOver } from './fixed-point.ts';
 import { type Coding, cellMinOf, type Table } from './variables.ts';

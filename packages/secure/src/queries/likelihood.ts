@@ -3,14 +3,7 @@
  * One site's part of a regression's likelihood. A site's own intercept or baseline hazard is eliminated here, so neither
  * its size and risk nor an event time is a coordinate of the sum. The common intercept is then idle: its score is 0.
  */
-import {
-  addOuter,
-  addScaled,
-  dot,
-  type Triangle,
-  triangleIn,
-  triangleSize,
-} from '@murmuration/base/internal';
+import { addOuter, addScaled, dot, type Triangle, triangleIn, triangleSize } from '@murmuration/base';
 import { logitMax } from './defaults.ts';
 import { familyOf } from './design.ts';
 import { addAt, sumOver, within } from './fixed-point.ts';

@@ -1,6 +1,6 @@
 /** The vector of one Newton step: the loss, the score, and a symmetric matrix. */
 
-import { quadraticForm, triangleSize } from '@murmuration/base/internal';
+import { quadraticForm, triangleSize } from '@murmuration/base';
 import { type Asking, ask } from './asking.ts';
 import { possibleTermsOf } from './design.ts';
 import { toFixedPoint } from './fixed-point.ts';

@@ -1,6 +1,6 @@
 /** Newton's method from 0, with step halving. */
 
-import { Cholesky, dot, type Triangle } from '@murmuration/base/internal';
+import { Cholesky, dot, type Triangle } from '@murmuration/base';
 import type { Asking } from './asking.ts';
 import { blurring, convergedDecrement, newtonStepsMax, separatedDecrement } from './defaults.ts';
 import { bitsFor } from './fixed-point.ts';

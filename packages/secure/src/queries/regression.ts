@@ -1,7 +1,7 @@
 /** A regression of the label, in the columns' own units. The conventions are those of statsmodels and lifelines. */
 
-import { dot, quadraticForm } from '@murmuration/base/internal';
-import type { Interval } from '@murmuration/base/metrics/internal';
+import { dot, quadraticForm } from '@murmuration/base';
+import type { Interval } from '@murmuration/base/metrics';
 import { type Asking, ask } from './asking.ts';
 import type { Cohort } from './cohort.ts';
 import { freedomMin, normalPercentile } from './defaults.ts';

@@ -1,5 +1,4 @@
-import { classNamesOf, type RunConfig, type SettingsOf } from '@murmuration/base';
-import { isMultiLabel } from '@murmuration/base/internal';
+import { classNamesOf, isMultiLabel, type RunConfig, type SettingsOf } from '@murmuration/base';
 import { classesMax } from './defaults.ts';
 import type { Table } from './variables.ts';
 

@@ -2,8 +2,7 @@
  * Cross-validation without further fits across sites, whose differences would be the Hessians of small folds. A site takes
  * one of its own folds out of the pooled score and Hessian, and predicts that fold after one Newton step.
  */
-import { createRandom } from '@murmuration/base';
-import { addScaled, Cholesky } from '@murmuration/base/internal';
+import { addScaled, Cholesky, createRandom } from '@murmuration/base';
 import { Likelihood, newtonSumsIn, type Point } from '../queries/likelihood.ts';
 import { byPatient, type SiteRows, selected, type Table } from '../queries/variables.ts';
 import { folds } from './defaults.ts';

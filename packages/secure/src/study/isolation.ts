@@ -7,7 +7,7 @@
  * Witnesses add over sites, and their number is a lower bound on the patients of any such combination.
  */
 import { createHash } from 'node:crypto';
-import { addOuter, addScaled, Cholesky, dot, triangleIn, triangleSize } from '@murmuration/base/internal';
+import { addOuter, addScaled, Cholesky, dot, triangleIn, triangleSize } from '@murmuration/base';
 import { valuesMax } from '../defaults.ts';
 import { type Asking, ask } from '../queries/asking.ts';
 import { addAt, square, sumOver, toFixedPoint } from '../queries/fixed-point.ts';

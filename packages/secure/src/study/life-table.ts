@@ -1,6 +1,6 @@
 // biome-ignore-all lint/plugin: only reported; no query follows from it
 /** Kaplan–Meier and Aalen–Johansen estimates from counts on a grid. */
-import type { Interval } from '@murmuration/base/metrics/internal';
+import type { Interval } from '@murmuration/base/metrics';
 import { normalPercentile } from '../queries/defaults.ts';
 import { sumOver } from '../queries/fixed-point.ts';
 

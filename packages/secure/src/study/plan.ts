@@ -1,5 +1,5 @@
 /** A run's analysis plan by the numbers of its variables, or the analyses of a run without one. */
-import type { AnalysisPlan } from '@murmuration/base/internal';
+import type { AnalysisPlan } from '@murmuration/base';
 import { termsMax } from '../queries/defaults.ts';
 import { allCovariatesOf, type Covariate, familyOf, possibleTermsOf } from '../queries/design.ts';
 import { type Condition, type Table, variablesOf, type Where } from '../queries/variables.ts';

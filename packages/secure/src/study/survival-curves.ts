@@ -1,6 +1,13 @@
 /** Curves by group, and the log-rank test. Events are first counted without groups, to merge the intervals that have few. */
-import { classNamesOf } from '@murmuration/base';
-import { addOuter, addScaled, Cholesky, dot, triangleIn, triangleSize } from '@murmuration/base/internal';
+import {
+  addOuter,
+  addScaled,
+  Cholesky,
+  classNamesOf,
+  dot,
+  triangleIn,
+  triangleSize,
+} from '@murmuration/base';
 import { type Asking, ask, together } from '../queries/asking.ts';
 import { addAt, sumOver, toFixedPoint } from '../queries/fixed-point.ts';
 import { mergedUntil } from '../queries/microaggregation.ts';

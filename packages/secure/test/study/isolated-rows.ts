@@ -3,7 +3,7 @@
  * sites' own check. Bare counts, as in a cross table or a life table, are no rows.
  */
 
-import { addScaled, dot } from '@murmuration/base/internal';
+import { addScaled, dot } from '@murmuration/base';
 import { readSums, type SiteRows, type Table, variablesOf } from '../../src/index.ts';
 import { meets, readerOf } from '../../src/queries/variables.ts';
 

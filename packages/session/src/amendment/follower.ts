@@ -5,14 +5,14 @@
  */
 import type { Cid } from '@murmuration/base';
 import type { Notices } from '@murmuration/network';
-import { openersNeeded } from '@murmuration/protocol';
 import {
   isSameSuccession,
   nameSecret,
+  openersNeeded,
   type Succession,
   type Successions,
   signersOf,
-} from '@murmuration/protocol/internal';
+} from '@murmuration/protocol';
 import type { Cancellation } from '../cancellation.ts';
 import { sleep } from '../clock.ts';
 import { type Task, wait } from '../task.ts';

@@ -1,6 +1,5 @@
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
-import type { ReplicaComponents, ReplicaView } from '@murmuration/protocol';
-import type { Amendment, Fork, Succession } from '@murmuration/protocol/internal';
+import type { Amendment, Fork, ReplicaComponents, ReplicaView, Succession } from '@murmuration/protocol';
 import type { Clock } from '../clock.ts';
 import type { Pending } from '../task.ts';
 

@@ -1,7 +1,7 @@
 /** The successions that a peer keeps and passes on: those that led to its run, and those of that run. */
 import { encodeCbor, type PeerId } from '@murmuration/base';
 import type { Notices } from '@murmuration/network';
-import { type Succession, Successions, successionIn } from '@murmuration/protocol/internal';
+import { type Succession, Successions, successionIn } from '@murmuration/protocol';
 import { Deferred, type Pending } from '../task.ts';
 import { successionExchangeMs } from './defaults.ts';
 import type { AmendmentPorts, NamedRun } from './ports.ts';

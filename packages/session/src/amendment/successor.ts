@@ -1,5 +1,5 @@
 import type { RunConfig } from '@murmuration/base';
-import { originOf } from '@murmuration/base/internal';
+import { originOf } from '@murmuration/base';
 import {
   type Amendment,
   differencesOf,
@@ -8,7 +8,7 @@ import {
   successionTo,
   successorOf,
   whyUnamendable,
-} from '@murmuration/protocol/internal';
+} from '@murmuration/protocol';
 import type { AmendmentPorts, NamedRun } from './ports.ts';
 
 /** The settings that a succession names, if this ledger gives them for the amendment. */

@@ -1,7 +1,6 @@
 /** R707: What a host remembers of its volunteers. Only the totals are stored: each volunteer brings its receipt back. */
-import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
-import { originOf } from '@murmuration/base/internal';
-import { keepAtMost, signReceipt } from '@murmuration/protocol/internal';
+import { decodeCbor, encodeCbor, originOf, type PeerId } from '@murmuration/base';
+import { keepAtMost, signReceipt } from '@murmuration/protocol';
 import { addTokens } from './add-tokens.ts';
 import { invitedUntil, newerReceipt } from './credentials.ts';
 import { accountsMax } from './defaults.ts';

@@ -1,4 +1,4 @@
-import type { Rates } from '@murmuration/network/internal';
+import type { Rates } from '@murmuration/network';
 import { poolBandwidthShare, poolBytesMax } from './defaults.ts';
 import type { PoolInit } from './ports.ts';
 

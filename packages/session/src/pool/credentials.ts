@@ -1,8 +1,14 @@
 /** The signed statements that hosts and volunteers show each other. Invalid ones count as absent. */
 import type { PeerId } from '@murmuration/base';
-import { originOf } from '@murmuration/base/internal';
-import { checkInvitation, ProtocolError, parseInvitation } from '@murmuration/protocol';
-import { isReceiptAuthentic, parseReceipt, type Receipt } from '@murmuration/protocol/internal';
+import { originOf } from '@murmuration/base';
+import {
+  checkInvitation,
+  isReceiptAuthentic,
+  ProtocolError,
+  parseInvitation,
+  parseReceipt,
+  type Receipt,
+} from '@murmuration/protocol';
 import type { HostPorts, PoolInit } from './ports.ts';
 
 type Verify = HostPorts['verify'];

@@ -8,7 +8,7 @@ import {
   tokensPerStep,
 } from '@murmuration/base';
 import { DeltaError, deltaLimits, indexDelta } from '@murmuration/delta';
-import type { EncodedDelta } from '@murmuration/engine';
+import type { EncodedDelta } from '@murmuration/parameters';
 import type { Effect, ReplicaView } from '@murmuration/protocol';
 import { Cancellation } from '../cancellation.ts';
 import { type Clock, sleep, within } from '../clock.ts';

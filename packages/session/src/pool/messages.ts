@@ -1,6 +1,5 @@
 /** The requests to a host and its replies, as dag-cbor. Unknown keys are skipped, so later versions can add some. */
-import { decodeCbor } from '@murmuration/base';
-import { cidSchema as cid, peerIdSchema as peer } from '@murmuration/base/internal';
+import { cidSchema as cid, decodeCbor, peerIdSchema as peer } from '@murmuration/base';
 import * as z from 'zod';
 import { formerVolunteersMax, poolMembersMax, poolMessageBytesMax, poolNeighborsMax } from './defaults.ts';
 

@@ -1,6 +1,6 @@
 /** A volunteer's newest receipt from each host, stored as a list. */
 import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
-import { parseReceipt, type Receipt } from '@murmuration/protocol/internal';
+import { parseReceipt, type Receipt } from '@murmuration/protocol';
 import { newerReceipt } from './credentials.ts';
 import type { PoolInit, PoolSummary, VolunteerPorts } from './ports.ts';
 

@@ -1,6 +1,6 @@
 /** Whose work a host has merged and whom it has evicted, for its owner and for generative replay. It outlasts restarts and amendments. */
 import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
-import { keepAtMost } from '@murmuration/protocol/internal';
+import { keepAtMost } from '@murmuration/protocol';
 import { addTokens } from './add-tokens.ts';
 import { evictionRounds, registerMax } from './defaults.ts';
 import type { HostPorts, PooledDelta } from './ports.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { cidOf, encodeCbor, exampleRun } from '@murmuration/base';
-import { parseReceipt } from '@murmuration/protocol/internal';
+import { parseReceipt } from '@murmuration/protocol';
 import { Accounts } from '../../src/pool/accounts.ts';
 import { readPoolReply } from '../../src/pool/messages.ts';
 import { Register } from '../../src/pool/register.ts';

@@ -1,8 +1,15 @@
 /** The production `Volunteer` without a replica: it downloads entries and deltas, and believes them. */
 import type { Cid, PeerId, Random } from '@murmuration/base';
 import type { Block, LedgerEntry } from '@murmuration/protocol';
-import { Cancellation, Deferred, type EntriesRequest, type Pending } from '@murmuration/session';
-import { EngineLane, Runner, Volunteer } from '@murmuration/session/internal';
+import {
+  Cancellation,
+  Deferred,
+  EngineLane,
+  type EntriesRequest,
+  type Pending,
+  Runner,
+  Volunteer,
+} from '@murmuration/session';
 import { rethrow } from '../errors.ts';
 import type { VolunteerWatch } from '../judge/volunteer-watch.ts';
 import type { Setting } from '../peers/setting.ts';

@@ -11,7 +11,6 @@ import {
   type Random,
   type RunConfig,
 } from '@murmuration/base';
-import { type Cancellation, Deferred, type Pending } from '@murmuration/session';
 import type {
   HostPorts,
   PoolHost,
@@ -19,7 +18,8 @@ import type {
   PoolReply,
   PoolRequest,
   VolunteerPorts,
-} from '@murmuration/session/internal';
+} from '@murmuration/session';
+import { type Cancellation, Deferred, type Pending } from '@murmuration/session';
 import { rethrow } from '../errors.ts';
 import { CrowdWatch } from '../judge/crowd-watch.ts';
 import type { Judge } from '../judge/judge.ts';

@@ -1,7 +1,7 @@
 /** A free identity that asks one host for a place and abuses it. Far back in the queue it falls silent. */
 import { decodeCbor, encodeCbor, nameBlob, type PeerId, type Random } from '@murmuration/base';
+import type { PoolReply, PoolRequest } from '@murmuration/session';
 import { Cancellation } from '@murmuration/session';
-import type { PoolReply, PoolRequest } from '@murmuration/session/internal';
 import { rethrow } from '../errors.ts';
 import type { Setting } from '../peers/setting.ts';
 import type { abuses } from '../scenarios/crowd.ts';

@@ -1,9 +1,14 @@
 /** The operators' part of an amendment, and what the checker demands of the successor's start. */
-import { encodeCbor, type RunConfig, runDigest, runIdOf } from '@murmuration/base';
-import { genesisHeightOf, skippedRoundsOf } from '@murmuration/base/internal';
+import {
+  encodeCbor,
+  genesisHeightOf,
+  type RunConfig,
+  runDigest,
+  runIdOf,
+  skippedRoundsOf,
+} from '@murmuration/base';
 import { deltaLimits } from '@murmuration/delta';
-import { genesisBlockId } from '@murmuration/protocol';
-import { type Amendment, type Fork, genesisState, successorOf } from '@murmuration/protocol/internal';
+import { type Amendment, type Fork, genesisBlockId, genesisState, successorOf } from '@murmuration/protocol';
 import type { SimPeer } from '../peers/peer.ts';
 import { type Setting, settingOf } from '../peers/setting.ts';
 import { forkAt, sign } from '../ports/amendments.ts';

@@ -1,7 +1,7 @@
 /** All volunteers of a run. A merged delta joins its host's piece of work, and counts when a final block has that. */
 import type { PeerId } from '@murmuration/base';
 import type { Block } from '@murmuration/protocol';
-import type { PooledDelta } from '@murmuration/session/internal';
+import type { PooledDelta } from '@murmuration/session';
 import type { CrowdOutcome } from '../scenarios/crowd.ts';
 import type { Judge } from './judge.ts';
 import { VolunteerWatch } from './volunteer-watch.ts';

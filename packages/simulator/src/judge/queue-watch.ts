@@ -1,6 +1,6 @@
 /** R703, R704: Watches one life of a host from outside: its requests, its replies, and who has a place. */
 import type { Cid, PeerId } from '@murmuration/base';
-import type { PoolHost, PoolReply, PoolRequest } from '@murmuration/session/internal';
+import type { PoolHost, PoolReply, PoolRequest } from '@murmuration/session';
 
 interface QueueWatchInit {
   readonly host: Pick<PoolHost, 'hasPlace' | 'summary'>;

@@ -1,6 +1,6 @@
 /** R706, R707: Follows one honest volunteer's tokens from its steps into final blocks, without trusting any claim. */
 import { type Cid, decodeCbor } from '@murmuration/base';
-import type { PoolReply } from '@murmuration/session/internal';
+import type { PoolReply } from '@murmuration/session';
 
 /** The steps between two deltas. */
 interface Piece {

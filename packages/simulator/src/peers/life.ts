@@ -4,26 +4,27 @@
  * were under way then belong to the dead process and change nothing.
  */
 
-import { type PeerId, sha256, strangersVersion } from '@murmuration/base';
-import { skippedRoundsOf } from '@murmuration/base/internal';
+import { type PeerId, sha256, skippedRoundsOf, strangersVersion } from '@murmuration/base';
 import {
   createReplica,
   type Effect,
+  isOfOtherRun,
   type Replica,
   type ReplicaEvent,
   type Verdict,
 } from '@murmuration/protocol';
-import { isOfOtherRun } from '@murmuration/protocol/internal';
 import {
+  AmendmentFollower,
   Cancellation,
   Deferred,
   type Hooks,
   type Pending,
   type Ports,
   RoundLoop,
+  Runner,
+  type Task,
   type Transport,
 } from '@murmuration/session';
-import { AmendmentFollower, Runner, type Task } from '@murmuration/session/internal';
 import { rethrow } from '../errors.ts';
 import { EffectWatch } from '../judge/effect-watch.ts';
 import type { QueueWatch } from '../judge/queue-watch.ts';

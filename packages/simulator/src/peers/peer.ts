@@ -4,8 +4,7 @@
  */
 import type { Cid, PeerId, Random } from '@murmuration/base';
 import type { Effect, LedgerEntry, Replica, ReplicaEvent, Role, Verdict } from '@murmuration/protocol';
-import type { Pending } from '@murmuration/session';
-import type { AmendmentFollower } from '@murmuration/session/internal';
+import type { AmendmentFollower, Pending } from '@murmuration/session';
 import type { Disk } from '../ports/disk.ts';
 import type { Fault, Traits } from '../scenarios/scenario.ts';
 import type { Clock } from '../time/clock.ts';

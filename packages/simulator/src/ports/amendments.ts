@@ -1,8 +1,8 @@
 /** The ports of the production follower of amendments. A move is one atomic step, and the owner accepts whatever is asked. */
 import { type Cid, type PeerId, type RunConfig, runIdOf, sha256 } from '@murmuration/base';
-import { createWalk, type Fork, signedBy, signersOf, successionTo } from '@murmuration/protocol/internal';
+import { createWalk, type Fork, signedBy, signersOf, successionTo } from '@murmuration/protocol';
+import type { AmendmentPorts, NamedRun } from '@murmuration/session';
 import { Deferred } from '@murmuration/session';
-import type { AmendmentPorts, NamedRun } from '@murmuration/session/internal';
 import type { Life, SimPeer } from '../peers/peer.ts';
 import type { Setting } from '../peers/setting.ts';
 import { createClockPort } from './clock.ts';

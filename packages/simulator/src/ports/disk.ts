@@ -2,9 +2,8 @@
 
 import type { Cid } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/parameters';
-import type { BlockId, DurableRecord, LedgerEntry } from '@murmuration/protocol';
-import type { Amendment, Succession } from '@murmuration/protocol/internal';
-import type { OwnAmendment } from '@murmuration/session/internal';
+import type { Amendment, BlockId, DurableRecord, LedgerEntry, Succession } from '@murmuration/protocol';
+import type { OwnAmendment } from '@murmuration/session';
 import type { Checkpoint } from '../training/trained.ts';
 
 export interface Snapshot {

@@ -5,6 +5,7 @@
 import { assert, type Cid, tokensPerStep } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/parameters';
 import type { Block, Execution } from '@murmuration/protocol';
+import type { PooledDelta } from '@murmuration/session';
 import {
   Deferred,
   type ParametersPort,
@@ -12,7 +13,6 @@ import {
   type RoundLoopInit,
   type TrainerPort,
 } from '@murmuration/session';
-import type { PooledDelta } from '@murmuration/session/internal';
 import type { TrainProgress } from '@murmuration/training';
 import type { VolunteerWatch } from '../judge/volunteer-watch.ts';
 import type { Life, SimPeer } from '../peers/peer.ts';

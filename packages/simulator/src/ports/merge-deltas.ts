@@ -1,6 +1,6 @@
 import { assert } from '@murmuration/base';
-import { poolWeights } from '@murmuration/parameters/internal';
-import type { PooledDelta } from '@murmuration/session/internal';
+import { poolWeights } from '@murmuration/parameters';
+import type { PooledDelta } from '@murmuration/session';
 import type { Setting } from '../peers/setting.ts';
 import type { Trainer } from '../training/trainer.ts';
 

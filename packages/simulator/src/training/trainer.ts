@@ -3,8 +3,7 @@
  * by blocks and undone with the production code of `@murmuration/delta`, in the order of calls that the real engine
  * demands. So the name of θ is a hash of real values, and two histories that differ in one bit are told apart.
  */
-import { type Cid, digestOfCid, nameBlob, publicKeyOf } from '@murmuration/base';
-import { undoMax } from '@murmuration/base/internal';
+import { type Cid, digestOfCid, nameBlob, publicKeyOf, undoMax } from '@murmuration/base';
 import {
   DeltaError,
   type DeltaHeader,

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { calm, changesOf, plans, SimulatorError, scenarioOf, seeded } from '@murmuration/simulator';
+import { calm, plans, SimulatorError, scenarioOf, seeded } from '@murmuration/simulator';
 import { fc } from '../../../../test/properties.ts';
+import { changesOf } from '../../src/scenarios/scenario-text.ts';
 
 test('scenarioOf reads every scenario of the suite', () => {
   for (const plan of plans) {

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { strftime } from '../../src/conversations/python-text.ts';
-import { type ModelFiles, openTokenizer } from '../../src/index.ts';
+import type { ModelFiles } from '../../src/files/model-files.ts';
+import { openTokenizer } from '../../src/index.ts';
 import { encodePrompt, stopTokensOf } from '../../src/prompt-tokens.ts';
 import type { Tokenizer, ToolCall, Turn } from '../../src/tokenizer.ts';
 import { chatSource, shown, shownParts } from '../chat-tokenizer.ts';

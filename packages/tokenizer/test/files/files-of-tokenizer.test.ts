@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  createTokenizerSource,
-  filesOfTokenizer,
-  type ModelFiles,
-  type TokenizerSource,
-} from '../../src/index.ts';
+import type { ModelFiles } from '../../src/files/model-files.ts';
+import { createTokenizerSource, filesOfTokenizer, type TokenizerSource } from '../../src/index.ts';
 import { chatSource } from '../chat-tokenizer.ts';
 
 const settingsOf = (source: TokenizerSource): ModelFiles =>

@@ -1,12 +1,13 @@
 import {
+  type DevicePiece,
   type FrozenValues,
   frozenOf,
+  readOnDevice,
   readStored,
   readWeights,
   type StoredPart,
   storedLayout,
 } from '@murmuration/autodiff';
-import { type DevicePiece, readOnDevice } from '@murmuration/autodiff/internal';
 import { createLayout, fromHalves } from '@murmuration/base';
 import type { ByteMatrix, NibbleMatrix } from '@murmuration/checkpoints';
 import type { NamedFile } from '@murmuration/files';

@@ -1,6 +1,11 @@
 /** Frozen matrices as products in 8-bit integers read them: one copy for the forward pass, one for the backward pass. */
-import { type FrozenWeight, frozenOf, type IntegerMatrix, withIntegerProducts } from '@murmuration/autodiff';
-import { quantizedMatrices } from '@murmuration/autodiff/internal';
+import {
+  type FrozenWeight,
+  frozenOf,
+  type IntegerMatrix,
+  quantizedMatrices,
+  withIntegerProducts,
+} from '@murmuration/autodiff';
 import type { Model } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';
 import { createTensor } from '../runtime/load-runtime.ts';

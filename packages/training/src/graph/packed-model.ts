@@ -1,7 +1,6 @@
 /** A run's model for packed sequences: its decoder built again, followed by the run's own loss. */
 import { adaptersOf, classesOf } from '@murmuration/autodiff';
-import { adapterInputs } from '@murmuration/checkpoints';
-import { decoderGraphOf } from '@murmuration/checkpoints/internal';
+import { adapterInputs, decoderGraphOf } from '@murmuration/checkpoints';
 import type { Inputs } from '@murmuration/datasets';
 import { type Graph, type Model, pruneModel, renameGraph } from '@murmuration/onnx';
 import { passTokensMax } from '../defaults.ts';

@@ -2,10 +2,8 @@
 
 import { gradientName, outsideTraining, withExactRows } from '@murmuration/autodiff';
 import { type ParameterLayout, tensorView } from '@murmuration/base';
-import { isEncoderGraph } from '@murmuration/checkpoints';
-import { isSpeechGraph } from '@murmuration/checkpoints/internal';
-import type { Inputs } from '@murmuration/datasets';
-import type { TargetScores } from '@murmuration/datasets/internal';
+import { isEncoderGraph, isSpeechGraph } from '@murmuration/checkpoints';
+import type { Inputs, TargetScores } from '@murmuration/datasets';
 import { machineMemory } from '@murmuration/machine';
 import { type Model, pruneModel } from '@murmuration/onnx';
 import type { Tensor } from 'onnxruntime-node';

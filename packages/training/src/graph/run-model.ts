@@ -9,7 +9,7 @@ import {
   type RunConfig,
 } from '@murmuration/base';
 import { readerOf } from '@murmuration/datasets';
-import { stateLength } from '@murmuration/delta/internal';
+import { stateLength } from '@murmuration/delta';
 import {
   type Model,
   type ParameterDeclaration,

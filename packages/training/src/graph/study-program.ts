@@ -1,6 +1,6 @@
 /** Steps that weigh each target (token-weights.ts), and score it for adaptive sampling. */
-import { labelSmoothingOf } from '@murmuration/autodiff/internal';
-import type { TargetScores } from '@murmuration/datasets/internal';
+import { labelSmoothingOf } from '@murmuration/autodiff';
+import type { TargetScores } from '@murmuration/datasets';
 import { createGraphBuilder, int, type Model } from '@murmuration/onnx';
 import type { Recipe } from '@murmuration/recipe';
 import { createTensor } from '../runtime/load-runtime.ts';

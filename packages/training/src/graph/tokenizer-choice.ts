@@ -2,8 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '@murmuration/base';
-import { openCheckpoint } from '@murmuration/checkpoints';
-import { isGguf } from '@murmuration/checkpoints/internal';
+import { isGguf, openCheckpoint } from '@murmuration/checkpoints';
 import type { Model } from '@murmuration/onnx';
 import {
   byteTokenizer,

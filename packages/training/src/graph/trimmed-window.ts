@@ -1,5 +1,5 @@
 /** The windows of a speech model are padded to 30 seconds and to the decoder's context. */
-import { positionSamples, unpredicted } from '@murmuration/base/internal';
+import { positionSamples, unpredicted } from '@murmuration/base';
 import type { Inputs, InputValues } from '@murmuration/datasets';
 import { cutRows } from './trimmed-rows.ts';
 

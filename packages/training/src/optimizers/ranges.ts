@@ -1,5 +1,5 @@
 import type { ParameterLayout, RunConfig, TensorSlot } from '@murmuration/base';
-import { addScaled } from '@murmuration/base/internal';
+import { addScaled } from '@murmuration/base';
 import type { ParameterDeclaration } from '@murmuration/onnx';
 import type { CoordinateRange } from '@murmuration/parameters';
 

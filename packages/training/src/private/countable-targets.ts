@@ -3,8 +3,7 @@
  * target it gets one: the mean over full windows stays the same.
  */
 
-import { attachLoss, classesOf } from '@murmuration/autodiff';
-import { labelSmoothingOf } from '@murmuration/autodiff/internal';
+import { attachLoss, classesOf, labelSmoothingOf } from '@murmuration/autodiff';
 import { EngineError } from '@murmuration/base';
 import { fillerTarget } from '@murmuration/datasets';
 import { createGraphBuilder, type Model, pruneModel } from '@murmuration/onnx';

@@ -4,14 +4,18 @@
  */
 import { adaptersOf } from '@murmuration/autodiff';
 import {
+  addScaled,
   assert,
+  Cholesky,
   createRandom,
+  dot,
   type Random,
   type RunConfig,
   type TensorSlot,
   tensorView,
+  triangleIn,
+  triangleSize,
 } from '@murmuration/base';
-import { addScaled, Cholesky, dot, triangleIn, triangleSize } from '@murmuration/base/internal';
 import { contextIn } from '@murmuration/checkpoints';
 import { encoderOf, inputsOfSamples, sizeInputs } from '@murmuration/datasets';
 import { createGraphBuilder, int, pruneModel } from '@murmuration/onnx';

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeCbor, EngineError, encodeCbor } from '@murmuration/base';
-import { tagOf } from '@murmuration/delta/internal';
+import { tagOf } from '@murmuration/delta';
 import { saveFile, whenFreeSync } from '@murmuration/files';
 import { probeDrawsMax } from '../defaults.ts';
 

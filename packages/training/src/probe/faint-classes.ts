@@ -1,5 +1,5 @@
-import { addScaled, dot } from '@murmuration/base/internal';
-import { type ClassSums, type ProbeShape, recordCount } from '@murmuration/delta/internal';
+import { addScaled, dot } from '@murmuration/base';
+import { type ClassSums, type ProbeShape, recordCount } from '@murmuration/delta';
 
 /** Below it, the noise moves a class's decision threshold by more than a quarter of its margin. */
 const deviationsMin = 3;

@@ -1,5 +1,5 @@
 /** Steps of a run in which only the output layer trains. They reuse the frozen encoder's features, and so take moments. */
-import { createPermutation, type ProbeSettings } from '@murmuration/base/internal';
+import { createPermutation, type ProbeSettings } from '@murmuration/base';
 import type { TrainingProgram } from '../graph/program.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
 import { errorsOf, finish, type ProbeRecord, type RecordReader } from './records.ts';

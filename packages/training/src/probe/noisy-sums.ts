@@ -3,15 +3,8 @@
  * ones show. One with the share s of the budget gets noise of `noise` ÷ √s times its sensitivity. So together they cost as much as
  * one Gaussian mechanism with the multiplier `noise` (Dong, Roth and Su 2022; with adaptive shares, Smith and Thakurta 2022), for adding or removing a unit.
  */
-import {
-  addOuter,
-  addScaled,
-  dot,
-  type ProbeSettings,
-  triangleIn,
-  triangleSize,
-} from '@murmuration/base/internal';
-import { classSumsIn, groupCount, recordCount, sumsLength } from '@murmuration/delta/internal';
+import { addOuter, addScaled, dot, type ProbeSettings, triangleIn, triangleSize } from '@murmuration/base';
+import { classSumsIn, groupCount, recordCount, sumsLength } from '@murmuration/delta';
 import type { PrivateRandomness } from '../private/secret-random.ts';
 import type { ProbeRecord, Work } from './records.ts';
 

@@ -2,8 +2,7 @@
  * A site's side of a probe. What it owes follows from θ and its saved draws alone, so a crash, a restore or a roll-back needs no
  * care: it sends a message again until θ shows it. `prepare` does the long work, and `message` only reads its results.
  */
-import type { PeerId, RunConfig } from '@murmuration/base';
-import type { ProbeSettings } from '@murmuration/base/internal';
+import type { PeerId, ProbeSettings, RunConfig } from '@murmuration/base';
 import {
   classSumsIn,
   curveLength,
@@ -19,9 +18,8 @@ import {
   siteOf,
   tagOf,
   tuningRules,
-} from '@murmuration/delta/internal';
-import { copyVector, type Head } from '@murmuration/parameters';
-import { probeValuesOf } from '@murmuration/parameters/internal';
+} from '@murmuration/delta';
+import { copyVector, type Head, probeValuesOf } from '@murmuration/parameters';
 import { plainSumsNoise, privateCurvesMax, probeTuning } from '../defaults.ts';
 import type { Protection } from '../private/protection.ts';
 import { secretRandomness } from '../private/secret-random.ts';

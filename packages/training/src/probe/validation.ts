@@ -1,6 +1,6 @@
 /** How models do on a site's validation split, by the Brier score: unlike the log loss it is bounded. */
-import { addScaled, dot, type ProbeSettings } from '@murmuration/base/internal';
-import { curveLength, type Discriminant, temperatures } from '@murmuration/delta/internal';
+import { addScaled, dot, type ProbeSettings } from '@murmuration/base';
+import { curveLength, type Discriminant, temperatures } from '@murmuration/delta';
 import { type Noise, noised, normOf } from './noisy-sums.ts';
 import { brierScore, type ProbeRecord } from './records.ts';
 

@@ -1,5 +1,5 @@
 /** Frozen weights as buffers of WebGPU. All sessions of a process are fed the same ones, so the GPU holds them once. */
-import { type DevicePiece, type readOnDevice, typeCodes } from '@murmuration/autodiff/internal';
+import { type DevicePiece, type readOnDevice, typeCodes } from '@murmuration/autodiff';
 import { createGraphBuilder, int, type Model, writeModel } from '@murmuration/onnx';
 import type { InferenceSession, Tensor } from 'onnxruntime-node';
 import { createTensor, halfTensor, ownErrorsOnly, runtime } from './load-runtime.ts';

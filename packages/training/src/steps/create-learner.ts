@@ -2,8 +2,7 @@
 
 import { frozenOf, storedLayout } from '@murmuration/autodiff';
 import { EngineError, type RunConfig } from '@murmuration/base';
-import { isEncoderGraph } from '@murmuration/checkpoints';
-import { isSpeechGraph } from '@murmuration/checkpoints/internal';
+import { isEncoderGraph, isSpeechGraph } from '@murmuration/checkpoints';
 import { machineMemory } from '@murmuration/machine';
 import type { Recipe } from '@murmuration/recipe';
 import { deviceSpeedMin, deviceWeightsFactor, integerShareMax } from '../defaults.ts';

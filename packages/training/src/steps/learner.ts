@@ -3,8 +3,7 @@
  * keeps them there and has them on the host as a copy, which `pull` and `push` keep true.
  */
 
-import type { Inputs } from '@murmuration/datasets';
-import type { TargetScores } from '@murmuration/datasets/internal';
+import type { Inputs, TargetScores } from '@murmuration/datasets';
 import type { TrainingProgram } from '../graph/program.ts';
 import type { Blend, Optimizer } from '../optimizers/optimizer.ts';
 

@@ -4,7 +4,7 @@
  * With DP-SGD it is added after the noise, and reads no private data.
  */
 
-import { peerSeedsOf } from '@murmuration/base/internal';
+import { peerSeedsOf } from '@murmuration/base';
 import { encoderOf, inputsOfSamples } from '@murmuration/datasets';
 import type { Recipe } from '@murmuration/recipe';
 import { replaySample } from '@murmuration/recipe/ingredients';

@@ -5,8 +5,7 @@
 import { adaptersOf } from '@murmuration/autodiff';
 import { EngineError, sampleKindOf, tokenizerFileOf, tokensPerStep } from '@murmuration/base';
 import type { Head } from '@murmuration/parameters';
-import { TrainerError } from '@murmuration/trainer';
-import { type Change, JobFolder } from '@murmuration/trainer/internal';
+import { type Change, JobFolder, TrainerError } from '@murmuration/trainer';
 import { jobChangeMaxMs, jobPollMs } from '../defaults.ts';
 import type { RunModel } from '../graph/run-model.ts';
 import type { TrainProgress } from '../local-trainer.ts';

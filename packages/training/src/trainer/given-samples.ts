@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
+import type { Grade } from '@murmuration/datasets';
 import { type Inputs, type InputValues, inputsLike, type SampleSource } from '@murmuration/datasets';
-import type { Grade } from '@murmuration/datasets/internal';
 import type { Recipe } from '@murmuration/recipe';
 import { readArray, type SamplesPlace, writeArrays } from '@murmuration/trainer';
 import { givenBytesMax } from '../defaults.ts';

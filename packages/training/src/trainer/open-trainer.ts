@@ -1,10 +1,8 @@
 /** Starts the program that trains a run, and writes down for it what that is. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { classesOf } from '@murmuration/autodiff';
-import { labelSmoothingOf } from '@murmuration/autodiff/internal';
-import { computeDefaults, EngineError } from '@murmuration/base';
-import { isMultiLabel, peerSeedsOf, taskTraitsOf } from '@murmuration/base/internal';
+import { classesOf, labelSmoothingOf } from '@murmuration/autodiff';
+import { computeDefaults, EngineError, isMultiLabel, peerSeedsOf, taskTraitsOf } from '@murmuration/base';
 import { configIn, isEncoderGraph } from '@murmuration/checkpoints';
 import { createInputs, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
 import { diskError, removeTree, writeShares } from '@murmuration/files';

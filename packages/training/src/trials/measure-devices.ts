@@ -4,7 +4,7 @@ import { availableParallelism, cpus, homedir, release, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { acceleratorNames, thisRelease } from '@murmuration/base';
 import { removeTree } from '@murmuration/files';
-import type { GraphicsCard } from '@murmuration/machine/internal';
+import type { GraphicsCard } from '@murmuration/machine';
 import { trialSizes, trialTimeoutMs } from '../defaults.ts';
 import {
   type AcceleratorName,

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { classesOf, prepareTraining } from '@murmuration/autodiff';
-import { labelSmoothingOf } from '@murmuration/autodiff/internal';
+import { classesOf, labelSmoothingOf, prepareTraining } from '@murmuration/autodiff';
 import { graphOf } from '@murmuration/checkpoints';
 import { readModel, writeModel } from '@murmuration/onnx';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';

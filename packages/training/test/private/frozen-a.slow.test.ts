@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { adaptersOf } from '@murmuration/autodiff';
-import { tensorView } from '@murmuration/base';
-import { dot } from '@murmuration/base/internal';
-import { mlpNames } from '@murmuration/checkpoints/internal';
+import { dot, tensorView } from '@murmuration/base';
+import { mlpNames } from '@murmuration/checkpoints';
 import { encoderOf, inputsOfSamples } from '@murmuration/datasets';
 import { generalQuiz } from '@murmuration/recipe/ingredients';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createLots, secretRandomness } from '@murmuration/training';
+import { secretRandomness } from '@murmuration/training';
+import { createLots } from '../../src/private/lots.ts';
 import { distance, longContext, stepOf, unitsOf } from './private-step.ts';
 
 test('many units at once give the gradient that one at a time gives, whatever the batch', async () => {

@@ -2,19 +2,13 @@ import assert from 'node:assert/strict';
 import { createRandom } from '@murmuration/base';
 import { fillerTarget, type Inputs, sizeInputs, type UnitData } from '@murmuration/datasets';
 import type { Learner } from '@murmuration/training';
-import {
-  createLots,
-  createOptimizer,
-  createPrivateLearner,
-  createSingleUnitProgram,
-  createUnitsProgram,
-  type Optimizer,
-  openFrozenWeights,
-  parameterRanges,
-  readRunModel,
-  withCountableTargets,
-} from '@murmuration/training';
+import { createOptimizer, type Optimizer, openFrozenWeights, readRunModel } from '@murmuration/training';
 import { createSetting } from '../../../../test/run-setting.ts';
+import { parameterRanges } from '../../src/optimizers/ranges.ts';
+import { withCountableTargets } from '../../src/private/countable-targets.ts';
+import { createLots } from '../../src/private/lots.ts';
+import { createPrivateLearner } from '../../src/private/private-learner.ts';
+import { createSingleUnitProgram, createUnitsProgram } from '../../src/private/unit-program.ts';
 
 /** Beyond 128 tokens attention goes by blocks. */
 export const longContext = 160;

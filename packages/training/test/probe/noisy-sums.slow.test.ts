@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
-import { classSumsIn, discriminantsOf } from '@murmuration/delta/internal';
+import { classSumsIn, discriminantsOf } from '@murmuration/delta';
 import { fc } from '../../../../test/properties.ts';
 import { faintClassCount } from '../../src/probe/faint-classes.ts';
 import { noisySums } from '../../src/probe/noisy-sums.ts';

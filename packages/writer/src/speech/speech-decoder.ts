@@ -1,7 +1,7 @@
 /** A speech model's two sessions: one hears a window, and the other reads tokens with a KV cache. */
-import { windowPositions, windowSamples } from '@murmuration/base/internal';
+import { windowPositions, windowSamples } from '@murmuration/base';
 import type { Checkpoint } from '@murmuration/checkpoints';
-import { transcribingGraphsOf, whisperOf } from '@murmuration/checkpoints/internal';
+import { transcribingGraphsOf, whisperOf } from '@murmuration/checkpoints';
 import type { Model } from '@murmuration/onnx';
 import { createSession, createTensor, loadRuntime, runSession, type Tensor } from '@murmuration/training';
 

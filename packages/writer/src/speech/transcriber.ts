@@ -1,8 +1,8 @@
 /** Speech to text, for clips and for recordings of any length. */
 import type { SettingsOf } from '@murmuration/base';
-import { isSilent, positionSamples, speechRate, windowSamples } from '@murmuration/base/internal';
+import { isSilent, positionSamples, speechRate, windowSamples } from '@murmuration/base';
 import type { Checkpoint } from '@murmuration/checkpoints';
-import { vocabularyOf } from '@murmuration/checkpoints/internal';
+import { vocabularyOf } from '@murmuration/checkpoints';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { bestIn, decodeWindow, type Marks } from './decode-window.ts';
 import { createSpeechDecoder } from './speech-decoder.ts';

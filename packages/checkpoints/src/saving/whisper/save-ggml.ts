@@ -1,5 +1,5 @@
 /** The file of whisper.cpp, as its `convert-h5-to-ggml.py` writes it. That is not GGUF. */
-import { windowPositions, windowTokens } from '@murmuration/base/internal';
+import { windowPositions, windowTokens } from '@murmuration/base';
 import { letterOfByte } from '@murmuration/tokenizer';
 import type { Checkpoint } from '../../checkpoint.ts';
 import { frequencyBins, melFilters } from '../../speech/log-mel.ts';

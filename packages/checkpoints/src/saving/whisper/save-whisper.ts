@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { speechRate, windowSamples, windowTokens } from '@murmuration/base/internal';
+import { speechRate, windowSamples, windowTokens } from '@murmuration/base';
 import type { Checkpoint } from '../../checkpoint.ts';
 import { frameSamples, hopSamples } from '../../speech/log-mel.ts';
 import { vocabularyOf, whisperOf } from '../../speech/whisper.ts';

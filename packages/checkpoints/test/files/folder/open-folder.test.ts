@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { type CheckpointErrorCode, openCheckpoint } from '@murmuration/checkpoints';
+import { openCheckpoint } from '@murmuration/checkpoints';
+import type { CheckpointErrorCode } from '../../../src/errors.ts';
 import { folderOf, readFixture } from '../../setting.ts';
 
 /** A safetensors file with this header, and so many bytes after it. */

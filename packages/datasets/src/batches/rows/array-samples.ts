@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SampleSettings, SettingsOf } from '@murmuration/base';
-import { classNamesOf, EngineError } from '@murmuration/base';
-import { isMultiLabel } from '@murmuration/base/internal';
+import { classNamesOf, EngineError, isMultiLabel } from '@murmuration/base';
 import type { NamedClasses } from '../../images/pictures.ts';
 import type { SampleFiles, SampleReader } from '../reader.ts';
 import { type UnitField, unitFieldOf } from '../unit-samples.ts';

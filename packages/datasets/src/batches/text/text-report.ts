@@ -1,7 +1,6 @@
 /** What a peer's text comes to as samples, and what its owner should know of that: for `start` and `data show` alike. */
 
-import { EngineError } from '@murmuration/base';
-import { withHint } from '@murmuration/base/internal';
+import { EngineError, withHint } from '@murmuration/base';
 import { type MaskedStream, type Masks, maskedStream } from '@murmuration/recipe/ingredients';
 import { fewPrivacyUnits } from '@murmuration/recipe/presets';
 import type { Tokenizer } from '@murmuration/tokenizer';

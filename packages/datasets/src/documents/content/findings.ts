@@ -1,5 +1,5 @@
 /** What a file contains that its owner may not want to teach. A finding never has the text itself. */
-import { withHint } from '@murmuration/base/internal';
+import { withHint } from '@murmuration/base';
 import { findingsMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 

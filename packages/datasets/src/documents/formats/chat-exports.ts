@@ -1,8 +1,7 @@
 /** Exports of messengers, from which the replies of one speaker are learned. */
 
 import { basename } from 'node:path';
-import { minute } from '@murmuration/base';
-import { withHint } from '@murmuration/base/internal';
+import { minute, withHint } from '@murmuration/base';
 import { chatPauseMs, jsonBytesMax, probeBytes } from '../../defaults.ts';
 import { LeftOut, TooLong } from '../../errors.ts';
 import { parseJson } from '../../parse-json.ts';

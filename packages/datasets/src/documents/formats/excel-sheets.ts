@@ -1,6 +1,6 @@
 /** The worksheets of an `.xlsx` workbook (ECMA-376, part 1, section 18), with the values that Excel last computed. */
 import { posix } from 'node:path';
-import type { TableReading } from '@murmuration/base/internal';
+import type { TableReading } from '@murmuration/base';
 import { tablePieceBytes } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import type { Cells, Sheet, SheetFormat } from '../../tables/sheet.ts';

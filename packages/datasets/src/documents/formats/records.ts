@@ -1,6 +1,6 @@
 /** Where the text of a record is: rows of tables, and objects of JSON, with the same fields in each. */
 
-import { withHint } from '@murmuration/base/internal';
+import { withHint } from '@murmuration/base';
 import {
   knownNamesMax,
   nestedFieldsMax,

@@ -1,5 +1,4 @@
-import { dataDefaults } from '@murmuration/base';
-import { withHint } from '@murmuration/base/internal';
+import { dataDefaults, withHint } from '@murmuration/base';
 import { shownNamesMax, unreadFieldsMax } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import type { Fields } from '../conversations/fields.ts';

@@ -1,5 +1,5 @@
 /** Reads records as translations, where they are. */
-import { withHint } from '@murmuration/base/internal';
+import { withHint } from '@murmuration/base';
 import { shownNamesMax } from '../../defaults.ts';
 import { Ambiguous } from '../../errors.ts';
 import { conversationIn } from '../conversations/conversation.ts';

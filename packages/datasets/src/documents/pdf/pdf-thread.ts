@@ -5,7 +5,7 @@
 import { on } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { MiB, second } from '@murmuration/base';
-import { startWatchdog, type Watchdog } from '@murmuration/machine/internal';
+import { startWatchdog, type Watchdog } from '@murmuration/machine';
 import { pdfIdleMs, pdfMemoryMaxBytes, pdfPageTimeMaxMs } from '../../defaults.ts';
 import { LeftOut } from '../../errors.ts';
 import type { PdfContent, PdfRequest } from './read-pdf.ts';

@@ -13,7 +13,7 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join as joinNames, resolve, sep } from 'node:path';
-import { isHeld } from '@murmuration/files/internal';
+import { isHeld } from '@murmuration/files';
 import { filesMax, folderDepthMax } from '../../defaults.ts';
 import { DocumentsError, heldReason, LeftOut } from '../../errors.ts';
 import type { LeftFile } from '../report.ts';

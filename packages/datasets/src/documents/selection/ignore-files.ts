@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createContext, Script } from 'node:vm';
-import { throwIfHeld } from '@murmuration/files/internal';
+import { throwIfHeld } from '@murmuration/files';
 import ignore from 'ignore';
 import * as z from 'zod';
 import { inArchive } from '../source/zip-archive.ts';

@@ -5,7 +5,7 @@
 import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { FileSettings } from '@murmuration/base';
-import { patternsOf, withHint } from '@murmuration/base/internal';
+import { patternsOf, withHint } from '@murmuration/base';
 import { isTrashFolder } from '../discarded/folder-names.ts';
 import { archiveOf } from '../source/zip-archive.ts';
 import { accountDataReason } from './account-data.ts';

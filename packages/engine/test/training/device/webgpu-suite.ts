@@ -21,8 +21,8 @@ import {
   readRunModel,
   rememberDevice,
   rememberedDevice,
+  tryStep,
 } from '@murmuration/training';
-import { tryStep } from '@murmuration/training/internal';
 import { block, createSetting, genesis, peer, settingOf } from '../../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { isThorough, sampleOf } from '../../../../../test/thorough.ts';

@@ -1,6 +1,6 @@
 /** Brings the engine to the newest notarized block: deltas, execution, comparison of roots, undo, apply. */
 
-import { undoMax } from '@murmuration/base/internal';
+import { undoMax } from '@murmuration/base';
 import type { BlockId, Execution } from '../../block.ts';
 import { keepAtMost } from '../../collections.ts';
 import { executeRetryMs, executionsMax, replayAhead } from '../../defaults.ts';

@@ -4,7 +4,7 @@
  * even have itself. From an older one it goes on by the stored ledger, as after a restart.
  */
 
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { genesisHeightOf } from '@murmuration/base';
 import type { LedgerEntry } from '../../block.ts';
 import { longAgo } from '../../defaults.ts';
 import { ProtocolError } from '../../errors.ts';

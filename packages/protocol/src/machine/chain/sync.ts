@@ -1,7 +1,6 @@
 /** Catching up by ledger entries, which are verified before anything else happens. */
 
-import { assert, type PeerId } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { assert, genesisHeightOf, type PeerId } from '@murmuration/base';
 import type { LedgerEntry } from '../../block.ts';
 import { derived } from '../../collections.ts';
 import { syncDelayMs, syncTimeoutMs } from '../../defaults.ts';

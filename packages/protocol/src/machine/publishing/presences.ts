@@ -1,7 +1,6 @@
 /** What a peer says of itself: where it stands, and what it holds. */
 
-import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { decodeCbor, encodeCbor, genesisHeightOf, type PeerId } from '@murmuration/base';
 import { derived } from '../../collections.ts';
 import {
   farewellMs,

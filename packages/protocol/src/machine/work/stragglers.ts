@@ -1,6 +1,6 @@
 /** R146: A trusted run that outpaces a newcomer pauses for it. Once it is in a block, R142 waits for it. */
 import type { PeerId } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base/internal';
+import { genesisHeightOf } from '@murmuration/base';
 import type { Contribution } from '../../block.ts';
 import { keepAtMost } from '../../collections.ts';
 import { membersMax, pauseGracesMax } from '../../defaults.ts';

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cidOf, encodeCbor } from '@murmuration/base';
-import { undoMax } from '@murmuration/base/internal';
+import { cidOf, encodeCbor, undoMax } from '@murmuration/base';
 import { resultOf } from '../../../src/machine/chain/apply-blocks.ts';
 import { createRegular } from '../../../src/replica.ts';
 import { executionOf } from '../../../src/weights.ts';

@@ -1,10 +1,9 @@
 /** An engine that trains on a peer's data outside its run: for the local-only baseline, and for the personal model. */
 import type { Cid, RunConfig } from '@murmuration/base';
-import { originOf, skippedRoundsOf } from '@murmuration/base/internal';
+import { originOf, skippedRoundsOf } from '@murmuration/base';
 import type { EngineInit, EngineState } from '@murmuration/engine';
-import { createFullEngine, type FullEngine } from '@murmuration/engine/internal';
-import { engineInitOf, type PeerConfig, parsePeerConfig, savedConfig } from '@murmuration/peer';
-import { checkLeftOut } from '@murmuration/peer/internal';
+import { createFullEngine, type FullEngine } from '@murmuration/engine';
+import { checkLeftOut, engineInitOf, type PeerConfig, parsePeerConfig, savedConfig } from '@murmuration/peer';
 import { genesisBlockId } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { RunError } from '../../errors.ts';

@@ -3,9 +3,8 @@
  * step, so plain inner steps would be another recipe. Its heights count the peer's rounds.
  */
 import { cidOfDigest, EngineError, encodeCbor, type RunConfig, sha256 } from '@murmuration/base';
-import type { EngineState } from '@murmuration/engine';
-import type { FullEngine } from '@murmuration/engine/internal';
-import { executionOf, normHistory } from '@murmuration/protocol/internal';
+import type { EngineState, FullEngine } from '@murmuration/engine';
+import { executionOf, normHistory } from '@murmuration/protocol';
 import type { TrainedRound } from './alone-file.ts';
 import type { OwnWork } from './own-work.ts';
 

@@ -1,6 +1,5 @@
-import { type PeerId, tokensPerStep } from '@murmuration/base';
-import { skippedRoundsOf } from '@murmuration/base/internal';
-import { type StoredRun, storedChain } from '@murmuration/peer/internal';
+import { type PeerId, skippedRoundsOf, tokensPerStep } from '@murmuration/base';
+import { type StoredRun, storedChain } from '@murmuration/peer';
 import { type Contribution, readLedgerEntry } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 

@@ -1,12 +1,13 @@
 /** The common model and this peer's model alone, on the same samples. */
 import {
   evaluationSets,
+  isRolledBack,
   type MeasuredCurve,
   type MeasuredRound,
   measuredCurve,
   savedConfig,
+  storedChain,
 } from '@murmuration/peer';
-import { isRolledBack, storedChain } from '@murmuration/peer/internal';
 import type { Store } from '@murmuration/store';
 import { type AloneLine, aloneRounds, aloneStamp, readAlone } from './alone-file.ts';
 

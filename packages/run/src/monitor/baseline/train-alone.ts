@@ -8,13 +8,20 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Cid, type RunConfig, second, unitOf } from '@murmuration/base';
 import type { ReadingProgress } from '@murmuration/datasets';
-import { type FullEngine, forgetLastDelta } from '@murmuration/engine/internal';
-import { removeTree } from '@murmuration/files';
-import { type LocalModel, localModelAt, recordLocalModel } from '@murmuration/files/internal';
-import { lastStatus, measuredBytes, measuredCurve, measureLoss, type PeerConfig } from '@murmuration/peer';
-import { allowsTag, runAt, type StoredRun, storedChain } from '@murmuration/peer/internal';
-import { lockFolder, processUsing, type Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store/internal';
+import { type FullEngine, forgetLastDelta } from '@murmuration/engine';
+import { type LocalModel, localModelAt, recordLocalModel, removeTree } from '@murmuration/files';
+import {
+  allowsTag,
+  lastStatus,
+  measuredBytes,
+  measuredCurve,
+  measureLoss,
+  type PeerConfig,
+  runAt,
+  type StoredRun,
+  storedChain,
+} from '@murmuration/peer';
+import { lockFolder, processUsing, readStore, type Store } from '@murmuration/store';
 import { runOf } from '../../run-of.ts';
 import {
   type AloneLine,

@@ -3,8 +3,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { decodeRunConfig, MiB, textSettingsOf } from '@murmuration/base';
 import { diskError, removeFile } from '@murmuration/files';
-import { copyLedger, type Store } from '@murmuration/store';
-import { checkSurvivesUpdate, readStore } from '@murmuration/store/internal';
+import { checkSurvivesUpdate, copyLedger, readStore, type Store } from '@murmuration/store';
 import { noteFile } from '../../audit/note-file.ts';
 import { RunError } from '../../errors.ts';
 import { linkOf } from '../../join/current-link.ts';
@@ -116,8 +115,7 @@ class BackupFile {
 }
 
 async function factsOf(store: Store, keyOnly: boolean): Promise<BackupFacts> {
-  const { lastStatus, savedConfig } = await import('@murmuration/peer');
-  const { pastChoices } = await import('@murmuration/peer/internal');
+  const { lastStatus, savedConfig, pastChoices } = await import('@murmuration/peer');
   const { runId = null, identity } = store;
   const { memorize, exclude, set } = savedConfig(store);
   const columns = textSettingsOf(savedConfig(store));
@@ -147,8 +145,7 @@ async function addBudget(archive: BackupFile, directory: string): Promise<void> 
 
 /** The files of the newest release, and of the round that a converged run has agreed on. */
 async function resultStates(store: Store): Promise<readonly (string | undefined)[]> {
-  const { releasesIn } = await import('@murmuration/peer');
-  const { agreedRound } = await import('@murmuration/peer/internal');
+  const { releasesIn, agreedRound } = await import('@murmuration/peer');
   const settings = store.runId && (await store.getBlob(store.runId));
   if (!settings) return [];
   const run = decodeRunConfig(settings);

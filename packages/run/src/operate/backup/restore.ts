@@ -2,8 +2,7 @@ import { existsSync, readdirSync, renameSync, rmdirSync, statSync } from 'node:f
 import { open } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { flushFile, flushFolder, makeFolder, removeTree, whenFree } from '@murmuration/files';
-import { openStore } from '@murmuration/store';
-import { checkSurvivesUpdate, readStore } from '@murmuration/store/internal';
+import { checkSurvivesUpdate, openStore, readStore } from '@murmuration/store';
 import { RunError } from '../../errors.ts';
 import { saveChoices } from '../../save-choices.ts';
 import type { BackupFacts } from './backup-format.ts';
@@ -108,7 +107,7 @@ export async function restore({ file, directory, signal }: RestoreOptions): Prom
 
 /** The original may have made further choices, and certified further rounds, after the backup. */
 async function noteGaps(directory: string, { kind, choices }: BackupFacts): Promise<void> {
-  const { noteBackup, recordChoices } = await import('@murmuration/peer/internal');
+  const { noteBackup, recordChoices } = await import('@murmuration/peer');
   const store = openStore({ directory });
   try {
     if (kind === 'key') recordChoices(store, { ...choices, unknown: 0 });

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { modelNameOf, partPrefix } from '@murmuration/checkpoints';
-import { defaultRendezvous } from '@murmuration/network/internal';
-import { consentedNodes } from '@murmuration/peer/internal';
+import { defaultRendezvous } from '@murmuration/network';
+import { consentedNodes } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { beginStep } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';

@@ -1,5 +1,5 @@
 /** The recipe of fine-tuning follows the founder's choice about memorizing, so the founder is asked first. */
-import { askOwner, audienceOf, reviewData } from '@murmuration/peer/internal';
+import { askOwner, audienceOf, reviewData } from '@murmuration/peer';
 import { readTokenizer } from '@murmuration/training';
 import { nameFlag } from '../../create/choose-model.ts';
 import { settledDataPaths } from '../../create/data-paths.ts';

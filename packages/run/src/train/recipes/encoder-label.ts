@@ -1,6 +1,6 @@
 /** What a new text classifier predicts: one class for each record, or several labels. */
 import { classesSchema, namesInWords, type TableLabel } from '@murmuration/base';
-import { areFlagColumns, classRenamer } from '@murmuration/datasets/internal';
+import { areFlagColumns, classRenamer } from '@murmuration/datasets';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, whyPrivate } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';

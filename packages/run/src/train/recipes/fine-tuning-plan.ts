@@ -2,7 +2,7 @@
 import { type FrozenBits, frozenBytesOf } from '@murmuration/autodiff';
 import { type Role, type RunSizes, roleNeeds, second } from '@murmuration/base';
 import { machineMemory, memoryShareMax } from '@murmuration/machine';
-import { shortestRoundSeconds } from '@murmuration/peer/internal';
+import { shortestRoundSeconds } from '@murmuration/peer';
 import { presets } from '@murmuration/recipe';
 import * as defaults from '@murmuration/recipe/presets';
 import { estimateTraining, type TrainingEstimate } from '@murmuration/training';

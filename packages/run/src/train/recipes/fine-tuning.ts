@@ -1,16 +1,16 @@
 /** The recipe of a pretrained language model, for LoRA and for parts. */
 
-import { dataSettingsOf } from '@murmuration/base';
-import { withHint } from '@murmuration/base/internal';
+import { dataSettingsOf, withHint } from '@murmuration/base';
 import {
   contextOf,
   isCheckpoint,
+  mlpNames,
   openCheckpoint,
   readModelHeader,
+  weightRmsOf,
   weightShapes,
 } from '@murmuration/checkpoints';
-import { mlpNames, weightRmsOf } from '@murmuration/checkpoints/internal';
-import { readStudy } from '@murmuration/datasets/internal';
+import { readStudy } from '@murmuration/datasets';
 import { machineCores } from '@murmuration/machine';
 import { isMostlyPassages } from '@murmuration/recipe';
 import {
@@ -30,7 +30,7 @@ import {
   whitenedAdapters,
 } from '@murmuration/recipe/presets';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { withThinking } from '@murmuration/tokenizer/internal';
+import { withThinking } from '@murmuration/tokenizer';
 import { readTokenizer } from '@murmuration/training';
 import { nameFlag } from '../../create/choose-model.ts';
 import { settledDataPaths } from '../../create/data-paths.ts';

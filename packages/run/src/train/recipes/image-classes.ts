@@ -7,8 +7,7 @@ import {
   problemOfClassMap,
   type SettingsOf,
 } from '@murmuration/base';
-import { type ImageClasses, listImageClasses } from '@murmuration/datasets';
-import { combinationsInWords } from '@murmuration/datasets/internal';
+import { combinationsInWords, type ImageClasses, listImageClasses } from '@murmuration/datasets';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';

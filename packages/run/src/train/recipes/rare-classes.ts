@@ -1,8 +1,7 @@
 /** 0.7.0 gave a class of few patients a neutral name in the run, and only the founder's saved class map has its own. */
-import { type ClassMap, foldName } from '@murmuration/base';
-import { isNeutralClass } from '@murmuration/base/internal';
+import { type ClassMap, foldName, isNeutralClass } from '@murmuration/base';
 import { savedConfig } from '@murmuration/peer';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import type { Request } from '../../create/request.ts';
 
 const mappedName = (name: string, map: ClassMap = {}): string =>

@@ -8,9 +8,8 @@ import {
   maskedTraffic,
   type StudySettings,
   usualStudyOf,
-} from '@murmuration/base/internal';
-import { type RunModel, readPolicy, sizesOfModel } from '@murmuration/peer';
-import { checkOwnSites, studyOfPlan } from '@murmuration/peer/internal';
+} from '@murmuration/base';
+import { checkOwnSites, type RunModel, readPolicy, sizesOfModel, studyOfPlan } from '@murmuration/peer';
 import { problemOfQueries } from '@murmuration/secure';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';

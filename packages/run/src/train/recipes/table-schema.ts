@@ -2,13 +2,15 @@
 
 import { dataSettingsOf, type SettingsOf, type TableLabel } from '@murmuration/base';
 import {
+  combinationsInWords,
   declaresSchema,
   encodeTable,
   inferSchema,
+  isNamedAs,
   readSchema,
+  schemaWarnings,
   type TableSchema,
 } from '@murmuration/datasets';
-import { combinationsInWords, isNamedAs, schemaWarnings } from '@murmuration/datasets/internal';
 import { defaultUnit } from '@murmuration/privacy';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, privacyUnitOf, whyExampleIsPrivate, whyPrivate } from '../../create/private-data.ts';

@@ -1,5 +1,5 @@
 import { dataSettingsOf } from '@murmuration/base';
-import { isGguf } from '@murmuration/checkpoints/internal';
+import { isGguf } from '@murmuration/checkpoints';
 import { findTextColumn } from '@murmuration/datasets';
 import { encoderDefaults, encoderPresets } from '@murmuration/recipe/presets';
 import { settledDataPaths } from '../../create/data-paths.ts';

@@ -1,8 +1,8 @@
 import { FactError } from '@murmuration/base';
 import { modelNameOf } from '@murmuration/checkpoints';
-import { findLabelColumn } from '@murmuration/datasets/internal';
+import { findLabelColumn } from '@murmuration/datasets';
 import { rank } from '@murmuration/recipe/presets';
-import { withFrozenA, withPrivateTuning } from '@murmuration/training/internal';
+import { withFrozenA, withPrivateTuning } from '@murmuration/training';
 import { chooseModel } from '../../create/choose-model.ts';
 import { foundWhitened } from '../../create/found-whitened.ts';
 import { notify } from '../../create/progress.ts';

@@ -1,15 +1,17 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Trainable } from '@murmuration/autodiff';
-import { weightsSeedOf } from '@murmuration/base/internal';
-import { classifierGraphOf, openCheckpoint, readConfig } from '@murmuration/checkpoints';
+import { weightsSeedOf } from '@murmuration/base';
 import {
+  classifierGraphOf,
   type ImageClassifier,
   imageClassifierOf,
   isImageModel,
+  openCheckpoint,
   preprocessingOf,
-} from '@murmuration/checkpoints/internal';
-import { mayHoldImages } from '@murmuration/datasets/internal';
+  readConfig,
+} from '@murmuration/checkpoints';
+import { mayHoldImages } from '@murmuration/datasets';
 import { freshNonce, type RunModel } from '@murmuration/peer';
 import { encoderDefaults, imageEncoderPresets, imageFeatureScaleMax } from '@murmuration/recipe/presets';
 import { isPrivateRun } from '../../create/private-data.ts';
@@ -29,7 +31,7 @@ async function matches({ model, label, classes, data = [], signal }: Request): P
   if (model === undefined) return false;
   const file = join(model, 'config.json');
   if (existsSync(model)) return existsSync(file) && isImageModel(readConfig(file, model));
-  const { findConfig } = await import('@murmuration/hub/internal');
+  const { findConfig } = await import('@murmuration/hub');
   const mayDownload = (): boolean =>
     label === undefined &&
     (classes !== undefined || data.some((path) => /\.[ct]sv$/i.test(path) || mayHoldImages(path, false)));

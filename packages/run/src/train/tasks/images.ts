@@ -1,6 +1,5 @@
 import { prepareTraining } from '@murmuration/autodiff';
-import { createRandom } from '@murmuration/base';
-import { weightsSeedOf } from '@murmuration/base/internal';
+import { createRandom, weightsSeedOf } from '@murmuration/base';
 import { cnn } from '@murmuration/onnx';
 import { freshNonce } from '@murmuration/peer';
 import { imagePresets } from '@murmuration/recipe/presets';

@@ -3,7 +3,7 @@ import { sizesOfRun, tokenizerFileOf } from '@murmuration/base';
 import { contextIn } from '@murmuration/checkpoints';
 import { parametersOf } from '@murmuration/onnx';
 import type { RunModel } from '@murmuration/peer';
-import { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from '@murmuration/peer/internal';
+import { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { foundWith } from '../../create/found-options.ts';

@@ -1,4 +1,4 @@
-import { checkPlan } from '@murmuration/peer/internal';
+import { checkPlan } from '@murmuration/peer';
 import { notify } from '../../create/progress.ts';
 import { badOption } from '../../errors.ts';
 import { withDuration } from '../../prepare/with-duration.ts';

@@ -1,9 +1,8 @@
 import { prepareTraining } from '@murmuration/autodiff';
-import { classNamesOf, createRandom, namesInWords, type SettingsOf } from '@murmuration/base';
-import { weightsSeedOf } from '@murmuration/base/internal';
+import { classNamesOf, createRandom, namesInWords, type SettingsOf, weightsSeedOf } from '@murmuration/base';
 import type { TableSchema } from '@murmuration/datasets';
-import { hasClearEvent } from '@murmuration/datasets/internal';
-import { tableHeadOf, tableNetwork } from '@murmuration/onnx/internal';
+import { hasClearEvent } from '@murmuration/datasets';
+import { tableHeadOf, tableNetwork } from '@murmuration/onnx';
 import { freshNonce } from '@murmuration/peer';
 import { exampleTableOf } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';

@@ -1,4 +1,4 @@
-import { baselineWarning, describeMetrics } from '@murmuration/base/metrics/internal';
+import { baselineWarning, describeMetrics } from '@murmuration/base/metrics';
 import type { Cohort } from '@murmuration/secure';
 import { preciseSamplesMin, summarizedPatientsMin } from '../eval/defaults.ts';
 import { isSmall, type Section, sentences, whole } from './section.ts';

@@ -1,8 +1,8 @@
 import { type RunConfig, thisRelease } from '@murmuration/base';
-import { summedMetrics } from '@murmuration/evaluator/internal';
+import { summedMetrics } from '@murmuration/evaluator';
 import { checkWay } from '@murmuration/peer';
 import { type Findings, type SummedSettings, summedDataOf } from '@murmuration/secure';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { storedFindings } from '../../audit/stored-findings.ts';
 import { badOption, RunError } from '../../errors.ts';
 import { runOf } from '../../run-of.ts';

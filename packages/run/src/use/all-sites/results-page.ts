@@ -1,4 +1,4 @@
-import { describeMetrics } from '@murmuration/base/metrics/internal';
+import { describeMetrics } from '@murmuration/base/metrics';
 import { type Cells, h, type Markup, table } from '../eval/html.ts';
 import { cautions, metricsOf, note, type Study, studyPage } from '../eval/report-page.ts';
 import { forestCells } from './forest-plot.ts';

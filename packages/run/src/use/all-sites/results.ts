@@ -1,4 +1,4 @@
-import type { SummedMetrics } from '@murmuration/evaluator/internal';
+import type { SummedMetrics } from '@murmuration/evaluator';
 import type {
   Cohort,
   Exclusions,

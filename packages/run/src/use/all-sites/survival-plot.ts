@@ -1,5 +1,5 @@
 /** Curves with confidence bands and numbers at risk. Dashes tell the groups apart in print. */
-import type { Interval } from '@murmuration/base/metrics/internal';
+import type { Interval } from '@murmuration/base/metrics';
 import { h, type Markup } from '../eval/html.ts';
 
 type Point = Readonly<Record<'time' | 'estimate' | 'atRisk' | 'events', number>> & {

@@ -1,5 +1,5 @@
 /** Character and word error rates: the edits that correct a transcript, as a share of the reference's length. */
-import { plainText } from '@murmuration/datasets/internal';
+import { plainText } from '@murmuration/datasets';
 
 /** Levenshtein's. */
 function distance(one: readonly string[], other: readonly string[]): number {

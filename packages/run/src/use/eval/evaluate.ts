@@ -1,7 +1,5 @@
-import { type EngineError, type TextSettings, textSettingsOf } from '@murmuration/base';
-import { fineTunesText } from '@murmuration/base/internal';
-import type { Evaluation } from '@murmuration/evaluator';
-import type { OwnText } from '@murmuration/evaluator/internal';
+import { type EngineError, fineTunesText, type TextSettings, textSettingsOf } from '@murmuration/base';
+import type { Evaluation, OwnText } from '@murmuration/evaluator';
 import type { OfflineRun } from '@murmuration/peer';
 import type { Writer } from '@murmuration/writer';
 import { badOption } from '../../errors.ts';
@@ -69,8 +67,7 @@ export async function evaluate(
   const patterns = { exclude: options.exclude, include: options.include };
   if ('file' in options) {
     const { withFile } = await import('../evaluate-file.ts');
-    const { evaluateFiles } = await import('@murmuration/evaluator');
-    const { answerFiles } = await import('@murmuration/evaluator/internal');
+    const { evaluateFiles, answerFiles } = await import('@murmuration/evaluator');
     const openWriter = async (): Promise<Writer> =>
       (await (await openNewestModel({ file: options.file })).newest()).writer;
     return withFile(options.file, (model) =>

@@ -1,5 +1,5 @@
 /** HTML in which every string is text: only `h` makes markup. */
-import type { CreateElement } from '@murmuration/base/metrics/internal';
+import type { CreateElement } from '@murmuration/base/metrics';
 
 export interface Markup {
   readonly html: string;

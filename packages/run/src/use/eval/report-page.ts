@@ -1,9 +1,9 @@
 /** The page of `eval --report`, after TRIPOD's items on participants and performance. It quotes no cell and no folder. */
 import { basename, resolve } from 'node:path';
 import type { RunConfig } from '@murmuration/base';
-import { baselineWarning, type Curve, describeMetrics, drawCurve } from '@murmuration/base/metrics/internal';
+import { baselineWarning, type Curve, describeMetrics, drawCurve } from '@murmuration/base/metrics';
 import type { TableReport } from '@murmuration/datasets';
-import { notableClippedShare } from '@murmuration/datasets/internal';
+import { notableClippedShare } from '@murmuration/datasets';
 import type { MetricsReport } from '@murmuration/peer';
 import { metricRows } from '../metrics-in-words.ts';
 import type { EvaluatedData } from '../use-model.ts';

@@ -1,9 +1,8 @@
 /** A report is meant to be passed on, so it follows the rules of an export. */
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { dataSettingsOf } from '@murmuration/base';
-import { taskTraitsOf } from '@murmuration/base/internal';
-import { describeMetrics } from '@murmuration/base/metrics/internal';
+import { dataSettingsOf, taskTraitsOf } from '@murmuration/base';
+import { describeMetrics } from '@murmuration/base/metrics';
 import { reportTable, shareFiles } from '@murmuration/datasets';
 import { diskError, writeWholeFile } from '@murmuration/files';
 import { checkBestMayLeave, checkWay, hasHadPrivacy, type OfflineRun, savedConfig } from '@murmuration/peer';

@@ -18,7 +18,7 @@ export interface CardMetrics {
  */
 export async function cardMetrics({ run, store, engine, round }: OfflineRun): Promise<CardMetrics> {
   const peer = await import('@murmuration/peer');
-  const { protectedAmong } = await import('@murmuration/peer/internal');
+  const { protectedAmong } = await import('@murmuration/peer');
   if (round === 0 || peer.hasHadPrivacy(store) || run.privacy?.asked || run.sites) return {};
   const saved = peer.savedConfig(store);
   const { data = [], evaluate = [] } = saved;

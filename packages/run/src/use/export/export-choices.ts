@@ -2,8 +2,8 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { taskTraitsOf } from '@murmuration/base/internal';
-import { readStore } from '@murmuration/store/internal';
+import { taskTraitsOf } from '@murmuration/base';
+import { readStore } from '@murmuration/store';
 import { runOf } from '../../run-of.ts';
 import type { SaveModelOptions } from './save-model.ts';
 

@@ -2,8 +2,7 @@
 
 import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { textColumnOf, tokenizerFileOf } from '@murmuration/base';
-import { taskTraitsOf } from '@murmuration/base/internal';
+import { taskTraitsOf, textColumnOf, tokenizerFileOf } from '@murmuration/base';
 import type { ExportOptions } from '@murmuration/evaluator';
 import { writeWholeFile } from '@murmuration/files';
 import type { OfflineRun } from '@murmuration/peer';

@@ -1,6 +1,6 @@
-import { isStatisticsOnly } from '@murmuration/base/internal';
+import { isStatisticsOnly } from '@murmuration/base';
 import type { StateChoice } from '@murmuration/peer';
-import { checkSurvivesUpdate, readStore } from '@murmuration/store/internal';
+import { checkSurvivesUpdate, readStore } from '@murmuration/store';
 import { RunError } from '../../errors.ts';
 import { settingsOf } from '../../run-of.ts';
 
@@ -28,8 +28,9 @@ async function checkHasTrained(directory: string): Promise<void> {
 
 /** Throws `PeerError` `forbidden`, `no-best`, `data-protected`, and `RunError` `no-checkpoint`. */
 export async function checkMayExport(directory: string, path: string, state: ExportedState): Promise<void> {
-  const { checkBestMayLeave, checkWay } = await import('@murmuration/peer');
-  const { checkPersonalMayLeave, isDefaultChoice } = await import('@murmuration/peer/internal');
+  const { checkBestMayLeave, checkWay, checkPersonalMayLeave, isDefaultChoice } = await import(
+    '@murmuration/peer'
+  );
   checkWay(directory, 'export');
   checkSurvivesUpdate(path);
   const { best, personal } = state;

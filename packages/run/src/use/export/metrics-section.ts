@@ -1,6 +1,6 @@
 /** The part of a model card with the metrics of a classifier or a regression. */
 
-import { describeMetrics } from '@murmuration/base/metrics/internal';
+import { describeMetrics } from '@murmuration/base/metrics';
 import type { MetricsReport } from '@murmuration/peer';
 import { shownPatientsMin } from '../eval/defaults.ts';
 import { metricRows } from '../metrics-in-words.ts';

@@ -1,5 +1,5 @@
 /** The page that Hugging Face shows of a model: what it is, and how anybody can check where it comes from. */
-import { imageResizeInWords, pixelRangeInWords } from '@murmuration/base/internal';
+import { imageResizeInWords, pixelRangeInWords } from '@murmuration/base';
 import type { Origin } from '@murmuration/checkpoints';
 import type { NamedResult } from '@murmuration/protocol';
 import type { PastAmendment } from '../../audit/amendments-of.ts';

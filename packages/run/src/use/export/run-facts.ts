@@ -1,14 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Cid, classNamesOf, type RunConfig, unitOf } from '@murmuration/base';
 import {
+  type Cid,
+  classNamesOf,
   type ImageResize,
   imageResizeOf,
   isMultiLabel,
   type PixelRange,
   pixelRangeOf,
-} from '@murmuration/base/internal';
-import type { MeasuredRound } from '@murmuration/peer';
-import type { Outcome, PastChoices } from '@murmuration/peer/internal';
+  type RunConfig,
+  unitOf,
+} from '@murmuration/base';
+import type { MeasuredRound, Outcome, PastChoices } from '@murmuration/peer';
 import {
   type AskedPrivacy,
   editionIdOf,
@@ -16,7 +18,7 @@ import {
   readLedgerEntry,
   readLedgerState,
 } from '@murmuration/protocol';
-import { readStore } from '@murmuration/store/internal';
+import { readStore } from '@murmuration/store';
 import { amendmentsOf, type PastAmendment } from '../../audit/amendments-of.ts';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { readLog } from '../../audit/read-log.ts';
@@ -98,7 +100,7 @@ async function notesOf(
         : measuredRounds(store).findLast(({ round }) => round <= height);
     const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
     const evaluation = stateEvaluation(store, run, height);
-    const { outcomeOf, pastChoices } = await import('@murmuration/peer/internal');
+    const { outcomeOf, pastChoices } = await import('@murmuration/peer');
     const outcome =
       hasHadPrivacy(store) || run.privacy?.asked || run.sites ? undefined : outcomeOf(store, height);
     const memorized = run.data.kind === 'text' ? hasMemorized(pastChoices(store), height) : undefined;
@@ -120,7 +122,7 @@ async function keptFacts(
   height: number,
   needsTotals: boolean,
 ): Promise<Partial<RunFacts>> {
-  const { recordedRound } = await import('@murmuration/peer/internal');
+  const { recordedRound } = await import('@murmuration/peer');
   return readStore(directory, (store) => {
     const recorded = recordedRound(store, height);
     if (!recorded) return {};
@@ -145,7 +147,7 @@ async function chainFacts(
   directory: string,
   height: number,
 ): Promise<Pick<RunFacts, 'amendments' | 'privacy'>> {
-  const { storedChain } = await import('@murmuration/peer/internal');
+  const { storedChain } = await import('@murmuration/peer');
   return readStore(directory, (store) => {
     const runs = storedChain(store).filter(({ first }) => first <= height);
     const [asked, ...later] = runs.map(({ run }) => run.privacy?.asked ?? undefined);

@@ -2,8 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { textColumnOf } from '@murmuration/base';
-import { taskKindOf, taskTraitsOf } from '@murmuration/base/internal';
+import { taskKindOf, taskTraitsOf, textColumnOf } from '@murmuration/base';
 import type { Checkpoint, SaveGgufOptions } from '@murmuration/checkpoints';
 import { noteFile } from '../../audit/note-file.ts';
 import { RunError } from '../../errors.ts';
@@ -130,12 +129,16 @@ async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
     language,
     files,
   } = saving;
-  const { saveAdapters, saveClassifier, saveFolder, saveOllama, saveOnnx } = await import(
-    '@murmuration/checkpoints'
-  );
-  const { saveGraphless, saveWhisper, saveWhisperSettings } = await import(
-    '@murmuration/checkpoints/internal'
-  );
+  const {
+    saveAdapters,
+    saveClassifier,
+    saveFolder,
+    saveOllama,
+    saveOnnx,
+    saveGraphless,
+    saveWhisper,
+    saveWhisperSettings,
+  } = await import('@murmuration/checkpoints');
   const { name, runId: run, round, stateRoot } = facts;
   await writeWholeFolder(path, { name, run, round, stateRoot }, async (folder) => {
     const { origin, preprocessor } = checkpoint;
@@ -214,7 +217,7 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
     if (usual) checkWeightsFit(path, checkpoint, kind === 'onnx' ? usual : (storage ?? usual), smaller);
     const ofRun = await runFactsOf(directory, common, state);
     const facts = options.personal ? personalFacts(ofRun) : { ...ofRun, ...measured };
-    const { carriedFilesOf } = await import('@murmuration/checkpoints/internal');
+    const { carriedFilesOf } = await import('@murmuration/checkpoints');
     const files = common.run.data.kind === 'own' ? carriedFilesOf(common.stored.model) : undefined;
     const { data } = common.run;
     const language = data.kind === 'speech' ? data.language : undefined;

@@ -1,9 +1,13 @@
 /** This process reads the samples, and the engine that `evaluate` uses computes each batch. */
-import { dataSettingsOf, textColumnOf } from '@murmuration/base';
-import { imageResizeOf, isMultiLabel, pixelRangeOf } from '@murmuration/base/internal';
-import { openRunTokenizer, valueRulesOf } from '@murmuration/datasets';
-import { streamArrays, streamTable, type UnlabeledBatch } from '@murmuration/datasets/internal';
-import { predictionHeadOf } from '@murmuration/evaluator/internal';
+import { dataSettingsOf, imageResizeOf, isMultiLabel, pixelRangeOf, textColumnOf } from '@murmuration/base';
+import {
+  openRunTokenizer,
+  streamArrays,
+  streamTable,
+  type UnlabeledBatch,
+  valueRulesOf,
+} from '@murmuration/datasets';
+import { predictionHeadOf } from '@murmuration/evaluator';
 import { pruneModel } from '@murmuration/onnx';
 import { type OfflineRun, runFiles, savedConfig } from '@murmuration/peer';
 import { type RunModel, readRunModel } from '@murmuration/training';

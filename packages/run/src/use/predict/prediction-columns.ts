@@ -1,7 +1,12 @@
 /** From a model's outputs to named columns, for each kind of task. */
-import { classNamesOf, type SampleSettings } from '@murmuration/base';
-import { isMultiLabel, type TaskKind, taskKindOf } from '@murmuration/base/internal';
-import { type PredictionHead, risksOf } from '@murmuration/evaluator/internal';
+import {
+  classNamesOf,
+  isMultiLabel,
+  type SampleSettings,
+  type TaskKind,
+  taskKindOf,
+} from '@murmuration/base';
+import { type PredictionHead, risksOf } from '@murmuration/evaluator';
 
 export interface PredictionColumns {
   readonly names: readonly string[];

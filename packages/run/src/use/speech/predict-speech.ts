@@ -1,5 +1,5 @@
 import { EngineError } from '@murmuration/base';
-import { findRecordings } from '@murmuration/datasets/internal';
+import { findRecordings } from '@murmuration/datasets';
 import { badOption, RunError } from '../../errors.ts';
 import type { PredictionSummary, PredictOptions, RowsListener } from '../predict/prediction.ts';
 import { openSpeechModel } from './speech-model.ts';

@@ -1,3 +1,3 @@
 /** What the command needs before it knows what to do, without the schemas and codecs that the index loads. */
-export { FactError } from '../errors.ts';
-export { thisRelease } from '../version.ts';
+export * from '../errors.ts';
+export * from '../version.ts';
