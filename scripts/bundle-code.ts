@@ -4,8 +4,8 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
-import { cmapFolder } from '../packages/datasets/src/documents/pdf/cmaps.ts';
 import { codecFile, wasmCodecs } from '../packages/datasets/src/images/dicom/codec-files.ts';
+import { cmapFolder } from '../packages/documents/src/pdf/cmaps.ts';
 import { nativePackages, replaceablePackages } from './locked-versions.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -58,7 +58,7 @@ function copyTrainer(dist: string): void {
     });
 }
 
-/** Where `packages/datasets/src/documents/pdf/cmaps.ts` looks for them, with their licence. Returns the folder that was copied. */
+/** Where `packages/documents/src/pdf/cmaps.ts` looks for them, with their licence. Returns the folder that was copied. */
 function copyCmaps(dist: string): string {
   cpSync(cmapFolder(), join(dist, 'cmaps'), { recursive: true });
   return relative(root, cmapFolder()).replaceAll(sep, '/');
@@ -83,8 +83,8 @@ export async function bundleCode(dist: string): Promise<string[]> {
     entryPoints: {
       main: 'packages/cli/src/entry.ts',
       child: 'packages/engine/src/child/child.ts',
-      'inspect-child': 'packages/evaluator/src/inspect-child.ts',
-      'pdf-worker': 'packages/datasets/src/documents/pdf/pdf-worker.ts',
+      'inspect-child': 'packages/engine/src/evaluator/inspect-child.ts',
+      'pdf-worker': 'packages/documents/src/pdf/pdf-worker.ts',
       'shard-worker': 'packages/engine/src/shards/shard-worker.ts',
       'trial-child': 'packages/training/src/trials/trial-child.ts',
       ...Object.fromEntries(libraries.map((name) => [name, `packages/${name}/src/index.ts`])),

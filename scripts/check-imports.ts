@@ -6,7 +6,7 @@
  *                         platform, and of other packages only types. Files import each other in no cycle, types
  *                         included; folders in none, types apart. Only its own folder writes what a `state.ts` keeps.
  *   tests of a package    any file of their own package, packages of smaller layers by name, and what `test/*.ts` has
- *                         for all tests
+ *                         for all tests; those of `datasets` also the sample files of `documents`
  *   scripts/ and test/    every package and each other
  *
  * So nothing that is shipped depends on a script, a benchmark or a test. Nobody imports a test file, or an inner
@@ -30,18 +30,21 @@ const pure: readonly string[] = [];
 /** A package imports only from lower layers. */
 const rules: Readonly<Record<string, Rule>> = {
   base: { layer: 0, doors: pure },
-  files: { layer: 1, doors: ['node:crypto', 'node:fs'] },
-  machine: { layer: 1, doors: ['node:fs', 'node:os', 'node:child_process', 'node:module'] },
-  web: { layer: 1, doors: ['node:http', 'node:crypto'] },
-  onnx: { layer: 1, doors: pure },
-  delta: { layer: 1, doors: pure },
+  system: {
+    layer: 1,
+    doors: ['node:crypto', 'node:fs', 'node:os', 'node:child_process', 'node:module', 'node:http'],
+  },
+  graph: { layer: 1, doors: pure },
+  delta: { layer: 2, doors: pure },
   privacy: { layer: 1, doors: pure },
-  autodiff: { layer: 2, doors: pure },
+  tokenizer: { layer: 1, doors: ['node:fs'] },
+  secure: { layer: 1, doors: ['node:crypto', 'node:buffer'] },
   protocol: { layer: 2, doors: pure },
   recipe: { layer: 2, doors: pure },
-  datasets: {
-    layer: 4,
-    pureFolders: ['arrays', 'split', 'sampling'],
+  budget: { layer: 2, doors: ['node:fs', 'node:crypto', 'node:zlib'] },
+  trainer: { layer: 2, doors: ['node:child_process', 'node:net', 'node:fs', 'node:os'] },
+  documents: {
+    layer: 2,
     doors: [
       'node:fs',
       'node:zlib',
@@ -55,29 +58,33 @@ const rules: Readonly<Record<string, Rule>> = {
       'node:worker_threads',
     ],
   },
-  tokenizer: { layer: 1, doors: ['node:fs'] },
-  secure: { layer: 1, doors: ['node:crypto', 'node:buffer'] },
-  budget: { layer: 2, doors: ['node:fs', 'node:crypto', 'node:zlib'] },
-  trainer: { layer: 2, doors: ['node:child_process', 'node:net', 'node:fs', 'node:os'] },
-  checkpoints: { layer: 3, doors: ['node:fs'] },
-  parameters: { layer: 3, doors: pure },
-  parts: { layer: 4, doors: [] },
-  hub: { layer: 4, doors: ['node:fs', 'node:crypto', 'node:os'] },
-  evaluations: { layer: 5, doors: [] },
+  store: { layer: 2, doors: ['node:sqlite', 'node:fs', 'node:crypto'] },
+  models: { layer: 3, doors: ['node:fs', 'node:crypto', 'node:os'] },
+  datasets: {
+    layer: 4,
+    pureFolders: ['arrays', 'split', 'sampling'],
+    doors: [
+      'node:fs',
+      'node:zlib',
+      'node:buffer',
+      'node:child_process',
+      'node:crypto',
+      'node:os',
+      'node:stream',
+      'node:timers',
+      'node:vm',
+    ],
+  },
   training: {
     layer: 5,
     doors: ['onnxruntime-node', 'node:module', 'node:child_process', 'node:fs', 'node:os', 'node:crypto'],
   },
-  writer: { layer: 6, doors: [] },
-  replay: { layer: 7, doors: ['node:fs', 'node:crypto'] },
-  evaluator: { layer: 7, doors: ['node:child_process', 'node:fs', 'node:os', 'node:crypto'] },
   engine: {
-    layer: 8,
+    layer: 6,
     doors: ['node:child_process', 'node:worker_threads', 'node:events', 'node:fs', 'node:os', 'node:crypto'],
   },
-  store: { layer: 3, doors: ['node:sqlite', 'node:fs', 'node:crypto'] },
   network: {
-    layer: 3,
+    layer: 2,
     doors: [
       'libp2p',
       '@libp2p/',
@@ -100,14 +107,13 @@ const rules: Readonly<Record<string, Rule>> = {
       'node:tls',
     ],
   },
-  session: { layer: 9, doors: pure },
-  peer: { layer: 10, doors: ['node:async_hooks', 'node:os', 'node:perf_hooks'] },
-  endpoint: { layer: 11, doors: ['node:http', 'node:crypto'] },
-  run: { layer: 11, doors: ['node:fs', 'node:os', 'node:v8', '@multiformats/'] },
-  simulator: { layer: 10, doors: pure },
-  page: { layer: 12, doors: ['node:fs'] },
+  session: { layer: 7, doors: pure },
+  peer: { layer: 8, doors: ['node:async_hooks', 'node:os', 'node:perf_hooks'] },
+  run: { layer: 9, doors: ['node:fs', 'node:http', 'node:crypto', 'node:os', 'node:v8', '@multiformats/'] },
+  simulator: { layer: 8, doors: pure },
+  page: { layer: 10, doors: ['node:fs'] },
   cli: {
-    layer: 13,
+    layer: 11,
     doors: [
       'node:child_process',
       'node:crypto',
@@ -252,7 +258,7 @@ function checkSource(name: string, rule: Rule, sources: readonly Source[]): void
     const isInPureFolder = (path: string): boolean => rule.pureFolders?.includes(roomOf(path) ?? '') ?? false;
     if (isInPureFolder(file))
       for (const used of [
-        ...valueNames.filter((specifier) => matches(specifier, guarded) || specifier === `${own}files`),
+        ...valueNames.filter((specifier) => matches(specifier, guarded) || specifier === `${own}system`),
         ...valuePaths.filter((path) => roomOf(path) !== undefined && !isInPureFolder(path)),
       ])
         complain(`its folder is pure and imports ${used}`);
@@ -270,8 +276,14 @@ function checkSource(name: string, rule: Rule, sources: readonly Source[]): void
       problems.push(`packages/${name}/package.json declares ${dependency}, which no source imports`);
 }
 
+/** Like `src` itself, these both use their subfolders and hold what those share. */
+const roots = ['onnx', 'autodiff', 'parameters', 'machine', 'evaluator', 'endpoint'];
+
 /** The folder below a package's `src` that a file lies in; `undefined`: in none. */
-const roomOf = (path: string): string | undefined => /^packages\/[^/]+\/src\/(.+)\//.exec(path)?.[1];
+function roomOf(path: string): string | undefined {
+  const room = /^packages\/[^/]+\/src\/(.+)\//.exec(path)?.[1];
+  return roots.includes(room ?? '') ? undefined : room;
+}
 
 /** The first cycle of a directed graph, with its first node again at the end. */
 function findCycle(edges: ReadonlyMap<string, Iterable<string>>): readonly string[] | undefined {
@@ -329,7 +341,9 @@ function checkOwners(sources: readonly Source[]): void {
 /** `name` is that of the package whose tests these are; without one they are scripts or tests of all. */
 function checkTools(sources: readonly Source[], tools: ReadonlySet<string>, name?: string): void {
   const isOwnOrShared = (path: string): boolean =>
-    path.startsWith(`packages/${name}/`) || /^test\/[^/]+\.ts$/.test(path);
+    path.startsWith(`packages/${name}/`) ||
+    /^test\/[^/]+\.ts$/.test(path) ||
+    (name === 'datasets' && path.startsWith('packages/documents/'));
   for (const { file, names, paths } of sources) {
     const complain = (problem: string): unknown => problems.push(`${file}: ${problem}`);
     for (const specifier of names) {

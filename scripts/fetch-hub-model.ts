@@ -3,7 +3,7 @@
  *
  *     node --conditions=murmuration-source scripts/fetch-hub-model.ts
  */
-import { downloadModel } from '@murmuration/hub';
+import { downloadModel } from '@murmuration/models/hub';
 
 /** The folder of the model. */
 export const fetchHubModel = (): Promise<string> =>

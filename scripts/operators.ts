@@ -5,12 +5,12 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { runConformance } from '../packages/autodiff/test/conformance/summary.ts';
+import { runConformance } from '../packages/graph/test/autodiff/conformance/summary.ts';
 import {
   countOperators,
   operatorTable,
   withOperatorTable,
-} from '../packages/autodiff/test/operators/table.ts';
+} from '../packages/graph/test/autodiff/operators/table.ts';
 
 const page = new URL('../docs/reference/onnx-operators.md', import.meta.url);
 const { values } = parseArgs({ options: { json: { type: 'boolean' }, write: { type: 'boolean' } } });

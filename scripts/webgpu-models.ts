@@ -1,21 +1,32 @@
 /**
- * Loss and gradients of the exported models in packages/autodiff/test/models on WebGPU (SwiftShader, which
+ * Loss and gradients of the exported models in packages/graph/test/autodiff/models on WebGPU (SwiftShader, which
  * scripts/swiftshader.ts fetches) beside those on the CPU: the largest relative error of a tensor, model by model.
  *
  *     node --conditions=murmuration-source scripts/webgpu-models.ts [case …]
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { readModel, type Tensor, writeModel } from '@murmuration/onnx';
+import { readModel, type Tensor, writeModel } from '@murmuration/graph';
 import { InferenceSession, Tensor as RuntimeTensor } from 'onnxruntime-node';
-import { relativeError, trainingModel, weightingName } from '../packages/autodiff/test/models/compare.ts';
-import { caseFolders, readCase, readOnnx, readReference } from '../packages/autodiff/test/models/fixture.ts';
+import {
+  relativeError,
+  trainingModel,
+  weightingName,
+} from '../packages/graph/test/autodiff/models/compare.ts';
+import {
+  caseFolders,
+  readCase,
+  readOnnx,
+  readReference,
+} from '../packages/graph/test/autodiff/models/fixture.ts';
 import { webgpuProvider } from '../packages/training/src/runtime/providers.ts';
 import { rewriteForWebgpu } from '../packages/training/src/runtime/webgpu-graph.ts';
 import { swiftshader } from '../test/swiftshader.ts';
 
 const timeoutMs = 300_000;
-const folders = caseFolders(new URL('../packages/autodiff/test/models/fixtures/exported/', import.meta.url));
+const folders = caseFolders(
+  new URL('../packages/graph/test/autodiff/models/fixtures/exported/', import.meta.url),
+);
 const nameOf = (folder: URL): string => folder.pathname.split('/').at(-2) ?? '';
 
 type Outputs = InferenceSession.OnnxValueMapType;

@@ -7,8 +7,8 @@ import { after, describe, test } from 'node:test';
 import { type Cid, decodeRunConfig, type RunConfig, runDefaults } from '@murmuration/base';
 import { adapterDeltas, adapterOptimizer, adapterOptions } from '@murmuration/recipe/presets';
 import { openStore } from '@murmuration/store';
-import { readFixture } from '../packages/checkpoints/test/setting.ts';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
+import { readFixture } from '../packages/models/test/setting.ts';
 
 describe('murmur init --model', () => {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-adapters-'));

@@ -18,7 +18,7 @@ async function bundleForBrowser(name: string): Promise<string> {
   return outputFiles.map(({ text }) => text).join('');
 }
 
-for (const name of ['@murmuration/session', '@murmuration/parameters'])
+for (const name of ['@murmuration/session', '@murmuration/delta'])
   test(`${name} bundles for a browser, and loads without the globals of Node.js`, async () => {
     // The Encoding API is part of every browser, but not of the language.
     const bundled = runInNewContext(`${await bundleForBrowser(name)}; bundled`, { TextEncoder, TextDecoder });

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createRandom } from '@murmuration/base';
-import { saveFolder, saveOllama } from '@murmuration/checkpoints';
+import { saveFolder, saveOllama } from '@murmuration/models';
 import { describeTexts, modelFromFile } from '@murmuration/run';
 import { openTokenizer, readTokenizerFiles, type TokenizerSource } from '@murmuration/tokenizer';
 import { fineTuningRecipe, sizeOf } from '../packages/run/src/train/recipes/fine-tuning.ts';

@@ -1,4 +1,4 @@
-import type { CheckpointArray, CheckpointReader } from '@murmuration/parameters';
+import type { CheckpointArray, CheckpointReader } from '@murmuration/delta';
 
 /** Reads copies of arrays as a checkpoint file would return them. */
 export function readerOf(arrays: readonly CheckpointArray[]): CheckpointReader {

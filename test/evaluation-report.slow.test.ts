@@ -4,9 +4,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { prepareTraining } from '@murmuration/autodiff';
 import { createRandom } from '@murmuration/base';
-import { parametersKey, parametersOf, tableMlp } from '@murmuration/onnx';
+import { parametersKey, parametersOf, prepareTraining, tableMlp } from '@murmuration/graph';
 import { evaluate, exportModel, found } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { countsInWords } from '../packages/run/src/use/eval/cohort-table.ts';

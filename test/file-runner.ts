@@ -1,4 +1,4 @@
-import { inThisThread } from '@murmuration/parameters';
+import { inThisThread } from '@murmuration/delta';
 import { nodePlatform } from '../packages/engine/src/shards/file-vectors.ts';
 
 /** Runs passes over vectors in memory and in files, as an engine with one thread does. */

@@ -2,14 +2,13 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { frozenOf, prepareTraining, storeWeights } from '@murmuration/autodiff';
 import { type Cid, nameBlob, nameVector } from '@murmuration/base';
-import { graphOf, lazyGraphOf, openCheckpoint } from '@murmuration/checkpoints';
-import { writeModel } from '@murmuration/onnx';
+import { frozenOf, prepareTraining, storeWeights, writeModel } from '@murmuration/graph';
+import { graphOf, lazyGraphOf, openCheckpoint } from '@murmuration/models';
 import { createRun, textModel } from '@murmuration/peer';
 import { found, modelFromFile } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
-import { folderOf, temporaryFolder } from '../packages/checkpoints/test/setting.ts';
+import { folderOf, temporaryFolder } from '../packages/models/test/setting.ts';
 import { llamaHeader } from './mock-hub.ts';
 
 /** A matrix of 576 × 576 is two pieces. */

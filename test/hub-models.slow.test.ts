@@ -4,8 +4,8 @@ import { spawn } from 'node:child_process';
 import { existsSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { folderOf, readFixture, temporaryFolder } from '../packages/checkpoints/test/setting.ts';
 import { type Exit, exitOf, murmur } from '../packages/cli/test/murmur-process.ts';
+import { folderOf, readFixture, temporaryFolder } from '../packages/models/test/setting.ts';
 import { llamaHeader, type MockFile, startMockHub } from './mock-hub.ts';
 
 const llama = readFixture('llama');

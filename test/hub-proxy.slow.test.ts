@@ -9,7 +9,7 @@ import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { TLSSocket } from 'node:tls';
-import { downloadModel, type HubName, parseHubName } from '@murmuration/hub';
+import { downloadModel, type HubName, parseHubName } from '@murmuration/models/hub';
 import { createAuthority, issue } from '../packages/network/test/certificates.ts';
 import { llamaHeader, startMockHub } from './mock-hub.ts';
 import { temporaryFolder } from './temporary-folder.ts';

@@ -15,10 +15,10 @@ import { promisify } from 'node:util';
 import { gunzipSync, zstdCompressSync } from 'node:zlib';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import OpenAI from 'openai';
-import { readFixture } from '../packages/checkpoints/test/setting.ts';
 import { type Exit, exitOf, isKind, lineOf } from '../packages/cli/test/murmur-process.ts';
-import { formats } from '../packages/datasets/src/documents/formats/formats.ts';
-import { mill } from '../packages/datasets/test/documents/setting.ts';
+import { formats } from '../packages/documents/src/formats/formats.ts';
+import { mill } from '../packages/documents/test/setting.ts';
+import { readFixture } from '../packages/models/test/setting.ts';
 import { documents, imageFolders, writeFiles } from './installed/data-files.ts';
 import { createUserWithPackage } from './installed/installation.ts';
 import { libraryProgram } from './installed/library-program.ts';
@@ -89,7 +89,7 @@ describe('the installed package', () => {
 
     test('measures an ONNX model on arrays and images', async () => {
       const model =
-        'packages/autodiff/test/models/fixtures/exported/mobilenet-v2/script-17-train-logits.onnx.gz';
+        'packages/graph/test/autodiff/models/fixtures/exported/mobilenet-v2/script-17-train-logits.onnx.gz';
       writeFileSync(join(home, 'classifier.onnx'), gunzipSync(readFileSync(join(root, model))));
       await murmur('init --store images --model classifier.onnx --loss cross-entropy');
       for (const [index, [kind, files]] of Object.entries(imageFolders).entries()) {

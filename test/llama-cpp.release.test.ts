@@ -13,10 +13,10 @@ import {
   openCheckpoint,
   saveGguf,
   saveGgufAdapters,
-} from '@murmuration/checkpoints';
-import { withTrainedPart } from '../packages/checkpoints/test/parts/trained-part.ts';
-import { folderOf, readFixture, temporaryFolder } from '../packages/checkpoints/test/setting.ts';
+} from '@murmuration/models';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
+import { withTrainedPart } from '../packages/models/test/parts/trained-part.ts';
+import { folderOf, readFixture, temporaryFolder } from '../packages/models/test/setting.ts';
 import { condaPackage } from '../scripts/conda-package.ts';
 import { startLlamaServer } from './llama-server.ts';
 import { logProbabilitiesOf } from './log-probabilities.ts';

@@ -1,5 +1,5 @@
-import { type Checkpoint, graphOf } from '@murmuration/checkpoints';
-import { runGraph, tokensTensor } from '../packages/checkpoints/test/graphs/run-graph.ts';
+import { type Checkpoint, graphOf } from '@murmuration/models';
+import { runGraph, tokensTensor } from '../packages/models/test/graphs/run-graph.ts';
 
 /** Of each token after the prompt, by our own graph. */
 export async function logProbabilitiesOf(

@@ -4,9 +4,9 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { isCheckpoint, modelNameOf, openCheckpoint } from '@murmuration/checkpoints';
+import { isCheckpoint, modelNameOf, openCheckpoint } from '@murmuration/models';
 import { planTraining } from '@murmuration/run';
-import { readFixture, temporaryFolder } from '../packages/checkpoints/test/setting.ts';
+import { readFixture, temporaryFolder } from '../packages/models/test/setting.ts';
 import { modelsOnDisk } from '../packages/run/src/review/models-on-disk.ts';
 
 const files = readFixture('qwen3');

@@ -6,10 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import { languageModelSizeAt, ollamaModelsIn, openCheckpoint, saveOllama } from '@murmuration/checkpoints';
+import { languageModelSizeAt, ollamaModelsIn, openCheckpoint, saveOllama } from '@murmuration/models';
 import { openTokenizer } from '@murmuration/tokenizer';
-import { promptOfTurns } from '@murmuration/writer';
-import { folderOf, readFixture, temporaryFolder } from '../packages/checkpoints/test/setting.ts';
+import { promptOfTurns } from '@murmuration/training';
 import {
   murmur as command,
   exitOf,
@@ -18,6 +17,7 @@ import {
   runMurmur,
   startMurmur,
 } from '../packages/cli/test/murmur-process.ts';
+import { folderOf, readFixture, temporaryFolder } from '../packages/models/test/setting.ts';
 import { condaPackage } from '../scripts/conda-package.ts';
 import { type LocalServer, startServer } from './local-server.ts';
 import { logProbabilitiesOf } from './log-probabilities.ts';

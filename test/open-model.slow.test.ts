@@ -1,8 +1,8 @@
 /** An open language model as people have it on disk is taught and used by the command alone. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { folderOf, readFixture } from '../packages/checkpoints/test/setting.ts';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
+import { folderOf, readFixture } from '../packages/models/test/setting.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { virtualTest } from './virtual-test.ts';
 

@@ -16,13 +16,13 @@ import {
   parametersOf,
   readModel,
   writeModel,
-} from '../packages/onnx/src/index.ts';
+} from '../packages/graph/src/index.ts';
 import type { PeerEvent } from '../packages/peer/src/index.ts';
 import { seed } from './seed.ts';
 import { until } from './until.ts';
 
 const mobileNet = new URL(
-  '../packages/autodiff/test/models/fixtures/exported/mobilenet-v2/script-17-train-logits.onnx.gz',
+  '../packages/graph/test/autodiff/models/fixtures/exported/mobilenet-v2/script-17-train-logits.onnx.gz',
   import.meta.url,
 );
 const rounds = 6;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createHead, errorFeedbackOf } from '@murmuration/parameters';
+import { createHead, errorFeedbackOf } from '@murmuration/delta';
 import { freshCounters } from '@murmuration/training';
 import { describeEngine } from '../packages/engine/src/child/engine-checkpoint.ts';
 import type { Optimizer } from '../packages/training/src/optimizers/optimizer.ts';

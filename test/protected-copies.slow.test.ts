@@ -9,7 +9,7 @@ import { encodeTable, risingOnce } from '@murmuration/datasets';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import sharp from 'sharp';
 import { tablesIn } from '../packages/datasets/src/sketch/sketch-table.ts';
-import { jsonLinesOf, zipOf } from '../packages/datasets/test/documents/setting.ts';
+import { jsonLinesOf, zipOf } from '../packages/documents/test/setting.ts';
 import { findProtected, noteContents } from '../packages/peer/src/privacy/protected-copies.ts';
 import { npyFile } from './npy-files.ts';
 import { temporaryFolder } from './temporary-folder.ts';

@@ -6,12 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { noteProtected, openBudget } from '@murmuration/budget';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { readCorpus, type TextFiles } from '../packages/datasets/src/batches/text/corpus.ts';
-import {
-  csvOf,
-  foldersOf,
-  type Pair,
-  tmxOf,
-} from '../packages/datasets/test/documents/translations/samples.ts';
+import { csvOf, foldersOf, type Pair, tmxOf } from '../packages/documents/test/translations/samples.ts';
 import { findProtected, noteContents } from '../packages/peer/src/privacy/protected-copies.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 

@@ -19,8 +19,8 @@ import {
   verify,
 } from '@murmuration/run';
 import { pythonFolder } from '@murmuration/trainer';
-import { readSafetensors } from '../packages/checkpoints/src/files/folder/read-safetensors.ts';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
+import { readSafetensors } from '../packages/models/src/files/folder/read-safetensors.ts';
 import { loopback } from '../packages/peer/test/tiny-run.ts';
 import { assertOpensAndExports, assertReplaysBeyond } from './releases/assertions.ts';
 import { resume } from './releases/resume.ts';

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Cid, decodeRunConfig, nameBlob } from '@murmuration/base';
-import { parametersOf, readModel } from '@murmuration/onnx';
+import { parametersOf, readModel } from '@murmuration/graph';
 import { type Commands, writeCommand } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type EvaluationSet, encodeSet, shippedSet } from '@murmuration/evaluations';
+import { type EvaluationSet, encodeSet, shippedSet } from '@murmuration/datasets';
 import { evaluationsIn, type LogRound, readLog, release, saveModel } from '@murmuration/run';
 import { createStage, type StagedPeer } from '../packages/peer/test/stage.ts';
 import { until } from './until.ts';

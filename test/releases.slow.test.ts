@@ -7,7 +7,7 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Cid, decodeRunConfig, nameBlob, type RunConfig } from '../packages/base/src/index.ts';
 import { runMurmur } from '../packages/cli/test/murmur-process.ts';
-import { parametersOf, readModel } from '../packages/onnx/src/index.ts';
+import { parametersOf, readModel } from '../packages/graph/src/index.ts';
 import { createPeer, type Peer } from '../packages/peer/src/index.ts';
 import { loopback } from '../packages/peer/test/tiny-run.ts';
 import { type LedgerRound, readLedgerEntry } from '../packages/protocol/src/index.ts';

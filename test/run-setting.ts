@@ -18,7 +18,7 @@ import {
   type Model,
   parametersOf,
   writeModel,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
 
 /** The peer whose key is 32 times this byte. */
 export const peer = (byte: number): PeerId => peerIdOf(new Uint8Array(32).fill(byte));

@@ -10,15 +10,15 @@ import {
   runIdOf,
   type StatisticsLayer,
 } from '@murmuration/base';
-import { deltaBytesMax } from '@murmuration/delta';
-import { sha256 } from '@murmuration/files';
 import {
   DeltaReader,
+  deltaBytesMax,
   encodeTrained,
   type Head,
   holdParameters,
   type TrainingHead,
-} from '@murmuration/parameters';
+} from '@murmuration/delta';
+import { sha256 } from '@murmuration/system';
 
 const runId = runIdOf(parseRunConfig(exampleRun));
 

@@ -6,7 +6,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { after, before, test } from 'node:test';
 import { type Cid, decodeRunConfig, nameVector } from '@murmuration/base';
 import { checkpointPosition } from '@murmuration/engine';
-import { parametersOf, readModel } from '@murmuration/onnx';
+import { parametersOf, readModel } from '@murmuration/graph';
 import { blocksAfter, createPeer, openOffline, type Peer, textModel } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import {

@@ -8,7 +8,7 @@ import { peerOf, planTraining } from '@murmuration/run';
 import { readSums, summedDataOf } from '@murmuration/secure';
 import { chromium } from 'playwright-core';
 import { allSitesView } from '../packages/cli/src/terminal/all-sites-view.ts';
-import { scorePredictions } from '../packages/evaluator/src/sites/score-predictions.ts';
+import { scorePredictions } from '../packages/engine/src/evaluator/sites/score-predictions.ts';
 import { curveSections } from '../packages/run/src/use/all-sites/curve-sections.ts';
 import { resultsOf } from '../packages/run/src/use/all-sites/read-results.ts';
 import { resultsPage } from '../packages/run/src/use/all-sites/results-page.ts';

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { prepareTraining } from '@murmuration/autodiff';
 import {
   createRandom,
   decodeRunConfig,
@@ -14,7 +13,7 @@ import {
 } from '@murmuration/base';
 import { noteProtected } from '@murmuration/budget';
 import { createInput, encodeTable } from '@murmuration/datasets';
-import { type Model, tableMlp, withRawColumns, writeModel } from '@murmuration/onnx';
+import { type Model, prepareTraining, tableMlp, withRawColumns, writeModel } from '@murmuration/graph';
 import { createRun, freshNonce } from '@murmuration/peer';
 import { describeTable, planTraining } from '@murmuration/run';
 import { InferenceSession, Tensor } from 'onnxruntime-node';

@@ -1,7 +1,7 @@
 /** A Llama with random weights, a chat template and a token for each word of some texts, as a Hugging Face folder. */
 import { mkdirSync } from 'node:fs';
 import { createRandom } from '@murmuration/base';
-import { saveFolder } from '@murmuration/checkpoints';
+import { saveFolder } from '@murmuration/models';
 
 const special = ['<unk>', '<user>', '<assistant>', '<end>'];
 const chat =

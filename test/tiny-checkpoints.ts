@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { createRandom } from '@murmuration/base';
-import type { Checkpoint, CheckpointTensor } from '@murmuration/checkpoints';
+import type { Checkpoint, CheckpointTensor } from '@murmuration/models';
 
 interface Packed {
   readonly shape: readonly number[];
@@ -26,7 +26,7 @@ const valuesOf = ({ data }: Packed): Float32Array =>
   new Float32Array(Uint8Array.from(Buffer.from(data, 'base64')).buffer);
 
 export function readFixture(name: string): Fixture {
-  const file = new URL(`../packages/checkpoints/test/graphs/fixtures/${name}.json.gz`, import.meta.url);
+  const file = new URL(`../packages/models/test/graphs/fixtures/${name}.json.gz`, import.meta.url);
   const content = JSON.parse(gunzipSync(readFileSync(file)).toString()) as Content;
   const tensors = Object.entries(content.tensors).map(([key, packed]): [string, CheckpointTensor] => [
     key,

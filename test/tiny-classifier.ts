@@ -10,7 +10,7 @@ import {
   type Model,
   type ParameterDeclaration,
   parametersKey,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
 import { bytesOf, npyFile } from './npy-files.ts';
 
 /**

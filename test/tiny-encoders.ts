@@ -17,7 +17,7 @@ export interface TinyEncoder {
 export const tinyEncoders: Readonly<Record<'bert' | 'distilbert' | 'roberta' | 'xlm-roberta', TinyEncoder>> =
   JSON.parse(
     gunzipSync(
-      readFileSync(new URL('../packages/checkpoints/test/encoders/fixtures.json.gz', import.meta.url)),
+      readFileSync(new URL('../packages/models/test/encoders/fixtures.json.gz', import.meta.url)),
     ).toString(),
   );
 

@@ -1,7 +1,7 @@
 /** A small transformer over bytes with weights by chance, as a checkpoint. */
 import { createLayout, tensorView } from '@murmuration/base';
-import { type Checkpoint, checkpointIn } from '@murmuration/checkpoints';
-import { gpt, initializeParameters, parametersOf } from '@murmuration/onnx';
+import { gpt, initializeParameters, parametersOf } from '@murmuration/graph';
+import { type Checkpoint, checkpointIn } from '@murmuration/models';
 
 export function tinyModel(context: number): Checkpoint {
   const model = gpt({ vocabulary: 260, context, width: 32, layers: 2, heads: 4 });

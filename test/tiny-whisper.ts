@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
 import { letterOfByte, writeByteLevelFile } from '@murmuration/tokenizer';
-import { encodings } from '../packages/checkpoints/src/saving/encodings.ts';
-import { writeSafetensors } from '../packages/checkpoints/src/saving/write-safetensors.ts';
+import { encodings } from '../packages/models/src/saving/encodings.ts';
+import { writeSafetensors } from '../packages/models/src/saving/write-safetensors.ts';
 import { toneOf, wavOf } from './tones.ts';
 
 const specials =

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { downloadModel } from '@murmuration/hub';
+import { downloadModel } from '@murmuration/models/hub';
 import { whyNoNamespaces } from './harness/lan/lan.ts';
 import { assertFriendsLearned } from './installed/friends-quiz.ts';
 import { createUserWithPackage } from './installed/installation.ts';

@@ -2,7 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readFixture } from '../packages/checkpoints/test/setting.ts';
+import { readFixture } from '../packages/models/test/setting.ts';
 import { bounded } from './bounded.ts';
 import { envWithCommand } from './bundled-command.ts';
 import { whyNoNamespaces } from './harness/lan/lan.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import type { PeerEvent } from '@murmuration/peer';
 import { describeTexts, evaluate } from '@murmuration/run';
-import { jsonLinesOf } from '../packages/datasets/test/documents/setting.ts';
+import { jsonLinesOf } from '../packages/documents/test/setting.ts';
 import { resume } from './releases/resume.ts';
 import { unpack } from './releases/unpack.ts';
 import { virtualTest } from './virtual-test.ts';

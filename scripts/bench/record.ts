@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
-import { writeWholeFile } from '@murmuration/files';
+import { writeWholeFile } from '@murmuration/system';
 import { hashFiles } from '../hash-files.ts';
 import { processorName } from '../processor.ts';
 import { checkoutFiles } from '../test/test-files.ts';

@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { installInto, packInto } from '../install-package.ts';
 import { keepDefault } from './kept-results.ts';
 import { writePage } from './pages.ts';

@@ -4,7 +4,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { downloadModel } from '@murmuration/hub';
+import { downloadModel } from '@murmuration/models/hub';
 import { digestOf } from '../bench/source.ts';
 import { hashFiles } from '../hash-files.ts';
 import type { Folders, Job, JobSource, MakeJob } from './job.ts';

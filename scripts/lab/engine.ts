@@ -1,6 +1,7 @@
 /** A production engine in this process, whose steps repeat exactly. */
+
+import type { DeltaReader, EncodedDelta, PooledDelta } from '@murmuration/delta';
 import type { EngineInit, EngineState } from '@murmuration/engine';
-import type { DeltaReader, EncodedDelta, PooledDelta } from '@murmuration/parameters';
 import { loadRuntime, type OpenedRun, openRun, type TrainingTrouble } from '@murmuration/training';
 import type { ServedEngine } from '../../packages/engine/src/child/child-engine.ts';
 import { createChildEngine } from '../../packages/engine/src/child/create-child-engine.ts';

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { resultsFolder } from '../bench/kept-results.ts';
 import type { Arm } from './arms.ts';
 import { type Assignment, check, inputsOf, jobOf, keyOf, modelPathsOf, runApart } from './assignment.ts';

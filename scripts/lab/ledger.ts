@@ -1,6 +1,6 @@
 /** The ledger's rules without consensus: peers and blocks have made-up names, and every block is final at once. */
 import { type Cid, cidOf, type PeerId, peerIdOf, type RunConfig } from '@murmuration/base';
-import type { EncodedDelta } from '@murmuration/parameters';
+import type { EncodedDelta } from '@murmuration/delta';
 import type { Execution, Testimony } from '@murmuration/protocol';
 import { nextState } from '../../packages/protocol/src/ledger/next-state.ts';
 import { type LedgerState, weightContext } from '../../packages/protocol/src/state.ts';

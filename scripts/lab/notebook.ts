@@ -2,8 +2,8 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { removeTree } from '@murmuration/files';
 import { type Lock, lockFolder, StoreError } from '@murmuration/store';
+import { removeTree } from '@murmuration/system';
 import { appendLine, linesIn } from './journal.ts';
 import type { Outcome } from './trial.ts';
 

@@ -1,8 +1,8 @@
 /** Each peer's personal model: the product's local fine-tuning, from the model that a team has trained. */
 import { join } from 'node:path';
 import type { FullEngine } from '@murmuration/engine';
-import { readVector } from '@murmuration/files';
 import { type Recipe, recipeOf } from '@murmuration/recipe';
+import { readVector } from '@murmuration/system';
 import { fineTune, load, personalRunOf } from '../../packages/run/src/personal/fine-tune.ts';
 import { type Adapt, openEngine } from './engine.ts';
 import type { Trained, Trainee } from './team.ts';

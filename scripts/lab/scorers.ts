@@ -1,7 +1,12 @@
 /** A trained model and its base as the benchmarks' scorers. Nothing is exported, and the base model's outputs are cached. */
 import { join } from 'node:path';
-import { firstParameters } from '@murmuration/training';
-import { checkpointAt, createRememberingModel, createWriter, storageFor } from '@murmuration/writer';
+import {
+  checkpointAt,
+  createRememberingModel,
+  createWriter,
+  firstParameters,
+  storageFor,
+} from '@murmuration/training';
 import { type Scorer, scorerOf } from '../bench/confidential/scorer.ts';
 import { digestOf } from '../bench/source.ts';
 import type { Folders } from './job.ts';

@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cidOf, type RunConfig } from '@murmuration/base';
-import { readVector } from '@murmuration/files';
 import { checkCombination, checkMemorize, type PeerConfig, parsePeerConfig } from '@murmuration/peer';
 import { overridesIn, withoutUnset } from '@murmuration/recipe';
 import type { TrainRequest } from '@murmuration/run';
 import { hashBytes, openStore } from '@murmuration/store';
+import { readVector } from '@murmuration/system';
 import type { TrainingTrouble } from '@murmuration/training';
 import { engineInitOf } from '../../packages/peer/src/engine-init.ts';
 import { genesisState } from '../../packages/protocol/src/ledger/genesis-state.ts';

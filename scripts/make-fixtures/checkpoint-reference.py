@@ -15,7 +15,7 @@ from pathlib import Path
 import torch
 from transformers import AutoConfig, AutoModelForCausalLM
 
-folder = Path(__file__).resolve().parents[2] / "packages/checkpoints/test/graphs/fixtures"
+folder = Path(__file__).resolve().parents[2] / "packages/models/test/graphs/fixtures"
 length = 12
 # More than one chunk of linear attention.
 lengths = {"qwen3_5": 70}

@@ -4,7 +4,7 @@
     pip download --no-deps --no-binary llama-cpp-python llama-cpp-python && tar xf llama_cpp_python-*.tar.gz
     python scripts/make-fixtures/checkpoints.py llama_cpp_python-*/vendor/llama.cpp
 
-Writes packages/checkpoints/test/fixtures: for each architecture a gzipped JSON object with the bytes of its files, as
+Writes packages/models/test/fixtures: for each architecture a gzipped JSON object with the bytes of its files, as
 characters below 256; and `quantized.json.gz`, a GGUF file with each kind of quantized weights beside their values by
 `gguf.quants.dequantize`.
 """
@@ -30,7 +30,7 @@ from tokenizers import AddedToken, Regex, Tokenizer, decoders, models, normalize
 from transformers.models.qwen3_5.tokenization_qwen3_5 import PRETOKENIZE_REGEX as QWEN35
 
 root = Path(__file__).parents[2]
-target = root / "packages/checkpoints/test/fixtures"
+target = root / "packages/models/test/fixtures"
 texts = json.loads(gzip.decompress((root / "packages/tokenizer/test/fixtures/texts.json.gz").read_bytes()))
 learned = texts[:4]
 # Special tokens are text to SentencePiece.

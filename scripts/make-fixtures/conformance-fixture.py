@@ -1,4 +1,4 @@
-"""Writes packages/autodiff/test/conformance/fixtures/models.bin: ONNX's official single-operator models that have float inputs.
+"""Writes packages/graph/test/autodiff/conformance/fixtures/models.bin: ONNX's official single-operator models that have float inputs.
 
 Usage: python3 scripts/make-fixtures/conformance-fixture.py [FOLDER]
 
@@ -47,7 +47,7 @@ TYPES = {
     np.dtype("bool"): "bool",
     np.dtype(ml_dtypes.bfloat16): "bfloat16",
 }
-TARGET = Path(__file__).parents[2] / "packages/autodiff/test/conformance/fixtures/models.bin"
+TARGET = Path(__file__).parents[2] / "packages/graph/test/autodiff/conformance/fixtures/models.bin"
 
 
 class Pool:

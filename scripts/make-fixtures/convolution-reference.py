@@ -1,6 +1,6 @@
 """Convolutions, poolings and batch normalization in PyTorch: the oracle for their values and gradients.
 
-    python scripts/make-fixtures/convolution-reference.py > packages/autodiff/test/fixtures/convolution-gradients.json
+    python scripts/make-fixtures/convolution-reference.py > packages/graph/test/autodiff/fixtures/convolution-gradients.json
 
 Each case is one ONNX node; the loss is the sum of its output times `weight`. Needs torch (2.13 was used).
 """

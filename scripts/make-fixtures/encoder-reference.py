@@ -14,7 +14,7 @@ import torch
 import transformers
 from tokenizers import ByteLevelBPETokenizer, SentencePieceUnigramTokenizer
 
-target = Path(__file__).resolve().parents[2] / "packages/checkpoints/test/encoders/fixtures.json.gz"
+target = Path(__file__).resolve().parents[2] / "packages/models/test/encoders/fixtures.json.gz"
 texts = ["The Café is good.", "bad", "Больной 头痛, [PAD] <pad> fever 🙂", ""]
 labels = ["good", "bad", "risk_factor"]
 special = ["<s>", "<pad>", "</s>", "<unk>", "<mask>"]

@@ -1,9 +1,9 @@
-"""The transformer of @murmuration/onnx in PyTorch: the oracle for its loss and gradients.
+"""The transformer of @murmuration/graph in PyTorch: the oracle for its loss and gradients.
 
-Reads a request made by packages/autodiff/test/gpt-fixture.ts (parameters, tokens) and writes loss and gradients:
+Reads a request made by packages/graph/test/autodiff/gpt-fixture.ts (parameters, tokens) and writes loss and gradients:
 
-    node --conditions=murmuration-source packages/autodiff/test/gpt-fixture.ts request > request.json
-    python scripts/make-fixtures/gpt-reference.py request.json > packages/autodiff/test/fixtures/gpt-gradients.json
+    node --conditions=murmuration-source packages/graph/test/autodiff/gpt-fixture.ts request > request.json
+    python scripts/make-fixtures/gpt-reference.py request.json > packages/graph/test/autodiff/fixtures/gpt-gradients.json
 
 Needs torch (2.13 was used).
 """

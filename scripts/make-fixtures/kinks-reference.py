@@ -1,6 +1,6 @@
 """PyTorch's gradients where functions have kinks, ties, bounds and poles: the oracle for what gradient rules do there.
 
-    python scripts/make-fixtures/kinks-reference.py > packages/autodiff/test/fixtures/kinks.json
+    python scripts/make-fixtures/kinks-reference.py > packages/graph/test/autodiff/fixtures/kinks.json
 
 Every case is one ONNX operator with its attributes, its inputs, and the gradients of sum(y * [1, 2, 3, ...]) by the
 inputs that are float. Numbers that JSON does not have are the texts "Infinity", "-Infinity" and "NaN".

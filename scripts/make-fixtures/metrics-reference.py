@@ -19,7 +19,7 @@ from sklearn.inspection import permutation_importance
 from sklearn.linear_model import LinearRegression
 from statsmodels.stats.proportion import proportion_confint
 
-TARGET = Path(__file__).parents[2] / "packages/evaluator/test/metrics/fixtures/scikit-learn.json"
+TARGET = Path(__file__).parents[2] / "packages/engine/test/evaluator/metrics/fixtures/scikit-learn.json"
 random = np.random.default_rng(0)
 warnings.simplefilter("ignore")
 

@@ -1,8 +1,8 @@
-"""What the official `onnx` package says, for the tests of @murmuration/onnx: its schema's fields, a model that it
+"""What the official `onnx` package says, for the tests of @murmuration/graph: its schema's fields, a model that it
 wrote with every kind of attribute and of tensor storage, and which operators a new opset version changed in a way
 that breaks nodes of the version before.
 
-    python scripts/make-fixtures/onnx-fixture.py packages/onnx/test/fixtures
+    python scripts/make-fixtures/onnx-fixture.py packages/graph/test/onnx/fixtures
 
 Needs onnx (1.22 was used).
 """

@@ -1,6 +1,6 @@
 """A Parquet file by pyarrow with LZ4_RAW pages, with a list column of several pages.
 
-    pip install pyarrow && python scripts/make-fixtures/parquet_lz4.py packages/datasets/test/documents/formats/fixtures
+    pip install pyarrow && python scripts/make-fixtures/parquet_lz4.py packages/documents/test/formats/fixtures
 """
 
 import sys

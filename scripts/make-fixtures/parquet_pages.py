@@ -1,8 +1,8 @@
 """Parquet files by pyarrow whose columns have many pages, some of which begin within a list.
 
-    pip install pyarrow==20.0.0 && python scripts/make-fixtures/parquet_pages.py packages/datasets/test/documents/formats/fixtures
+    pip install pyarrow==20.0.0 && python scripts/make-fixtures/parquet_pages.py packages/documents/test/formats/fixtures
 
-`rowOf` in packages/datasets/test/documents/formats/parquet-rows.test.ts computes the same rows.
+`rowOf` in packages/documents/test/formats/parquet-rows.test.ts computes the same rows.
 """
 
 import sys

@@ -1,6 +1,6 @@
 """PyTorch's recurrent networks: the oracle for the lowering of RNN, GRU and LSTM and for the gradient of Scan.
 
-    python scripts/make-fixtures/recurrent-reference.py > packages/autodiff/test/fixtures/recurrent-gradients.json
+    python scripts/make-fixtures/recurrent-reference.py > packages/graph/test/autodiff/fixtures/recurrent-gradients.json
 
 Two layers, both directions; weights and gradients are written in the order in which ONNX has the gates. The loss is the
 mean square of the outputs plus the mean square of all last states. Needs torch (2.15 was used).

@@ -4,11 +4,10 @@
  *
  *     node --conditions=murmuration-source scripts/make-fixtures/trainer-operators.ts > cases.jsonl
  */
-import { differentiate, gradientName } from '@murmuration/autodiff';
-import { type Tensor, writeModel } from '@murmuration/onnx';
-import { cases } from '../../packages/autodiff/test/rules/cases.ts';
-import { build, caseName } from '../../packages/autodiff/test/rules/rule-case.ts';
-import { runModel } from '../../packages/autodiff/test/run-model.ts';
+import { differentiate, gradientName, type Tensor, writeModel } from '@murmuration/graph';
+import { cases } from '../../packages/graph/test/autodiff/rules/cases.ts';
+import { build, caseName } from '../../packages/graph/test/autodiff/rules/rule-case.ts';
+import { runModel } from '../../packages/graph/test/autodiff/run-model.ts';
 import { oneOfEach } from '../../test/thorough.ts';
 
 const packed = ({ shape, data }: Pick<Tensor, 'shape' | 'data'>) => ({

@@ -6,43 +6,41 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createLayout, type ParameterLayout, tensorView } from '@murmuration/base';
 import {
   classesOf,
+  createGraphBuilder,
   differentiate,
+  type ElementType,
   type FrozenBits,
   frozenOf,
   frozenValues,
-  gradientName,
-  labelSmoothingOf,
-  type PreparedTraining,
-  prepareTraining,
-  readWeights,
-  storeWeights,
-  type Trainable,
-} from '@murmuration/autodiff';
-import { createLayout, type ParameterLayout, tensorView } from '@murmuration/base';
-import { graphOf, openCheckpoint } from '@murmuration/checkpoints';
-import {
-  createGraphBuilder,
-  type ElementType,
   gpt,
+  gradientName,
   inferShapes,
   initializeParameters,
+  labelSmoothingOf,
   type Model,
+  type PreparedTraining,
   parametersOf,
+  prepareTraining,
   readModel,
+  readWeights,
+  storeWeights,
   type Tensor,
+  type Trainable,
   writeModel,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
+import { graphOf, openCheckpoint } from '@murmuration/models';
 import {
   caseFolders,
   type FixtureFile,
   readCase,
   readOnnx,
   readReference,
-} from '../../packages/autodiff/test/models/fixture.ts';
-import { drawn } from '../../packages/autodiff/test/models/third-party.ts';
-import { runModel } from '../../packages/autodiff/test/run-model.ts';
+} from '../../packages/graph/test/autodiff/models/fixture.ts';
+import { drawn } from '../../packages/graph/test/autodiff/models/third-party.ts';
+import { runModel } from '../../packages/graph/test/autodiff/run-model.ts';
 import { storedPlaces } from '../../packages/training/src/trainer/trainer-frozen.ts';
 import { isThorough } from '../../test/thorough.ts';
 import { readFixture, wideLlama } from '../../test/tiny-checkpoints.ts';
@@ -196,7 +194,7 @@ const cases = new Map<string, () => Case | Promise<Case>>([
   ['llama-smoothed', () => ({ ...checkpoint('llama', { kind: 'all' }, 32, 0.2), name: 'llama-smoothed' })],
   ['llama-adapters', () => checkpoint('llama', { kind: 'lora', rank: 2 })],
   ['llama-adapters-4', () => checkpoint('llama', { kind: 'lora', rank: 2 }, 4)],
-  ...caseFolders(new URL('../../packages/autodiff/test/models/fixtures/exported/', import.meta.url))
+  ...caseFolders(new URL('../../packages/graph/test/autodiff/models/fixtures/exported/', import.meta.url))
     .filter((folder) => isTried(readCase(folder).case))
     .map((folder) => [`exported-${readCase(folder).case}`, () => exported(folder)] as const),
 ]);

@@ -3,7 +3,7 @@ import type { Skip } from './run-files.ts';
 /** The only tests that `--strict` lets skip. A missing PyTorch, browser or model is no reason. */
 const allowed: readonly { readonly file: string; readonly name: RegExp; readonly because: string }[] = [
   {
-    file: 'packages/datasets/test/documents/find-files.test.ts',
+    file: 'packages/documents/test/find-files.test.ts',
     name: /files that it may not read$/,
     because: 'root may read every file, and the tests in network namespaces need root',
   },
@@ -13,7 +13,7 @@ const allowed: readonly { readonly file: string; readonly name: RegExp; readonly
     because: 'root may write everywhere',
   },
   {
-    file: 'packages/autodiff/test/passes/lower-operators.test.ts',
+    file: 'packages/graph/test/autodiff/passes/lower-operators.test.ts',
     name: /batch first/,
     because: 'onnxruntime has no kernel for batch-first recurrent layers to compare with',
   },

@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { amend, backUp, exportModel, initRun, restore, saveModel, startPeer, verify } from '@murmuration/run';
-import { readSafetensors } from '../../packages/checkpoints/src/files/folder/read-safetensors.ts';
-import { encodings } from '../../packages/checkpoints/src/saving/encodings.ts';
-import { writeSafetensors } from '../../packages/checkpoints/src/saving/write-safetensors.ts';
+import { readSafetensors } from '../../packages/models/src/files/folder/read-safetensors.ts';
+import { encodings } from '../../packages/models/src/saving/encodings.ts';
+import { writeSafetensors } from '../../packages/models/src/saving/write-safetensors.ts';
 import { jobOf } from '../../packages/trainer/test/job-files.ts';
 import { bounded } from '../bounded.ts';
 import { enginePid } from '../engine-pid.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readTexts } from '@murmuration/datasets';
+import { readTexts } from '@murmuration/documents';
 import { createMoreText } from '../../scripts/bench/data/more-text.ts';
 import { formatNames, inLatin, writeTexts } from '../../scripts/bench/data/write-formats.ts';
 

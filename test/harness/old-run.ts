@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert, cidOf, encodeCbor, nameVector, type PeerId, vectorBytes } from '@murmuration/base';
-import { initializeParameters, parametersOf, readModel } from '@murmuration/onnx';
+import { initializeParameters, parametersOf, readModel } from '@murmuration/graph';
 import { createRun, freshNonce, storeRun, textModel } from '@murmuration/peer';
 import { hashBytes, openStore, type Store } from '@murmuration/store';
 import type { NamedRun } from '../../packages/peer/src/ledger/ledger-base.ts';

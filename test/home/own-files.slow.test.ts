@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { filesRead } from '@murmuration/datasets';
 import { zipSync } from 'fflate';
-import { sheetOf, workbookOf } from '../../packages/datasets/test/documents/translations/samples.ts';
+import { sheetOf, workbookOf } from '../../packages/documents/test/translations/samples.ts';
 import { bounded } from '../bounded.ts';
 import { findBrowser } from '../harness/find-browser.ts';
 import { whyNoNamespaces } from '../harness/lan/lan.ts';

@@ -3,9 +3,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { parquetWriteBuffer } from 'hyparquet-writer';
-import { cjkPdfOf } from '../../packages/datasets/test/documents/formats/pdf-files.ts';
-import { jsonLinesOf, mill, zipOf } from '../../packages/datasets/test/documents/setting.ts';
-import { sheetOf, workbookOf } from '../../packages/datasets/test/documents/translations/samples.ts';
+import { cjkPdfOf } from '../../packages/documents/test/formats/pdf-files.ts';
+import { jsonLinesOf, mill, zipOf } from '../../packages/documents/test/setting.ts';
+import { sheetOf, workbookOf } from '../../packages/documents/test/translations/samples.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
@@ -70,7 +70,7 @@ export const documents: Files = {
   'a.pdf': pdf,
   'japanese.pdf': cjkPdfOf(mill.japanese.trim(), 'UniJIS-UCS2-H', 'Japan1'),
   'lz4.parquet': readFileSync(
-    new URL('../../packages/datasets/test/documents/formats/fixtures/lz4.parquet', import.meta.url),
+    new URL('../../packages/documents/test/formats/fixtures/lz4.parquet', import.meta.url),
   ),
   'a.parquet': new Uint8Array(
     parquetWriteBuffer({ columnData: [{ name: 'text', data: [textOf('Parquet')], type: 'STRING' }] }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { type Checkpoint, openCheckpoint, saveFolder } from '@murmuration/checkpoints';
+import { type Checkpoint, openCheckpoint, saveFolder } from '@murmuration/models';
 import { openTokenizer, trainVocabulary } from '@murmuration/tokenizer';
 import { generalExchanges } from '../../packages/recipe/src/study/general-exchanges.ts';
 import { canaries, exchangesOf } from '../../scripts/bench/confidential/canaries.ts';

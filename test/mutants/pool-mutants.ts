@@ -136,7 +136,11 @@ export const poolMutants: readonly Mutant[] = [
     'anonymous volunteers have no cap',
     'G6',
     'crowd-flood',
-    replacing('parameters/src/pool/weights.ts', 'poolWeights', (original) => (deltas) => original(deltas, 1)),
+    replacing(
+      'delta/src/parameters/pool/weights.ts',
+      'poolWeights',
+      (original) => (deltas) => original(deltas, 1),
+    ),
   ),
   mutant(
     'a host admits any number of offers on one base',

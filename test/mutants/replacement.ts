@@ -34,7 +34,7 @@ interface Modules {
   'protocol/src/statements/evidence.ts': typeof import('../../packages/protocol/src/statements/evidence.ts');
   'session/src/amendment/round-hold.ts': typeof import('../../packages/session/src/amendment/round-hold.ts');
   'session/src/engine-lane.ts': typeof import('../../packages/session/src/engine-lane.ts');
-  'parameters/src/pool/weights.ts': typeof import('../../packages/parameters/src/pool/weights.ts');
+  'delta/src/parameters/pool/weights.ts': typeof import('../../packages/delta/src/parameters/pool/weights.ts');
   'session/src/pool/accounts.ts': typeof import('../../packages/session/src/pool/accounts.ts');
   'session/src/pool/host.ts': typeof import('../../packages/session/src/pool/host.ts');
   'session/src/pool/hosts.ts': typeof import('../../packages/session/src/pool/hosts.ts');

@@ -3,11 +3,10 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
-import { openCheckpoint, speechGraphOf, vocabularyOf, whisperOf } from '@murmuration/checkpoints';
-import { createGraphBuilder, withRunnableOpset } from '@murmuration/onnx';
-import { createSession, createTensor, loadRuntime } from '@murmuration/training';
-import { createSpeechDecoder } from '@murmuration/writer';
-import { logMel } from '../../packages/checkpoints/src/speech/log-mel.ts';
+import { createGraphBuilder, withRunnableOpset } from '@murmuration/graph';
+import { openCheckpoint, speechGraphOf, vocabularyOf, whisperOf } from '@murmuration/models';
+import { createSession, createSpeechDecoder, createTensor, loadRuntime } from '@murmuration/training';
+import { logMel } from '../../packages/models/src/speech/log-mel.ts';
 import { toneOf } from '../tones.ts';
 import { torchPython } from '../torch-python.ts';
 

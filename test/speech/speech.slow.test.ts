@@ -5,7 +5,6 @@ import { createReadStream, readFileSync, statSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { createSpeechEndpoint } from '@murmuration/endpoint';
 import {
   evaluate,
   join as joinRun,
@@ -16,6 +15,7 @@ import {
   speechOperations,
   train,
 } from '@murmuration/run';
+import { createSpeechEndpoint } from '@murmuration/run/endpoint';
 import OpenAI from 'openai';
 import { attendanceOf } from '../../packages/cli/src/words/absence-in-words.ts';
 import { murmur as command } from '../../packages/cli/test/murmur-process.ts';

@@ -1,5 +1,5 @@
 import { test } from 'node:test';
-import { downloadModel } from '@murmuration/hub';
+import { downloadModel } from '@murmuration/models/hub';
 import { bounded } from '../bounded.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { torchPython } from '../torch-python.ts';

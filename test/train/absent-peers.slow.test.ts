@@ -17,7 +17,7 @@ import {
   train,
   withdrawFromReplay,
 } from '@murmuration/run';
-import { readBuffers } from '../../packages/replay/src/buffers.ts';
+import { readBuffers } from '../../packages/training/src/replay/buffers.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { inWorld, type World } from '../world/world.ts';
 import { peerOptions } from './local-peer.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { exampleRun } from '@murmuration/base';
-import { cachedSnapshots } from '@murmuration/hub';
+import { cachedSnapshots } from '@murmuration/models/hub';
 import { createRun, freshNonce } from '@murmuration/peer';
 import { modelFromFile } from '@murmuration/run';
 import { openStore } from '@murmuration/store';

@@ -2,18 +2,13 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import {
-  classifierGraphOf,
-  imageClassifierOf,
-  openCheckpoint,
-  preprocessingOf,
-} from '@murmuration/checkpoints';
-import { readModel } from '@murmuration/onnx';
+import { readModel } from '@murmuration/graph';
+import { classifierGraphOf, imageClassifierOf, openCheckpoint, preprocessingOf } from '@murmuration/models';
 import { exportModel, planTraining, predict, saveModel, train } from '@murmuration/run';
 import { Tensor } from 'onnxruntime-node';
-import { furthest } from '../../packages/checkpoints/test/encoders/logits-of.ts';
-import { runGraph } from '../../packages/checkpoints/test/graphs/run-graph.ts';
 import { decodePicture } from '../../packages/datasets/src/images/decode.ts';
+import { furthest } from '../../packages/models/test/encoders/logits-of.ts';
+import { runGraph } from '../../packages/models/test/graphs/run-graph.ts';
 import { writeFiles } from '../image-files.ts';
 import { tinyImages, writeImageModel } from '../tiny-image-models.ts';
 import { torchPython } from '../torch-python.ts';

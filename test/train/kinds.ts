@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
-import { cnn, writeModel } from '@murmuration/onnx';
+import { cnn, writeModel } from '@murmuration/graph';
 import { openOffline } from '@murmuration/peer';
 import type { TrainRequest } from '@murmuration/run';
 import { writeFiles } from '../image-files.ts';

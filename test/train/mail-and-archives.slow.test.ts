@@ -6,7 +6,7 @@ import { createRandom } from '@murmuration/base';
 import { saveConfig, savedConfig } from '@murmuration/peer';
 import { backUp, describeTexts, restore, train } from '@murmuration/run';
 import { openStore, readStore } from '@murmuration/store';
-import { zipOf } from '../../packages/datasets/test/documents/setting.ts';
+import { zipOf } from '../../packages/documents/test/setting.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { virtualTest } from '../virtual-test.ts';
 import { enterFolder, peerOptions } from './local-peer.ts';

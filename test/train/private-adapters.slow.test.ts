@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createLayout, tensorView } from '@murmuration/base';
-import { parametersOf, readModel, writeModel } from '@murmuration/onnx';
+import { parametersOf, readModel, writeModel } from '@murmuration/graph';
 import { readRound } from '@murmuration/peer';
 import { saveModel, train } from '@murmuration/run';
 import { openStore } from '@murmuration/store';

@@ -6,7 +6,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { flushFolderSync, removeTree, whenFreeSync, writeWholeFile } from '@murmuration/files';
+import { flushFolderSync, removeTree, whenFreeSync, writeWholeFile } from '@murmuration/system';
 import { areSameData, without } from './marks.ts';
 
 export interface Collection {

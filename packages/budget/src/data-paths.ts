@@ -1,7 +1,7 @@
 /** Files, folders and glob patterns, as `--data` takes them. */
 import { existsSync, globSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { pathKeys } from '@murmuration/files';
+import { pathKeys } from '@murmuration/system';
 
 /** The files and folders that exist now. */
 export const expand = (path: string): readonly string[] =>

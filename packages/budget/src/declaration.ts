@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree, writeWholeFile } from '@murmuration/files';
+import { removeTree, writeWholeFile } from '@murmuration/system';
 
 export interface Declaration {
   /** The data are of other people than earlier data of this peer or these paths. Records that match still count. */

@@ -4,7 +4,7 @@
  */
 import { existsSync, fstatSync, fsyncSync, readSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { flushFolderSync, withFreeFile } from '@murmuration/files';
+import { flushFolderSync, withFreeFile } from '@murmuration/system';
 import { BudgetError } from './errors.ts';
 
 export interface LineFormat<Line> {

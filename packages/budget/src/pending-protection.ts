@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { nameOf } from './sketch-files.ts';
 
 /** The pending ones come first: a reader then misses none that is confirmed meanwhile. */

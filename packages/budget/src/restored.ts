@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { flushFolderSync, removeTree, whenFreeSync } from '@murmuration/files';
+import { flushFolderSync, removeTree, whenFreeSync } from '@murmuration/system';
 import { collectionIds } from './collections.ts';
 
 /** Whether a peer has started with differential privacy in this ledger, or with this folder as its own. */

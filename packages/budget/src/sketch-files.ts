@@ -2,7 +2,7 @@
 import { hash, randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeFile, throwIfHeld, whenFreeSync, writeWholeFile } from '@murmuration/files';
+import { removeFile, throwIfHeld, whenFreeSync, writeWholeFile } from '@murmuration/system';
 import { BudgetError } from './errors.ts';
 
 /** Of each path, at up to a few MB each. The records of older versions are still known by their marks. */

@@ -1,7 +1,7 @@
 /** Paths on the command line. An option or argument takes one if its placeholder says so, as in `--out <file>`. */
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { expandHome, expandHomeUnlessPresent } from '@murmuration/files';
+import { expandHome, expandHomeUnlessPresent } from '@murmuration/system';
 import { type Argument, type Command, InvalidArgumentError, type Option } from 'commander';
 import { printError } from './print-error.ts';
 

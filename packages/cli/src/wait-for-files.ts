@@ -1,4 +1,4 @@
-import { watchHeldFiles } from '@murmuration/files';
+import { watchHeldFiles } from '@murmuration/system';
 import { printError } from './print-error.ts';
 
 /** Ten minutes: longer than a backup program needs for a large file. */

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { createRandom } from '@murmuration/base';
-import { cnn, readModel, writeModel } from '@murmuration/onnx';
+import { cnn, readModel, writeModel } from '@murmuration/graph';
 import { readLedgerWork } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { writeFiles } from '../../../test/image-files.ts';

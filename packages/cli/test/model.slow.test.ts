@@ -17,7 +17,7 @@ import {
   parametersOf,
   renameGraph,
   writeModel,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
 import { murmur } from './murmur-process.ts';
 import { runMurmur } from './simulated-murmur.ts';
 

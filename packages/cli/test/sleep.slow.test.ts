@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { type TestContext, test } from 'node:test';
-import { isOnBattery, thisSystem } from '@murmuration/machine';
+import { isOnBattery, thisSystem } from '@murmuration/system';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { until } from '../../../test/until.ts';
 import { runMurmur, startMurmur } from './murmur-process.ts';

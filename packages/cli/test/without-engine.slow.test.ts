@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { createGraphBuilder, float32Tensor, writeModel } from '@murmuration/onnx';
+import { createGraphBuilder, float32Tensor, writeModel } from '@murmuration/graph';
 import { murmur } from './murmur-process.ts';
 
 /** Makes Node say that it runs on a processor for which onnxruntime has no build. */

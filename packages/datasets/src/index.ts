@@ -1,7 +1,4 @@
-/**
- * Files to batches. `documents/`, `images/` and `arrays/` read the formats, `split/` assigns the validation split,
- * `corpus/` caches tokens, `sampling/` orders the samples, and `batches/` fills a model's inputs: see `readerOf`.
- */
+/** Documents, images, recordings and tables to batches: see `readerOf`. `evaluations/` has the sets that score a model. */
 export { heldOutInputs } from './batches/held-out-inputs.ts';
 export {
   createInput,
@@ -52,33 +49,15 @@ export { eraseRemoved } from './corpus/erase-removed.ts';
 export { filesRead } from './corpus/files-read.ts';
 export { createPace } from './corpus/reading-pace.ts';
 export { UnitCounter } from './corpus/unit-counter.ts';
-export { evaluationContextMax, heldOutShare, notableClippedShare, shownNamesMax } from './defaults.ts';
-export { speakersInWords } from './documents/chats/speakers.ts';
-export { dataRevision } from './documents/data-revision.ts';
-export { combinationsInWords } from './documents/formats/label-lists.ts';
-export type { ReadingOptions } from './documents/formats/reading.ts';
-export { type FileRecords, type PlacedRecord, readRecords } from './documents/read-records.ts';
-export { readFound, readTexts } from './documents/read-texts.ts';
-export { countReasons, isUnread, noText, remediesFor } from './documents/reasons.ts';
-export type { Amount, DocumentsReport, LeftFile } from './documents/report.ts';
-export { loadScan } from './documents/secrets/scanner.ts';
-export { surveyedBytesMax } from './documents/selection/defaults.ts';
-export { pathOfFound } from './documents/selection/find-files.ts';
-export {
-  type FoundTexts,
-  findTexts,
-  firstOpenedArchive,
-  firstTableAmong,
-} from './documents/selection/find-texts.ts';
-export { isWithin } from './documents/selection/folders.ts';
-export { compareSelection, type Lapse, type SelectedFiles } from './documents/selection/lapsed-exclusions.ts';
-export { type ChosenFiles, movedExclusions } from './documents/selection/moved-exclusions.ts';
-export { passedOverReason } from './documents/selection/passed-over.ts';
-export { isMail } from './documents/source/is-mail.ts';
-export { isPresent } from './documents/source/zip-folder.ts';
-export { surveyFiles, surveyTexts, type TextSurvey } from './documents/survey-texts.ts';
-export type { ReadFile, TextPiece, TextTaker } from './documents/text-taker.ts';
-export { DocumentsError } from './errors.ts';
+export { evaluationContextMax, heldOutShare, notableClippedShare } from './defaults.ts';
+export { bitsPerByteMax, setBytesMax } from './evaluations/defaults.ts';
+export type { EvaluationSet, PromptItem, SetKind } from './evaluations/evaluation-set.ts';
+export { keepsTo, measureSet, millionths, type SetResult } from './evaluations/measure-set.ts';
+export type { MeasuredModel } from './evaluations/measured-model.ts';
+export { readSet } from './evaluations/read-set.ts';
+export { decodeSet, encodeSet } from './evaluations/set-file.ts';
+export { shippedNames, shippedSet } from './evaluations/shipped/shipped-sets.ts';
+export { surprise } from './evaluations/surprise.ts';
 export { readClassNames } from './images/class-numbers.ts';
 export { type ImageClasses, listImageClasses, mayHoldImages } from './images/list-classes.ts';
 export type { PictureClass } from './images/pictures.ts';
@@ -115,7 +94,6 @@ export { classRenamer } from './tables/label-encoding.ts';
 export { schemaWarnings } from './tables/outcome-warnings.ts';
 export { tableFilesIn } from './tables/read-rows.ts';
 export { reportTable, type TableReport } from './tables/report-table.ts';
-export { columnKeyOf } from './tables/sheet.ts';
 export type { UnlabeledBatch } from './unlabeled/batch.ts';
 export { streamArrays } from './unlabeled/stream-arrays.ts';
 export { streamTable } from './unlabeled/stream-table.ts';

@@ -1,16 +1,8 @@
 /**
- * A parameter change to bytes and back, and many deltas to one. Everything is deterministic: equal inputs give equal
- * bits on every platform. docs/internals/delta-compression.md describes the wire format.
- *
- * @example
- * const bytes = encodeDelta(u, { runDigest, base, author }, { k: 64, bits: 1 });
- * const { delta } = decodeDelta(bytes, { parameters: u.length });
- * subtractDelta(u, delta, 1, residual);
- * const update = aggregate([{ delta, clip: 1, weight: 5_120 }], { kappa: 0, length: u.length });
- * const undo = applyUpdate(θ, update, 1);
+ * A parameter change to bytes and back, many deltas to one, and the parameters θ that all peers compute from them. Equal
+ * inputs give equal bits on every platform. docs/internals/delta-compression.md describes the wire format.
  */
-export { aggregate, applyUpdate, heardOf, revertUpdate, type UpdateUndo } from './aggregate.ts';
-export { averageStatistics } from './average-statistics.ts';
+export { aggregate, applyUpdate, revertUpdate, type UpdateUndo } from './aggregate.ts';
 export {
   announcedNorm,
   type DecodedDelta,
@@ -19,8 +11,8 @@ export {
   type IndexedDelta,
   indexDelta,
 } from './decode.ts';
-export { chunkLength, shardLength, type ValueBits, valueBits } from './defaults.ts';
-export { type EncodedShard, encodeDelta, encodeShard, joinShards, type VectorSource } from './encode.ts';
+export { shardLength, type ValueBits } from './defaults.ts';
+export { encodeDelta, encodeShard, joinShards } from './encode.ts';
 export { DeltaError, type DeltaErrorCode } from './errors.ts';
 export {
   type DeltaRules,
@@ -31,14 +23,61 @@ export {
   readDelta,
   statisticsIn,
 } from './execute.ts';
+export { type DeltaHeader, type DeltaLimits, deltaAuthor, deltaBytesMax, deltaLimits } from './header.ts';
+export { type DeltaCounters, encodeTrained } from './parameters/contribution.ts';
+export { createHead, createObserverHead, withTraining } from './parameters/create-head.ts';
 export {
-  type DeltaHeader,
-  type DeltaLimits,
-  type DeltaSettings,
-  deltaAuthor,
-  deltaBytesMax,
-  deltaLimits,
-} from './header.ts';
+  DeltaReader,
+  type SaidMoments,
+  type ScoredDelta,
+  type ScoredPooledDelta,
+} from './parameters/delta-reader.ts';
+export { errorFeedbackOf } from './parameters/error-feedback.ts';
+export { holdParameters, type ParameterFiles } from './parameters/hold-parameters.ts';
+export { learningRateAt } from './parameters/learning-rate.ts';
+export { currentLocal, type LocalBorrower } from './parameters/lent-local.ts';
+export {
+  type BlockPosition,
+  type EncodedDelta,
+  giveUpTrained,
+  type Head,
+  handOver,
+  isTrainingHead,
+  type TrainingHead,
+  undoBlock,
+} from './parameters/parameters.ts';
+export {
+  type CheckpointArray,
+  type CheckpointContents,
+  type CheckpointReader,
+  describeHead,
+  restoreHead,
+} from './parameters/parameters-checkpoint.ts';
+export type { PooledDelta } from './parameters/pool/merge.ts';
+export { poolWeights } from './parameters/pool/weights.ts';
+export { encodeMessage, probeValuesOf } from './parameters/probe-values.ts';
+export type { ExecutionInput, ReplicatedParameters } from './parameters/replicated-parameters.ts';
+export { adoptStatistics } from './parameters/running-statistics.ts';
+export {
+  createJobRunner,
+  type FileVector,
+  inThisThread,
+  type ShardJob,
+  type ShardPlatform,
+  type ShardRunner,
+  type Vector,
+} from './parameters/shards/sharded.ts';
+export type { Addend } from './parameters/shards/sparse.ts';
+export {
+  copyVector,
+  mergeTrained,
+  nameOfVector,
+  normOfVector,
+  valuesAt,
+} from './parameters/shards/whole-vectors.ts';
+export type { CoordinateRange } from './parameters/vectors/array-loops.ts';
+export { createVectorMemory } from './parameters/vectors/vector-memory.ts';
+export type { FlatVector, VectorMemory } from './parameters/vectors/wasm-memory.ts';
 export {
   type ClassSums,
   classSumsIn,
@@ -50,14 +89,12 @@ export {
   tagOf,
 } from './probe/class-sums.ts';
 export { type Discriminant, discriminantsOf } from './probe/discriminant.ts';
-export { messageBytesMax, type ProbeMessage, writeMessage } from './probe/message.ts';
-export { pooledTemperature, probeAfter, siteOf, tuningRules } from './probe/rule.ts';
+export { messageBytesMax, type ProbeMessage } from './probe/message.ts';
+export { pooledTemperature, siteOf, tuningRules } from './probe/rule.ts';
 export { type ProbeState, probeSitesMax, probeStages, readState, stateLength } from './probe/state.ts';
 export { curveLength, temperatures } from './probe/temperature.ts';
-export { resemblance } from './resemblance.ts';
-export { createSparseScratch, type SparseScratch } from './roomy-sparse.ts';
 export type { AggregationChoice } from './rules/aggregator.ts';
 export { innerProducts } from './rules/inner-products.ts';
 export { shardCount } from './shards.ts';
-export { deltaNorm, denseOf, placeOf, type SparseDelta, subtractDelta } from './sparse-delta.ts';
-export { areValidStatistics, statisticsCount, statisticsIndices } from './statistics.ts';
+export { deltaNorm, denseOf, type SparseDelta, subtractDelta } from './sparse-delta.ts';
+export { statisticsCount } from './statistics.ts';

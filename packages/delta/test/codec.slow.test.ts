@@ -2,15 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { fc } from '../../../test/properties.ts';
+import { chunkLength, valueBits } from '../src/defaults.ts';
 import {
-  chunkLength,
   DeltaError,
   decodeDelta,
   encodeDelta,
   type SparseDelta,
   shardLength,
   subtractDelta,
-  valueBits,
 } from '../src/index.ts';
 import { anySettings, anyVector, header, heavyTailed } from './vectors.ts';
 

@@ -4,7 +4,8 @@ import { createRandom } from '@murmuration/base';
 import { fc } from '../../../test/properties.ts';
 import { isThorough } from '../../../test/thorough.ts';
 import { withoutHanging } from '../../../test/without-hanging.ts';
-import { DeltaError, decodeDelta, deltaBytesMax, encodeDelta, valueBits } from '../src/index.ts';
+import { valueBits } from '../src/defaults.ts';
+import { DeltaError, decodeDelta, deltaBytesMax, encodeDelta } from '../src/index.ts';
 import { fixtureVector, header } from './vectors.ts';
 
 const vector = fixtureVector();

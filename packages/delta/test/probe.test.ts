@@ -18,8 +18,8 @@ import {
   stateLength,
   sumsLength,
   tuningRules,
-  writeMessage,
 } from '../src/index.ts';
+import { writeMessage } from '../src/probe/message.ts';
 
 const adapters = [{ start: 15, length: 5 }];
 const probe = { classes: 3, width: 4, radius: 8, offset: 0, weight: 0, bias: 12, adapters, state: 20 };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { fc } from '../../../test/properties.ts';
-import { chunkLength } from '../src/index.ts';
+import { chunkLength } from '../src/defaults.ts';
 import { createSelector } from '../src/select.ts';
 import { anyVector, heavyTailed } from './vectors.ts';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aggregationRules, createRandom } from '@murmuration/base';
+import { heardOf } from '../src/aggregate.ts';
 import {
   type AggregationChoice,
   aggregate,
-  createSparseScratch,
   decodeDelta,
   decodeShard,
   deltaAuthor,
@@ -12,7 +12,6 @@ import {
   deltaNorm,
   encodeDelta,
   encodeShard,
-  heardOf,
   indexDelta,
   innerProducts,
   joinShards,
@@ -20,6 +19,7 @@ import {
   shardCount,
   shardLength,
 } from '../src/index.ts';
+import { createSparseScratch } from '../src/roomy-sparse.ts';
 import { fixtureStatistics, header, heavyTailed } from './vectors.ts';
 
 const settings = { k: 8, bits: 2 } as const;

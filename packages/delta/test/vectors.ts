@@ -1,6 +1,7 @@
 import { createRandom, type Random } from '@murmuration/base';
 import { fc } from '../../../test/properties.ts';
-import { type DeltaHeader, type SparseDelta, valueBits } from '../src/index.ts';
+import { valueBits } from '../src/defaults.ts';
+import type { DeltaHeader, SparseDelta } from '../src/index.ts';
 
 export const header: DeltaHeader = {
   runDigest: new Uint8Array(32).fill(1),

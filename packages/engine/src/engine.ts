@@ -2,8 +2,7 @@
 
 import type { Cid, ComputeSettings, FactError } from '@murmuration/base';
 import type { ReadingProgress, SamplesReport, TextsReport } from '@murmuration/datasets';
-import type { Evaluator, ExportOptions, LocalModels, OwnText, SiteAnswers } from '@murmuration/evaluator';
-import type { EncodedDelta, ReplicatedParameters } from '@murmuration/parameters';
+import type { EncodedDelta, ReplicatedParameters } from '@murmuration/delta';
 import type {
   DeviceChoice,
   LocalTrainer,
@@ -16,6 +15,11 @@ import type {
   TrainProgress,
 } from '@murmuration/training';
 import type { SavingProgress } from './disk/checkpoint-file.ts';
+import type { Evaluator } from './evaluator/evaluator.ts';
+import type { LocalModels } from './evaluator/local-models.ts';
+import type { OwnText } from './evaluator/own-text/own-text.ts';
+import type { SiteAnswers } from './evaluator/sites/site-answers.ts';
+import type { ExportOptions } from './evaluator/write-exported-model.ts';
 
 /** A crash loses at most the local work of one interval. */
 export interface CheckpointPlan {

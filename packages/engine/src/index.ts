@@ -1,13 +1,8 @@
 /**
  * The engine owns every tensor of a peer: the certified parameters θ, the local ones, the residual, the optimizer's
- * moments. It lives in a child process of lower priority; this package's factory starts that process and speaks to it.
+ * moments. It lives in a child process of lower priority; `createEngine` starts that process and speaks to it.
  * Calls are served in the order in which they were made; one made while `train` runs is served between two steps.
- *
- * @example
- * const data = ['texts/fr'];
- * const engine = await createEngine({ run, runId, self, graph, directory, data, threads: 1, niceness: 10 });
- * await engine.train({ steps: 5, round: 0 });
- * const delta = await engine.encode({ base, baseHeight: 0 });
+ * `evaluator/` uses a model without changing it.
  */
 export { createEngine, createFullEngine } from './child/create-engine.ts';
 export {
@@ -19,4 +14,23 @@ export { noLocalPart, openStoredModel } from './child/open-stored-model.ts';
 export { copyCheckpoint, copyLastDelta, forgetLastDelta } from './disk/checkpoint.ts';
 export type { SavingProgress } from './disk/checkpoint-file.ts';
 export type { CheckpointPlan, Engine, EngineInit, EngineState, FullEngine } from './engine.ts';
+export { answerFiles, evaluateFiles, evaluateText, openTextModel } from './evaluator/evaluate-file.ts';
+export type { Evaluation } from './evaluator/evaluator.ts';
+export {
+  createExportedModel,
+  type ExportedFile,
+  type ExportedModel,
+  readExportedModel,
+} from './evaluator/exported-model.ts';
+export { inspectFile } from './evaluator/inspect-file.ts';
+export type { InspectionProgress } from './evaluator/inspect-model.ts';
+export type { SampleLoss } from './evaluator/local-models.ts';
+export { type PredictionHead, predictionHeadOf } from './evaluator/metrics/prediction-head.ts';
+export { risksOf } from './evaluator/metrics/survival-tally.ts';
+export type { GeneratedAnswers } from './evaluator/own-text/generated-answers.ts';
+export type { OwnText } from './evaluator/own-text/own-text.ts';
+export type { Recitation } from './evaluator/own-text/recitation.ts';
+export { type SummedMetrics, summedMetrics } from './evaluator/sites/summed-metrics.ts';
+export type { CommonState, StoredModel } from './evaluator/stored-model.ts';
+export type { ExportOptions } from './evaluator/write-exported-model.ts';
 export type { DeltaFile } from './process/delta-files.ts';

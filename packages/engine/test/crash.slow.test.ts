@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { Cid } from '@murmuration/base';
-import type { EncodedDelta } from '@murmuration/parameters';
+import type { EncodedDelta } from '@murmuration/delta';
 import { parseGuarantee } from '@murmuration/privacy';
 import { block, genesis, peer, settingOf } from '../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';

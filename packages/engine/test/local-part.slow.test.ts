@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createLayout, exampleRun } from '@murmuration/base';
-import { parametersOf } from '@murmuration/onnx';
+import { parametersOf } from '@murmuration/graph';
 import { parseGuarantee } from '@murmuration/privacy';
 import { block, genesis, peer, settingOf } from '../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';

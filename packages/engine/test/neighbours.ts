@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom, nameBlob, type RunConfigInput } from '@murmuration/base';
-import { createGraphBuilder, gpt, int, type Model, renameValues } from '@murmuration/onnx';
+import { createGraphBuilder, gpt, int, type Model, renameValues } from '@murmuration/graph';
 import sharp from 'sharp';
 import { bytesOf, npyFile } from '../../../test/npy-files.ts';
 import { classifier } from '../../../test/tiny-classifier.ts';

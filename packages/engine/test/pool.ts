@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { exampleRun } from '@murmuration/base';
 import { decodeDelta, deltaLimits, innerProducts } from '@murmuration/delta';
-import { gpt, parametersOf } from '@murmuration/onnx';
+import { gpt, parametersOf } from '@murmuration/graph';
 import { momentCount } from '@murmuration/training';
 import { createSetting, genesis, peer } from '../../../test/run-setting.ts';
 import { startEngineHere } from './setting.ts';

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { frozenOf, prepareTraining, storeWeights, type Trainable } from '@murmuration/autodiff';
 import {
   createLayout,
   createRandom,
@@ -15,12 +14,16 @@ import {
 } from '@murmuration/base';
 import {
   createGraphBuilder,
+  frozenOf,
   initializeParameters,
   type Model,
   parametersOf,
+  prepareTraining,
   readModel,
+  storeWeights,
+  type Trainable,
   writeModel,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
 import { bytesOf, npyFile } from '../../../test/npy-files.ts';
 import { genesis, peer, type Setting } from '../../../test/run-setting.ts';

@@ -5,10 +5,16 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { frozenOf, prepareTraining, storeWeights, type Trainable } from '@murmuration/autodiff';
 import { createLayout, createRandom, exampleRun, nameBlob } from '@murmuration/base';
-import { graphOf } from '@murmuration/checkpoints';
-import { parametersOf, writeModel } from '@murmuration/onnx';
+import {
+  frozenOf,
+  parametersOf,
+  prepareTraining,
+  storeWeights,
+  type Trainable,
+  writeModel,
+} from '@murmuration/graph';
+import { graphOf } from '@murmuration/models';
 import { parseGuarantee } from '@murmuration/privacy';
 import type { RunMessage } from '@murmuration/trainer';
 import type { PrivateRandomness, TrainingTrouble } from '@murmuration/training';

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { type Cid, createRandom, type FactError, nameBlob } from '@murmuration/base';
-import type { ExecutionInput } from '@murmuration/parameters';
+import type { ExecutionInput } from '@murmuration/delta';
 import { childOptions } from '@murmuration/training';
 import { block, createSetting, genesis, peer } from '../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';

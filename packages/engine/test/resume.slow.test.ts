@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { exampleRun, type RunConfigInput } from '@murmuration/base';
-import { gpt, parametersOf } from '@murmuration/onnx';
+import { gpt, parametersOf } from '@murmuration/graph';
 import { momentCount } from '@murmuration/training';
 import { fc } from '../../../test/properties.ts';
 import { block, createSetting, genesis, peer, type Setting, settingOf } from '../../../test/run-setting.ts';

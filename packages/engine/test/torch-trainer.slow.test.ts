@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { exampleRun } from '@murmuration/base';
 import { deltaLimits, indexDelta } from '@murmuration/delta';
-import { gpt, parametersOf } from '@murmuration/onnx';
+import { gpt, parametersOf } from '@murmuration/graph';
 import type { TrainingTrouble } from '@murmuration/training';
 import { momentCount } from '@murmuration/training';
 import { block, createSetting, genesis, peer, settingOf } from '../../../test/run-setting.ts';

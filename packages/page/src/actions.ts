@@ -1,7 +1,7 @@
 /** What people can do from the page. Each action gets what the page has asked for, as JSON, and answers with JSON. */
 import type { ModelComparison, PersonalProgress } from '@murmuration/run';
-import type { Route } from '@murmuration/web';
-import { createEventStream, Refusal, readBytes, readJson, sendJson } from '@murmuration/web';
+import type { Route } from '@murmuration/system/web';
+import { createEventStream, Refusal, readBytes, readJson, sendJson } from '@murmuration/system/web';
 import { recordingBytesMax } from './defaults.ts';
 
 export interface ChatMessage {

@@ -14,7 +14,7 @@ import {
   readJson,
   sendJson,
   WebError,
-} from '@murmuration/web';
+} from '@murmuration/system/web';
 import { homePortDefault, ticketMs } from './defaults.ts';
 import { type HomeActions, homeFields, type Problem } from './home-actions.ts';
 import { type Dashboard, fileRoutes, listenFrom, type Page } from './page.ts';

@@ -9,7 +9,7 @@ import {
   WebError,
   type WebServer,
   type WebServerInit,
-} from '@murmuration/web';
+} from '@murmuration/system/web';
 import { type Actions, actionRoutes } from './actions.ts';
 import { portDefault, portsTried } from './defaults.ts';
 import { metricsText } from './metrics.ts';

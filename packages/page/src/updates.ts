@@ -5,7 +5,7 @@
 import type { RunConfig } from '@murmuration/base';
 import type { Finding, LearningCurves, RunLink, RunPicture, RunWatch, SetCurves } from '@murmuration/run';
 import { labelInNameMax } from '@murmuration/run';
-import { Refusal } from '@murmuration/web';
+import { Refusal } from '@murmuration/system/web';
 import type { Actions, ExportChoice } from './actions.ts';
 import {
   lookEveryMs,

@@ -20,7 +20,7 @@ import {
   withColumnsReading,
 } from '@murmuration/base';
 import { deltaBytesMax, messageBytesMax, statisticsCount } from '@murmuration/delta';
-import { type GptConfig, gpt, type Model, parametersOf, writeModel } from '@murmuration/onnx';
+import { type GptConfig, gpt, type Model, parametersOf, writeModel } from '@murmuration/graph';
 import { type Overrides, withOverrides } from '@murmuration/recipe';
 import {
   type BlobSource,

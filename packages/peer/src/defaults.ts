@@ -1,5 +1,5 @@
 import { GiB, hour, KiB, MiB, minute, second } from '@murmuration/base';
-import { machineCores } from '@murmuration/machine';
+import { machineCores } from '@murmuration/system';
 
 export const defaults = {
   /** All interfaces, any free port. */

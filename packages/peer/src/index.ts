@@ -11,9 +11,9 @@
 
 export type { Cid, PeerId, RunConfig, RunConfigInput } from '@murmuration/base';
 export type { Engine } from '@murmuration/engine';
+export type { GptConfig, Model } from '@murmuration/graph';
 export type { DialReport, Surroundings, Traffic } from '@murmuration/network';
 export { checkCertificate } from '@murmuration/network';
-export type { GptConfig, Model } from '@murmuration/onnx';
 export type { AuditedOpening, Checkpoint, LedgerEntry, LedgerFault, Role } from '@murmuration/protocol';
 export type { Store } from '@murmuration/store';
 export type { DeviceChoice, DeviceWish, TimeUse } from '@murmuration/training';
@@ -157,6 +157,11 @@ export { type PersonalFacts, personalFolder, personalPath } from './history/pers
 export { noRound, readRound } from './history/read-round.ts';
 export { recordedRound } from './history/round-sources.ts';
 export { getJson, putJson } from './json-settings.ts';
+export { Catalog, type ListedPart, type PartState } from './keeper/catalog.ts';
+export { type EditionPart, editionOf, findPart, trunkName } from './keeper/edition.ts';
+export { PartsError } from './keeper/errors.ts';
+export { Keeper, type KnownKeeper } from './keeper/keeper.ts';
+export { isModelLink, modelSecretOf } from './keeper/model-secret.ts';
 export { restartOf } from './ledger/ledger-base.ts';
 export { openLedgerNear } from './ledger/ledger-source.ts';
 export { isRolledBack, runAt, type StoredRun, storedChain } from './ledger/stored-chain.ts';

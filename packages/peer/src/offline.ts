@@ -16,9 +16,9 @@ import {
   type EngineState,
   noLocalPart,
 } from '@murmuration/engine';
-import { makeFolder, removeTree, saveVector } from '@murmuration/files';
 import { type Block, genesisBlockId, readLedgerEntry } from '@murmuration/protocol';
 import { openStore, type Store, StoreError } from '@murmuration/store';
+import { makeFolder, removeTree, saveVector } from '@murmuration/system';
 import { engineInitOf } from './engine-init.ts';
 import { PeerError } from './errors.ts';
 import { settledPatterns } from './files/saved-patterns.ts';

@@ -1,5 +1,5 @@
 /** What fine-tuning has taught the shared model and what it has cost, as the data directory stores it. */
-import type { Evaluation, GeneratedAnswers, Recitation } from '@murmuration/evaluator';
+import type { Evaluation, GeneratedAnswers, Recitation } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { getJson } from './json-settings.ts';
 import { measuredCurve, measuredRounds } from './measured-rounds.ts';

@@ -6,10 +6,10 @@
 
 import { once } from 'node:events';
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
-import { heldFileOf, isLocked, syncServiceOf, watchHeldFiles } from '@murmuration/files';
 import type { Verdict } from '@murmuration/network';
 import type { Store } from '@murmuration/store';
 import { takeStopRequest } from '@murmuration/store';
+import { heldFileOf, isLocked, syncServiceOf, watchHeldFiles } from '@murmuration/system';
 import { every } from './clock.ts';
 import { CommandReader, preloadCommands } from './commands/commands.ts';
 import { Admission } from './connecting/admission.ts';

@@ -1,5 +1,5 @@
 import { computeDefaults, hour, runDefaults } from '@murmuration/base';
-import { writeShares } from '@murmuration/files';
+import { writeShares } from '@murmuration/system';
 import { plannedRoundMs, snapshotEveryMax } from './defaults.ts';
 
 /** `snapshotEvery` of a new run: the smallest power of two that keeps snapshots within their share of the write budget. */

@@ -11,7 +11,7 @@
  * console.log(await chat.ask('Where is our cabin?'));
  */
 export { type Cid, FactError, type PeerId, type RunConfig } from '@murmuration/base';
-export type { DocumentsReport } from '@murmuration/datasets';
+export type { DocumentsReport } from '@murmuration/documents';
 export type {
   LedgerVerdict,
   MeasuredRound,

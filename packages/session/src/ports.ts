@@ -3,9 +3,9 @@
  * simulator builds them in virtual time. A port that throws or rejects ends the loop, unless noted otherwise.
  */
 import type { Cid, PeerId } from '@murmuration/base';
+import type { EncodedDelta, ReplicatedParameters } from '@murmuration/delta';
 import type { DeltaFile } from '@murmuration/engine';
 import type { DownloadProgress, Uplink } from '@murmuration/network';
-import type { EncodedDelta, ReplicatedParameters } from '@murmuration/parameters';
 import type {
   Block,
   DurableRecord,

@@ -8,8 +8,8 @@
 
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/delta';
 import type { EngineState } from '@murmuration/engine';
-import type { EncodedDelta } from '@murmuration/parameters';
 import { type Effect, problemOfClaim, type ReplicaEvent, type Verdict } from '@murmuration/protocol';
 import type { TrainProgress } from '@murmuration/training';
 import { Cancellation } from './cancellation.ts';

@@ -8,8 +8,8 @@
 
 import type { EngineError } from '@murmuration/base';
 import { type Cid, genesisHeightOf, type RunConfig, tokensPerStep } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/delta';
 import type { Uplink } from '@murmuration/network';
-import type { EncodedDelta } from '@murmuration/parameters';
 import type { ReplicaView } from '@murmuration/protocol';
 import type { TrainProgress } from '@murmuration/training';
 import { Cancellation } from './cancellation.ts';

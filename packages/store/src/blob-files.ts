@@ -9,7 +9,7 @@ import {
   digestLength,
   nameChunks,
 } from '@murmuration/base';
-import { removeFile, whenFree } from '@murmuration/files';
+import { removeFile, whenFree } from '@murmuration/system';
 import type { Blobs } from './blobs.ts';
 import { isLost } from './checked-read.ts';
 import { hashReadBytes } from './defaults.ts';

@@ -9,7 +9,7 @@ import {
   packDigests,
   parseManifest,
 } from '@murmuration/base';
-import { removeFile } from '@murmuration/files';
+import { removeFile } from '@murmuration/system';
 import type { Database, Row } from './database.ts';
 import { reconciledBlobsMax, reconciledFolders } from './defaults.ts';
 import { DigestLists } from './digest-lists.ts';

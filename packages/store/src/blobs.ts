@@ -13,7 +13,7 @@
 import { renameSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Cid, digestOfCid, nameChunks } from '@murmuration/base';
-import { flushFolder, removeFile, whenFree } from '@murmuration/files';
+import { flushFolder, removeFile, whenFree } from '@murmuration/system';
 import { type BlobIndex, createBlobIndex, type IndexedFile } from './blob-index.ts';
 import { nameInSlices, readChunk, readWhole } from './checked-read.ts';
 import type { Database } from './database.ts';

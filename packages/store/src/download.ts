@@ -17,7 +17,7 @@ import {
   packDigests,
   parseCid,
 } from '@murmuration/base';
-import { openWhenFree, removeFile, writeWholeFile } from '@murmuration/files';
+import { openWhenFree, removeFile, writeWholeFile } from '@murmuration/system';
 import type { Blobs } from './blobs.ts';
 import { downloadsKept } from './defaults.ts';
 import { temporaryName } from './durable-file.ts';

@@ -10,7 +10,7 @@ import {
   removeFile,
   whenFree,
   writeWholeFile,
-} from '@murmuration/files';
+} from '@murmuration/system';
 import { storeErrorOf } from './errors.ts';
 
 /** How the names of files end that are not in place yet. */

@@ -1,5 +1,5 @@
 import { FactError } from '@murmuration/base';
-import { heldFileOf, isLocked } from '@murmuration/files';
+import { heldFileOf, isLocked } from '@murmuration/system';
 
 export type StoreErrorCode =
   /** Another process is using the data directory; `facts.pid` identifies it. */

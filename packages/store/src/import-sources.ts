@@ -1,7 +1,7 @@
 import { mkdir, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type BlobManifest, type Cid, nameChunks } from '@murmuration/base';
-import { removeFile } from '@murmuration/files';
+import { removeFile } from '@murmuration/system';
 import { type HashOptions, importBlob } from './blob-files.ts';
 import { type BlobSource, hashedSlices } from './blob-source.ts';
 import { temporarySuffix } from './durable-file.ts';

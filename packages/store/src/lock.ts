@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { whenFreeSync } from '@murmuration/files';
+import { whenFreeSync } from '@murmuration/system';
 import { lockTimeoutMs, shortLockTimeoutMs } from './defaults.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 import { takeStopRequest } from './stop-request.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
-import { portableFolder, realPathOf } from '@murmuration/files';
+import { portableFolder, realPathOf } from '@murmuration/system';
 import { StoreError } from './errors.ts';
 
 /** Throws `StoreError` `in-program-folder` for a new data directory, backup or export inside the portable folder that `node` belongs to. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { whenFreeSync } from '@murmuration/files';
+import { whenFreeSync } from '@murmuration/system';
 import { writeFileDurably } from './durable-file.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 

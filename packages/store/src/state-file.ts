@@ -1,6 +1,6 @@
 import { readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { flushFolder, removeFile, whenFree } from '@murmuration/files';
+import { flushFolder, removeFile, whenFree } from '@murmuration/system';
 import { flushFile } from './durable-file.ts';
 
 /** Moves a file of θ into a folder, from the same disk. Its name is durable when the promise resolves. */

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cid } from '@murmuration/base';
-import { makeFolder, whenFree, whenFreeSync } from '@murmuration/files';
+import { makeFolder, whenFree, whenFreeSync } from '@murmuration/system';
 import { type BestStates, createBestStates } from './best-state.ts';
 import { type Blobs, createBlobs, requireWritable } from './blobs.ts';
 import { type Database, openDatabase } from './database.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { PeerId } from '@murmuration/base';
-import { removeFile } from '@murmuration/files';
+import { removeFile } from '@murmuration/system';
 import type { Database } from './database.ts';
 import { factOf, putFact } from './facts.ts';
 import { createKeyFile, type Identity, readIdentity } from './identity.ts';

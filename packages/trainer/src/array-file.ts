@@ -1,5 +1,5 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { readInto } from '@murmuration/files';
+import { readInto } from '@murmuration/system';
 import { pieceBytes } from './defaults.ts';
 import { diskError } from './errors.ts';
 

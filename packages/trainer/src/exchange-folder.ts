@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, openSync, statfsSync, unlinkSync } 
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { nameBlob } from '@murmuration/base';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { memoryLeftShare, socketPathMax } from './defaults.ts';
 import { diskError } from './errors.ts';
 import { endLeftProcesses } from './program.ts';

@@ -5,7 +5,7 @@
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree, writeWholeFile } from '@murmuration/files';
+import { removeTree, writeWholeFile } from '@murmuration/system';
 import * as z from 'zod';
 import { jobSilenceMs, pieceBytes } from './defaults.ts';
 import { diskError, TrainerError } from './errors.ts';

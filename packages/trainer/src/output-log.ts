@@ -1,5 +1,5 @@
 import { appendFileSync, renameSync, statSync } from 'node:fs';
-import { removeFile } from '@murmuration/files';
+import { removeFile } from '@murmuration/system';
 import { logBytesMax, tailBytes } from './defaults.ts';
 import { onOneLine } from './messages.ts';
 

@@ -1,5 +1,5 @@
 import { second } from '@murmuration/base';
-import { startWatchdog, type Watchdog } from '@murmuration/machine';
+import { startWatchdog, type Watchdog } from '@murmuration/system';
 import { silenceTimes } from './defaults.ts';
 
 /** Tells how long something takes, first after `patientMs` and whenever that has doubled, until it is stopped. */

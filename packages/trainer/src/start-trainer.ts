@@ -6,8 +6,7 @@
 import { mkdirSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
-import { removeTree } from '@murmuration/files';
-import { startWatchdog, type Watchdog } from '@murmuration/machine';
+import { removeTree, startWatchdog, type Watchdog } from '@murmuration/system';
 import {
   clipSilenceSeconds,
   flushedBytesPerMs,

@@ -1,10 +1,6 @@
 /**
- * Local training: the run's graph with its gradient, the optimizers, and inner steps on the CPU, on a GPU, with DP-SGD or
- * in an external trainer. This is the only package that loads onnxruntime, and importing it does not.
- *
- * @example
- * const device = await resolveDevice('auto');
- * const runModel = readRunModel(graph, run);
+ * Local training on the CPU, on a GPU, with DP-SGD or in an external trainer; text generation; and generative replay.
+ * This is the only package that loads onnxruntime, and importing it does not.
  */
 export { errorTailBytes, probeTuning } from './defaults.ts';
 export { latestDevice, rememberDevice, rememberedDevice, spareDevices } from './device/remembered-device.ts';
@@ -37,6 +33,7 @@ export type { PrivacyState } from './private/protection.ts';
 export { type PrivateRandomness, secretRandomness } from './private/secret-random.ts';
 export { whitenedParameters } from './private/whitened-adapters.ts';
 export type { ProbeOrder, ProbeStatus } from './probe/probe-site.ts';
+export { GenerativeReplay } from './replay/generative-replay.ts';
 export { childOptions, childSettings } from './runtime/child-options.ts';
 export type { DeviceChoice, DeviceName, DeviceWish } from './runtime/devices.ts';
 export {
@@ -47,11 +44,11 @@ export {
   type Tensor,
 } from './runtime/load-runtime.ts';
 export { createProfile } from './runtime/profile.ts';
-export { createSession, type InPlaceSession, openInPlaceSession, runSession } from './runtime/session.ts';
+export { createSession, runSession } from './runtime/session.ts';
 export { createWeightFiles } from './runtime/weight-files.ts';
 export { createSchedule, type Elsewhere, type Job, type Schedule } from './schedule/schedule.ts';
 export { ServedTrainer, type TrainerParts, type TrainingState } from './served-trainer.ts';
-export { type Absence, generativeReplayOf, isGenerativeReplayOn, type ReplayRule } from './steps/absence.ts';
+export { type Absence, generativeReplayOf, isGenerativeReplayOn } from './steps/absence.ts';
 export { createLearner } from './steps/create-learner.ts';
 export { estimateTraining, type TrainingEstimate } from './steps/estimate-training.ts';
 export { exposureOf } from './steps/exposure.ts';
@@ -68,3 +65,32 @@ export { rankDevices, resolveDevice } from './trials/resolve-device.ts';
 export { findCards } from './trials/trial-process.ts';
 export { tryStep } from './trials/trial-step.ts';
 export type { TrainingTrouble } from './trouble.ts';
+export { createWriter } from './writer/create-writer.ts';
+export { drawToken, notFinite } from './writer/draw-token.ts';
+export { WriterError } from './writer/errors.ts';
+export type { LanguageModel, Reading } from './writer/language-model.ts';
+export { promptOfText, promptOfTurns } from './writer/prompts.ts';
+export {
+  createRememberingModel,
+  type RememberingModel,
+  type RememberingModelInit,
+} from './writer/remembering-model.ts';
+export { createRereadingModel } from './writer/rereading-model.ts';
+export { createSpeechDecoder } from './writer/speech/speech-decoder.ts';
+export {
+  createTranscriber,
+  detectLanguage,
+  type Segment,
+  type Transcriber,
+} from './writer/speech/transcriber.ts';
+export { storageFor } from './writer/storage.ts';
+export type {
+  Alternative,
+  LogprobOptions,
+  Prompt,
+  ScoredToken,
+  WriteOptions,
+  Writer,
+  Written,
+} from './writer/writer.ts';
+export { checkpointAt, storageWithin } from './writer/writer-copy.ts';

@@ -1,5 +1,5 @@
 import type { Cid } from '@murmuration/base';
-import type { EncodedDelta, PooledDelta } from '@murmuration/parameters';
+import type { EncodedDelta, PooledDelta } from '@murmuration/delta';
 import type { ProbeOrder, ProbeStatus } from './probe/probe-site.ts';
 import type { Absence } from './steps/absence.ts';
 

@@ -1,4 +1,3 @@
-import { classesOf } from '@murmuration/autodiff';
 import {
   classNamesOf,
   dataSettingsOf,
@@ -8,7 +7,6 @@ import {
   splitSeedOf,
   taskTraitsOf,
 } from '@murmuration/base';
-import { contextIn } from '@murmuration/checkpoints';
 import {
   openRunTokenizer,
   type ReadingProgress,
@@ -16,6 +14,8 @@ import {
   readerOf,
   valueRulesOf,
 } from '@murmuration/datasets';
+import { classesOf } from '@murmuration/graph';
+import { contextIn } from '@murmuration/models';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { frozenWeights } from './graph/first-weights.ts';
 import type { FrozenWeights } from './graph/frozen-weights.ts';

@@ -1,8 +1,8 @@
 import { EngineError, MiB, peerSeedsOf } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
-import { machineMemory } from '@murmuration/machine';
-import type { Head, ShardRunner, Vector } from '@murmuration/parameters';
+import type { Head, ShardRunner, Vector } from '@murmuration/delta';
 import { recipeWarnings } from '@murmuration/recipe';
+import { machineMemory } from '@murmuration/system';
 import { spareRowsMin } from './defaults.ts';
 import { rememberedDevice } from './device/remembered-device.ts';
 import { firstParameters } from './graph/first-weights.ts';

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { classesOf } from '@murmuration/autodiff';
 import { assert, type Cid, EngineError, peerSeedsOf, runDigest, taskTraitsOf } from '@murmuration/base';
 import type { RunData, SampleSource } from '@murmuration/datasets';
 import {
@@ -13,7 +12,8 @@ import {
   isTrainingHead,
   normOfVector,
   type SaidMoments,
-} from '@murmuration/parameters';
+} from '@murmuration/delta';
+import { classesOf } from '@murmuration/graph';
 import type { Recipe } from '@murmuration/recipe';
 import type { JobFolder } from '@murmuration/trainer';
 import { nextPace, TrainerError } from '@murmuration/trainer';

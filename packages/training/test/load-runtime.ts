@@ -1,5 +1,5 @@
 /** Loads onnxruntime both ways that murmur does, in this process and in a child, and computes with each. */
-import { createGraphBuilder, float32Tensor, writeModel } from '@murmuration/onnx';
+import { createGraphBuilder, float32Tensor, writeModel } from '@murmuration/graph';
 import { loadRuntime } from '../src/runtime/load-runtime.ts';
 import { resolveDevice } from '../src/trials/resolve-device.ts';
 

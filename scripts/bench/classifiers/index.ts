@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { installInto, packInto } from '../../install-package.ts';
 import { writeSyntheticData } from '../confidential/synthetic.ts';
 import { keepDefault } from '../kept-results.ts';

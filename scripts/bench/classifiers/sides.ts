@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree, writeWholeFile } from '@murmuration/files';
-import { downloadModel } from '@murmuration/hub';
+import { downloadModel } from '@murmuration/models/hub';
+import { removeTree, writeWholeFile } from '@murmuration/system';
 import { startStopwatch } from '../processor-time.ts';
 import { classesOf, deal, type Job, type Row, shareOf } from './jobs.ts';
 import { type Outcome, runPeers } from './peers.ts';

@@ -1,6 +1,6 @@
 /** Replies and losses of any side's model, by this checkout's writer. Each is computed once, and appended to a file. */
 import { openChosenModel } from '@murmuration/run';
-import { type Prompt, promptOfText, promptOfTurns, type ScoredToken } from '@murmuration/writer';
+import { type Prompt, promptOfText, promptOfTurns, type ScoredToken } from '@murmuration/training';
 import type { NewestModel, ReadyModel } from '../../../packages/run/src/use/newest-model.ts';
 import { appendLine, linesIn } from '../../lab/journal.ts';
 import type { Example } from './canaries.ts';

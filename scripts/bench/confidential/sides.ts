@@ -1,7 +1,7 @@
 /** The sides of a job. Each has a directory, whose `result.json` exists once it is trained, and grows with each measure. */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { controlOf, type Job } from './jobs.ts';
 import { type Measure, measures, type Scores } from './measures.ts';
 import { openScorer, type Place } from './scorer.ts';

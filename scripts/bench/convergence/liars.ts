@@ -1,7 +1,7 @@
 /** Peers that train like the others, and say something else. */
 import { createRandom, digestOfCid, nameBlob, publicKeyOf, runDigest, runIdOf } from '@murmuration/base';
 import { DeltaError, decodeDelta, deltaLimits, deltaNorm, denseOf, encodeDelta } from '@murmuration/delta';
-import { expire } from '../../../packages/parameters/src/parameters.ts';
+import { expire } from '../../../packages/delta/src/parameters/parameters.ts';
 import { attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
 import { peerOf } from '../../lab/ledger.ts';
 import type { Offer } from './methods.ts';

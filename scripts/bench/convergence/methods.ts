@@ -1,14 +1,14 @@
 /** How peers become one model: data-parallel, DiLoCo, ours, and each alone. */
 
 import { type Cid, createRandom, digestOfCid, type RunConfig, runIdOf } from '@murmuration/base';
+import type { ScoredDelta } from '@murmuration/delta';
 import { shardCount } from '@murmuration/delta';
-import type { ScoredDelta } from '@murmuration/parameters';
 import type { Execution } from '@murmuration/protocol';
-import { planBlock } from '../../../packages/parameters/src/execution.ts';
-import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
-import { applyBlock, expire, settleBlock } from '../../../packages/parameters/src/parameters.ts';
-import { shardAt } from '../../../packages/parameters/src/shards/sharded.ts';
-import { decodePiece, type Mean, pieceOf } from '../../../packages/parameters/src/shards/sparse.ts';
+import { planBlock } from '../../../packages/delta/src/parameters/execution.ts';
+import type { EncodedDelta } from '../../../packages/delta/src/parameters/parameters.ts';
+import { applyBlock, expire, settleBlock } from '../../../packages/delta/src/parameters/parameters.ts';
+import { shardAt } from '../../../packages/delta/src/parameters/shards/sharded.ts';
+import { decodePiece, type Mean, pieceOf } from '../../../packages/delta/src/parameters/shards/sparse.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
 import { blockAt, decide, type Offer as HonestOffer, peerOf } from '../../lab/ledger.ts';
 import { announcementBytes } from './announcement.ts';

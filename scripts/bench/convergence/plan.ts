@@ -7,7 +7,7 @@ import {
   type ParameterDeclaration,
   parametersOf,
   writeModel,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
 import { pathModel } from '@murmuration/peer';
 import { sharedOf } from '@murmuration/training';
 import type { AttackName } from '../../../packages/simulator/src/attacks/attacks.ts';

@@ -1,5 +1,5 @@
 /** Members that merge the deltas of their volunteers. Without volunteers it is the flat mean. */
-import { handOver, type PooledDelta } from '@murmuration/parameters';
+import { handOver, type PooledDelta } from '@murmuration/delta';
 import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
 import { decide, peerOf } from '../../lab/ledger.ts';
 import { makeBlock, modelsOf, type Observe, type Offer } from './methods.ts';

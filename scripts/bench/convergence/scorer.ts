@@ -1,6 +1,6 @@
 /** Members that score each other's deltas, as peers of a run with `scores` do. */
 import type { Cid } from '@murmuration/base';
-import type { ScoredDelta } from '@murmuration/parameters';
+import type { ScoredDelta } from '@murmuration/delta';
 import type { Execution, Scores } from '@murmuration/protocol';
 import { DeltaScores } from '../../../packages/peer/src/session/delta-scores.ts';
 import { peerOf } from '../../lab/ledger.ts';

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { TextTaker } from '@murmuration/datasets';
-import { readTexts } from '@murmuration/datasets';
+import type { TextTaker } from '@murmuration/documents';
+import { readTexts } from '@murmuration/documents';
 import { trainVocabulary } from '@murmuration/tokenizer';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { createMoreText } from './more-text.ts';

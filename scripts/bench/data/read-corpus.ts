@@ -3,7 +3,8 @@
  * `read-corpus.ts '{"directory": …, "paths": […], "tokenizer"?: …}'`. Without a tokenizer file, bytes are tokens.
  */
 import { readFileSync } from 'node:fs';
-import { createCorpus, readTexts } from '@murmuration/datasets';
+import { createCorpus } from '@murmuration/datasets';
+import { readTexts } from '@murmuration/documents';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 import { peakMB } from '../processes.ts';
 

@@ -2,8 +2,8 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { removeTree } from '@murmuration/files';
 import type { PeerEvent } from '@murmuration/peer';
+import { removeTree } from '@murmuration/system';
 import { dhtNode, Homes } from '../../../test/harness/homes/homes.ts';
 import type { Namespace } from '../../../test/harness/namespaces.ts';
 import { Friend, until } from '../friend.ts';

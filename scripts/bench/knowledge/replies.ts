@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { openChosenModel } from '@murmuration/run';
-import { promptOfTurns } from '@murmuration/writer';
+import { promptOfTurns } from '@murmuration/training';
 import { hashFiles } from '../../hash-files.ts';
 import { processorName } from '../../processor.ts';
 import { filesIn } from '../../test/test-files.ts';

@@ -1,7 +1,7 @@
 /** All weights of a random checkpoint train in a peer with the PyTorch trainer, and an observer follows. */
 import { join } from 'node:path';
 import { hour } from '@murmuration/base';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { Friend, until } from '../friend.ts';
 import { eventsIn, jsonOf, newest } from '../json-output.ts';
 import { writeTexts } from '../rivals/texts.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { installInto, packInto } from '../../install-package.ts';
 import { installRelease } from '../install-release.ts';
 import { linesChanged } from './attach/center.ts';

@@ -5,8 +5,8 @@
  */
 import { mkdirSync } from 'node:fs';
 import { createRandom } from '@murmuration/base';
-import { type CheckpointTensor, saveFolder } from '@murmuration/checkpoints';
-import { downloadModel } from '@murmuration/hub';
+import { type CheckpointTensor, saveFolder } from '@murmuration/models';
+import { downloadModel } from '@murmuration/models/hub';
 import { readTokenizerFiles } from '@murmuration/tokenizer';
 
 export interface ModelShape {

@@ -24,6 +24,7 @@ import {
   runIdOf,
   vectorBytes,
 } from '@murmuration/base';
+import type { ExecutionInput } from '@murmuration/delta';
 import {
   deltaBytesMax,
   deltaLimits,
@@ -33,9 +34,8 @@ import {
   shardLength,
 } from '@murmuration/delta';
 import { createEngine, type Engine, type EngineInit } from '@murmuration/engine';
-import { saveFile, sha256 } from '@murmuration/files';
-import { gpt, parametersOf, writeModel } from '@murmuration/onnx';
-import type { ExecutionInput } from '@murmuration/parameters';
+import { gpt, parametersOf, writeModel } from '@murmuration/graph';
+import { saveFile, sha256 } from '@murmuration/system';
 import { noise } from './noise.ts';
 
 export interface RoundFigures {

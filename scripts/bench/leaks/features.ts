@@ -3,8 +3,8 @@
 import type { ProbeSettings } from '@murmuration/base';
 import { assert, createLayout } from '@murmuration/base';
 import type { EvaluationBatch, InputValues, RunData } from '@murmuration/datasets';
-import { downloadModel } from '@murmuration/hub';
-import { parametersOf } from '@murmuration/onnx';
+import { parametersOf } from '@murmuration/graph';
+import { downloadModel } from '@murmuration/models/hub';
 import { encoderDefaults } from '@murmuration/recipe/presets';
 import { openTokenizer } from '@murmuration/tokenizer';
 import { classifierFromEncoder } from '../../../packages/run/src/prepare/classifier-from-encoder.ts';

@@ -3,9 +3,9 @@
  * blocks, from which all states follow. Attacks read this and nothing else.
  */
 import type { Cid, PeerId } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/delta';
 import { deltaRules, execute, readDelta, type SparseDelta } from '@murmuration/delta';
-import { initializeParameters, parametersOf, readModel } from '@murmuration/onnx';
-import type { EncodedDelta } from '@murmuration/parameters';
+import { initializeParameters, parametersOf, readModel } from '@murmuration/graph';
 import type { CreatedRun } from '@murmuration/peer';
 import type { Execution } from '@murmuration/protocol';
 

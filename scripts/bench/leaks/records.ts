@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
 import { createDraw, heldOutShare } from '@murmuration/datasets';
-import { lettersOf } from '../../../packages/datasets/src/corpus/text-marker.ts';
+import { lettersOf } from '../../../packages/documents/src/units/text-marker.ts';
 
 export interface DividedRecords {
   /** What the peers have, each its own. */

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, renameSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { second } from '@murmuration/base';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { snapshotEvery, writeOldRun } from '../../../test/harness/old-run.ts';
 import { hashFiles } from '../../hash-files.ts';
 import { Friend, onLoopback, until } from '../friend.ts';

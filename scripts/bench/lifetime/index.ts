@@ -4,7 +4,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { bundleCode } from '../../bundle-code.ts';
 import { keepDefault } from '../kept-results.ts';
 import type { Sides } from '../record.ts';

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { PeerId } from '@murmuration/base';
 import type { Network } from '@murmuration/network';
-import { Catalog, Keeper } from '@murmuration/parts';
+import { Catalog, Keeper } from '@murmuration/peer';
 import { offerOf, trunkOf } from '../../../test/offered-parts.ts';
 
 interface Node {

@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree } from '@murmuration/files';
 import type { ListedEdition } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
+import { removeTree } from '@murmuration/system';
 import { defaultStore } from '../../../packages/cli/src/default-store.ts';
 import { partsStory } from '../../../packages/cli/src/demo/defaults.ts';
 import { Friend, until } from '../friend.ts';

@@ -1,8 +1,8 @@
 /** A small model that knows English, made once: the demo's, taught the documentation in npm's @intlayer/docs. */
 import { existsSync, mkdirSync, mkdtempSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree } from '@murmuration/files';
 import { createRun } from '@murmuration/peer';
+import { removeTree } from '@murmuration/system';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import { demoRun } from '../../../packages/cli/src/demo/found-run.ts';
 import { peerOf } from '../../lab/ledger.ts';

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
-import { createGraphBuilder, int, type ParameterDeclaration, parametersKey } from '@murmuration/onnx';
+import { createGraphBuilder, int, type ParameterDeclaration, parametersKey } from '@murmuration/graph';
 import { type CreatedRun, createRun } from '@murmuration/peer';
 import type { Guarantee } from '@murmuration/privacy';
 import { peerOf } from '../../lab/ledger.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { formatTable } from '../../../packages/cli/src/terminal/table.ts';
 import { shuffled } from '../leaks/records.ts';
 import { type AuditFigures, auditPromises } from './audit-promises.ts';

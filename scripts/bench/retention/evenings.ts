@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { removeTree } from '@murmuration/files';
 import { freePort } from '@murmuration/network';
+import { removeTree } from '@murmuration/system';
 import { type Job, writeFiles } from '../confidential/jobs.ts';
 import { measures } from '../confidential/measures.ts';
 import { openScorer } from '../confidential/scorer.ts';

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { installInto, packInto } from '../../install-package.ts';
 import { jobs as confidential } from '../confidential/jobs.ts';
 import { keepDefault } from '../kept-results.ts';

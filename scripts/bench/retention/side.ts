@@ -2,10 +2,10 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unlearned } from '@murmuration/datasets';
-import { removeTree } from '@murmuration/files';
 import { openStore } from '@murmuration/store';
-import { readBuffers } from '../../../packages/replay/src/buffers.ts';
+import { removeTree } from '@murmuration/system';
 import { readCommonModel } from '../../../packages/run/src/use/common-model.ts';
+import { readBuffers } from '../../../packages/training/src/replay/buffers.ts';
 import { canaries } from '../confidential/canaries.ts';
 import { contains, extract } from '../confidential/extraction.ts';
 import { openScorer, type Scorer } from '../confidential/scorer.ts';

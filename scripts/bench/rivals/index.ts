@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { Lan, whyNoNamespaces } from '../../../test/harness/lan/lan.ts';
 import { installInto, packInto } from '../../install-package.ts';
 import { installFlower } from '../pythons.ts';

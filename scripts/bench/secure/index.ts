@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { whyNoFirewall } from '../../../test/harness/firewall/firewall.ts';
 import { installStatsmodels } from '../pythons.ts';
 import { ask, flags, rivals, setUp } from '../tables/setup.ts';

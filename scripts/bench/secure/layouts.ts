@@ -1,7 +1,7 @@
 /** The same rows, divided among sites in several ways and trained on with and without `--sites`, against pooled regression. */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { ask } from '../tables/setup.ts';
 import { type SiteStudy, trainSites } from './site-engines.ts';
 

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RunConfig, runIdOf } from '@murmuration/base';
-import type { Evaluation } from '@murmuration/evaluator';
+import type { Evaluation } from '@murmuration/engine';
 import { peerOf } from '@murmuration/run';
 import { decodeStep, encodeStep } from '@murmuration/secure';
 import { openStore } from '@murmuration/store';

@@ -17,7 +17,7 @@ import {
   encodeDelta,
   type SparseDelta,
 } from '@murmuration/delta';
-import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
+import type { EncodedDelta } from '../../../packages/delta/src/parameters/parameters.ts';
 import type { LedgerState } from '../../../packages/protocol/src/state.ts';
 import { type AttackName, attacks } from '../../../packages/simulator/src/attacks/attacks.ts';
 import { decide, peerOf } from '../../lab/ledger.ts';

@@ -6,7 +6,7 @@ import {
   type Model,
   type ParameterDeclaration,
   parametersKey,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
 
 export const pictureSize = 28;
 export const classes = 10;

@@ -1,14 +1,14 @@
 /** Peers that learn to tell pictures apart, each with the production engine's steps, error feedback and deltas. */
 
 import { type Cid, deltaSettings, type RunConfig, runDigest, runIdOf } from '@murmuration/base';
-import { sha256 } from '@murmuration/files';
+import { sha256 } from '@murmuration/system';
 import { type Inputs, sizeInputs } from '../../../packages/datasets/src/batches/inputs.ts';
 import type { SampleSource } from '../../../packages/datasets/src/batches/samples.ts';
-import { encodeTrained } from '../../../packages/parameters/src/contribution.ts';
-import { createHead } from '../../../packages/parameters/src/create-head.ts';
-import { DeltaReader } from '../../../packages/parameters/src/delta-reader.ts';
-import { errorFeedbackOf } from '../../../packages/parameters/src/error-feedback.ts';
-import type { EncodedDelta, TrainingHead } from '../../../packages/parameters/src/parameters.ts';
+import { encodeTrained } from '../../../packages/delta/src/parameters/contribution.ts';
+import { createHead } from '../../../packages/delta/src/parameters/create-head.ts';
+import { DeltaReader } from '../../../packages/delta/src/parameters/delta-reader.ts';
+import { errorFeedbackOf } from '../../../packages/delta/src/parameters/error-feedback.ts';
+import type { EncodedDelta, TrainingHead } from '../../../packages/delta/src/parameters/parameters.ts';
 import { openFrozenWeights } from '../../../packages/training/src/graph/frozen-weights.ts';
 import { createForwardProgram, createTrainingProgram } from '../../../packages/training/src/graph/program.ts';
 import { readRunModel } from '../../../packages/training/src/graph/run-model.ts';

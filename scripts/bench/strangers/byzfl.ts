@@ -10,9 +10,9 @@ import {
   parseRunConfig,
   type RunConfig,
 } from '@murmuration/base';
-import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
-import { planBlock } from '../../../packages/parameters/src/execution.ts';
-import { applyBlock, settleBlock } from '../../../packages/parameters/src/parameters.ts';
+import { initializeParameters, parametersOf, writeModel } from '@murmuration/graph';
+import { planBlock } from '../../../packages/delta/src/parameters/execution.ts';
+import { applyBlock, settleBlock } from '../../../packages/delta/src/parameters/parameters.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
 import { blockAt, decide, peerOf } from '../../lab/ledger.ts';
 import { type Pictures, readPictures, splitPictures } from './byzfl-images.ts';

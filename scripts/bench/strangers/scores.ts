@@ -13,12 +13,12 @@ import {
   runDigest,
   runIdOf,
 } from '@murmuration/base';
+import type { ScoredDelta } from '@murmuration/delta';
 import { decodeDelta, deltaLimits, deltaNorm, encodeDelta } from '@murmuration/delta';
-import type { ScoredDelta } from '@murmuration/parameters';
 import { standingFactor } from '@murmuration/protocol';
 import { prepareCorpus } from '../../../packages/cli/src/demo/corpus.ts';
 import type { Inputs } from '../../../packages/datasets/src/batches/inputs.ts';
-import type { EncodedDelta } from '../../../packages/parameters/src/parameters.ts';
+import type { EncodedDelta } from '../../../packages/delta/src/parameters/parameters.ts';
 import { genesisState } from '../../../packages/protocol/src/ledger/genesis-state.ts';
 import type { Standing } from '../../../packages/protocol/src/ledger/standings.ts';
 import { attacks } from '../../../packages/simulator/src/attacks/attacks.ts';

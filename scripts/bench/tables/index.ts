@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import type { Sides } from '../record.ts';
 import { ask, flags, rivals, setUp } from './setup.ts';
 import { runStudy } from './study.ts';

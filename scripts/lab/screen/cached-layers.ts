@@ -5,7 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { Inputs } from '@murmuration/datasets';
-import { writeModel } from '@murmuration/onnx';
+import { writeModel } from '@murmuration/graph';
 import { passesOf } from '@murmuration/training';
 import { createIntegerWeights } from '../../../packages/training/src/graph/integer-weights.ts';
 import { cutOf, loadLowerLayers } from '../../../packages/training/src/graph/lower-layers.ts';

@@ -8,9 +8,10 @@ import {
   firstParameters,
   type OpenedRun,
   passesOf,
+  promptOfText,
+  promptOfTurns,
   sequencesIn,
 } from '@murmuration/training';
-import { promptOfText, promptOfTurns } from '@murmuration/writer';
 import { unlearned } from '../../../packages/recipe/src/masking/token-stream.ts';
 import { canaries, type Example } from '../../bench/confidential/canaries.ts';
 import { onePrefix } from '../../bench/confidential/extraction.ts';

@@ -1,5 +1,5 @@
 /** A model with only the tokens that some texts need, since the output head costs as much as several layers. */
-import type { Checkpoint, CheckpointTensor } from '@murmuration/checkpoints';
+import type { Checkpoint, CheckpointTensor } from '@murmuration/models';
 import { openTokenizer } from '@murmuration/tokenizer';
 
 interface TokenizerFile {

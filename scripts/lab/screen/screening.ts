@@ -1,7 +1,7 @@
 /** The screening jobs: part of the tuning data, on a model with a pruned vocabulary, of which only the last layers train. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { mlpNames, openCheckpoint, readModelHeader, saveFolder } from '@murmuration/checkpoints';
+import { mlpNames, openCheckpoint, readModelHeader, saveFolder } from '@murmuration/models';
 import type { OpenedRun } from '@murmuration/training';
 import { loraScale, rank } from '../../../packages/recipe/src/presets/fine-tuning.ts';
 import { generalExchanges } from '../../../packages/recipe/src/study/general-exchanges.ts';

@@ -19,7 +19,7 @@ import torch
 from entry import Store, difference, file_gradients, initializers, relative, trainable
 from reference import coarse, write_gzip, write_tensors
 
-fixtures = Path(__file__).resolve().parents[3] / "packages/autodiff/test/models/fixtures/exported"
+fixtures = Path(__file__).resolve().parents[3] / "packages/graph/test/autodiff/models/fixtures/exported"
 
 
 def transposition(stored, value):

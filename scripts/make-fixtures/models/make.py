@@ -1,4 +1,4 @@
-"""Makes the fixtures of packages/autodiff/test/models/fixtures: ONNX files, and PyTorch's losses and gradients.
+"""Makes the fixtures of packages/graph/test/autodiff/models/fixtures: ONNX files, and PyTorch's losses and gradients.
 
     python scripts/make-fixtures/models/make.py [case …]
 
@@ -21,7 +21,7 @@ from entry import Store, difference, file_gradients, relative, trainable
 from export import export, mapping
 from reference import build, coarse, gradients, sketch, weighting, write_gzip, write_tensors
 
-fixtures = Path(__file__).resolve().parents[3] / "packages/autodiff/test/models/fixtures/exported"
+fixtures = Path(__file__).resolve().parents[3] / "packages/graph/test/autodiff/models/fixtures/exported"
 kinds = {True: "loss", False: "square"}
 
 

@@ -2,7 +2,7 @@
 
     python scripts/make-fixtures/models/third_party.py CACHE [file …]
 
-CACHE is where scripts/fetch-models.ts put the files that packages/autodiff/test/models/fixtures/third-party.json lists. The
+CACHE is where scripts/fetch-models.ts put the files that packages/graph/test/autodiff/models/fixtures/third-party.json lists. The
 gradients are too large to keep. Kept of each: its norm and 16 sums of its elements with signs drawn by a counter; the
 mean square of the same sums of a difference is an unbiased estimate of the difference's squared norm.
 """
@@ -21,7 +21,7 @@ from entry import relative
 from onnx_torch import evaluate
 from reference import mixed, sketch, write_tensors
 
-models = Path(__file__).resolve().parents[3] / "packages/autodiff/test/models/fixtures"
+models = Path(__file__).resolve().parents[3] / "packages/graph/test/autodiff/models/fixtures"
 
 
 def uniform(shape, seed):

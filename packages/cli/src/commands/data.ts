@@ -1,4 +1,5 @@
-import type { CountedRows, DescribedClips, DocumentsReport } from '@murmuration/datasets';
+import type { CountedRows, DescribedClips } from '@murmuration/datasets';
+import type { DocumentsReport } from '@murmuration/documents';
 import type { Guarantee } from '@murmuration/privacy';
 import type { DescribedTexts } from '@murmuration/run';
 import { describeRecordings } from '@murmuration/run';
@@ -185,7 +186,7 @@ async function printFiles(title: string, files: DocumentsReport['left']): Promis
   for (const { path, reason } of files.slice(0, filesShown)) sayWrapped(printable(`  ${path}: ${reason}`));
   const rest = files.slice(filesShown);
   if (rest.length === 0) return;
-  const { countReasons } = await import('@murmuration/datasets');
+  const { countReasons } = await import('@murmuration/documents');
   sayWrapped(`  and ${rest.length} more, listed by --json: ${printable(countReasons(rest).join(', '))}`);
 }
 
@@ -239,7 +240,7 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
     'Encoding was guessed (if characters are wrong, save the file as UTF-8)',
     guesses.map(({ path, guess }) => ({ path, reason: guess })),
   );
-  const { speakersInWords } = await import('@murmuration/datasets');
+  const { speakersInWords } = await import('@murmuration/documents');
   await printFiles(
     'Chat exports (--speaker chooses whose replies to train on)',
     (total.speakers ?? []).map((chat) => ({
@@ -252,7 +253,7 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
     (total.translations ?? []).map(({ path, languages }) => ({ path, reason: languages.join(', ') })),
   );
   await printFiles('Skipped', left);
-  const { remediesFor } = await import('@murmuration/datasets');
+  const { remediesFor } = await import('@murmuration/documents');
   const notes = [...remediesFor(left), ...findingsInWords(total, Number.POSITIVE_INFINITY)];
   for (const note of notes) sayWrapped(`\n${note}`, 0);
   const unreadable = left.filter(

@@ -169,7 +169,7 @@ async function checkPatterns({ data, evaluation, exclude, include }: EvalOptions
     throw new CliError('--exclude and --include apply only to --data. Pass that, and omit --evaluation.', {
       code: 'bad-option',
     });
-  const { findTexts } = await import('@murmuration/datasets');
+  const { findTexts } = await import('@murmuration/documents');
   for (const warning of findTexts(data, { exclude, include, isEvaluationSet: true }).warnings)
     console.error(`Warning: ${printable(warning)}`);
 }

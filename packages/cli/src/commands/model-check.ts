@@ -28,7 +28,7 @@ const checkMs = 50 * second;
 const limitShare = 0.8;
 
 async function inspect(file: string, options: CheckOptions) {
-  const { inspectFile } = await import('@murmuration/evaluator');
+  const { inspectFile } = await import('@murmuration/engine');
   const { batch, context, threads, size = {}, data, samples, tokenizer, thorough, timeLimit } = options;
   const limitMs = timeLimit === undefined ? Number.POSITIVE_INFINITY : timeLimit * second;
   // Usage errors are no findings about the model.

@@ -1,9 +1,8 @@
-import type { Model } from '@murmuration/onnx';
+import type { Model } from '@murmuration/graph';
 
 /** A file's operators with their counts and what gradients they have, the most frequent first. */
 export async function operatorRows(model: Model) {
-  const { operatorSupport } = await import('@murmuration/autodiff');
-  const { allNodes } = await import('@murmuration/onnx');
+  const { operatorSupport, allNodes } = await import('@murmuration/graph');
   const counts = new Map<string, { operator: string; domain: string; count: number }>();
   for (const { operator, domain } of allNodes(model)) {
     const key = `${domain}:${operator}`;

@@ -1,6 +1,5 @@
-import type { Constant, ConstantKind } from '@murmuration/autodiff';
 import { FactError } from '@murmuration/base';
-import type { Dimension, Model, ValueInfo } from '@murmuration/onnx';
+import type { Constant, ConstantKind, Dimension, Model, ValueInfo } from '@murmuration/graph';
 import { knownOf, type TrainingOptions, trainingRequest } from '@murmuration/run';
 import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { formatTable } from '../terminal/table.ts';
@@ -48,9 +47,9 @@ const constantsText = (constants: readonly Constant[]): string =>
     .join('; ')}`;
 
 async function prepare(file: string, options: ShowOptions) {
-  const { prepareTraining } = await import('@murmuration/autodiff');
+  const { prepareTraining } = await import('@murmuration/graph');
   const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/training');
-  const { checkModel: checkValidity, parametersOf } = await import('@murmuration/onnx');
+  const { checkModel: checkValidity, parametersOf } = await import('@murmuration/graph');
   const request = trainingRequest(options);
   const { model, tokenizer } = readModelWithTokenizer(file, request.text ? options.tokenizer : undefined);
   checkValidity(model);
@@ -69,7 +68,7 @@ async function prepare(file: string, options: ShowOptions) {
 
 /** How many nodes read each weight: several where the file shares it. */
 async function readersOf(model: Model): Promise<ReadonlyMap<string, number>> {
-  const { usedValues } = await import('@murmuration/onnx');
+  const { usedValues } = await import('@murmuration/graph');
   const readers = new Map<string, number>();
   for (const node of model.graph.nodes)
     for (const name of usedValues(node)) readers.set(name, (readers.get(name) ?? 0) + 1);

@@ -83,7 +83,7 @@ async function showRun(
   const { peers, ...link } = readLinkArguments(words);
   const { createPeer } = await import('@murmuration/peer');
   const { createPage } = await import('@murmuration/page');
-  const { removeTree } = await import('@murmuration/files');
+  const { removeTree } = await import('@murmuration/system');
   const directory = mkdtempSync(join(tmpdir(), 'murmur-page-'));
   const peer = await createPeer({
     ...link,

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import type { Answered, Endpoint } from '@murmuration/endpoint';
+import type { Answered, Endpoint } from '@murmuration/run/endpoint';
 import type { OpenedBook } from '@murmuration/store';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
@@ -67,7 +67,7 @@ async function openBook({ store, personal, allowUnprotected }: ServeOptions): Pr
 
 async function serve(options: ServeOptions, command: Command): Promise<void> {
   const { json, listen, key, origin } = options;
-  const { checkListening, isLoopback } = await import('@murmuration/web');
+  const { checkListening, isLoopback } = await import('@murmuration/system/web');
   if (options.best && options.model === undefined)
     (await import('@murmuration/peer')).checkBestMayLeave(options.store);
   const book = options.model === undefined && !isLoopback(listen.host) ? await openBook(options) : undefined;

@@ -1,6 +1,7 @@
 /** The model behind `murmur serve`: one of text, or one of speech. */
-import type { Endpoint, EndpointInit, TranscriptionInit } from '@murmuration/endpoint';
+
 import { settingsOf, speechOperations } from '@murmuration/run';
+import type { Endpoint, EndpointInit, TranscriptionInit } from '@murmuration/run/endpoint';
 import { type NewestModelOptions, openModel, openWith } from './newest-model.ts';
 
 interface ServedModel {
@@ -11,7 +12,7 @@ interface ServedModel {
 }
 
 async function openText(options: NewestModelOptions): Promise<ServedModel> {
-  const { createEndpoint } = await import('@murmuration/endpoint');
+  const { createEndpoint } = await import('@murmuration/run/endpoint');
   const model = await openModel(options);
   return {
     listen: (init) => createEndpoint({ ...init, model }),
@@ -21,7 +22,7 @@ async function openText(options: NewestModelOptions): Promise<ServedModel> {
 }
 
 async function openSpeech(options: NewestModelOptions): Promise<ServedModel> {
-  const { createSpeechEndpoint } = await import('@murmuration/endpoint');
+  const { createSpeechEndpoint } = await import('@murmuration/run/endpoint');
   const { openSpeechModel } = await speechOperations();
   const model = await openWith(options, () => openSpeechModel(options.store, options));
   const { round } = await model.transcriber();

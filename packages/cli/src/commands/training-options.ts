@@ -1,4 +1,4 @@
-import type { Tie } from '@murmuration/autodiff';
+import type { Tie } from '@murmuration/graph';
 import type { Command } from 'commander';
 import { settingOption } from './setting-options.ts';
 

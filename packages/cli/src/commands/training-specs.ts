@@ -1,6 +1,6 @@
 /** `--loss` and `--train`: a kind, and settings behind a colon, as in `lora:r=8,targets=q_proj,v_proj`. */
 
-import type { LossSettings, Trainable } from '@murmuration/autodiff';
+import type { LossSettings, Trainable } from '@murmuration/graph';
 import { CliError } from '../errors.ts';
 import { restoringCommas } from '../words/comma-lists.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree } from '@murmuration/files';
 import { checkSurvivesUpdate, processUsing } from '@murmuration/store';
+import { removeTree } from '@murmuration/system';
 import { CliError } from '../errors.ts';
 import { languages } from './defaults.ts';
 

@@ -2,8 +2,8 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { second } from '@murmuration/base';
-import { removeTree } from '@murmuration/files';
 import { openOffline } from '@murmuration/peer';
+import { removeTree } from '@murmuration/system';
 import { evaluationBytesMax, languages, model, training } from './defaults.ts';
 import { demoRun, foundRun } from './found-run.ts';
 

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { minute } from '@murmuration/base';
-import { portableFolder, removeTree, whenFree } from '@murmuration/files';
+import { portableFolder, removeTree, whenFree } from '@murmuration/system';
 import { CliError } from '../errors.ts';
 import { userCache } from '../user-cache.ts';
 import { readTar } from './tar.ts';

@@ -2,7 +2,6 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { removeTree } from '@murmuration/files';
 import type { HomeActions, HomeForm } from '@murmuration/page';
 import { consentedNodes } from '@murmuration/peer';
 import {
@@ -14,7 +13,8 @@ import {
   reviewOperations,
   type StartReview,
 } from '@murmuration/run';
-import { makeKey } from '@murmuration/web';
+import { removeTree } from '@murmuration/system';
+import { makeKey } from '@murmuration/system/web';
 import { readRun } from '../overview/read-run.ts';
 import { reviewsMax } from './defaults.ts';
 import { type JobNews, startJob } from './job.ts';

@@ -1,8 +1,8 @@
 import { readdir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { expandHome } from '@murmuration/files';
 import type { Folder } from '@murmuration/page';
+import { expandHome } from '@murmuration/system';
 import { entriesMax } from './defaults.ts';
 import { HomeProblem } from './problem.ts';
 

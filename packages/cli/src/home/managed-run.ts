@@ -6,7 +6,6 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { second } from '@murmuration/base';
-import { writeWholeFile } from '@murmuration/files';
 import { type Dashboard, type HomeRun, openDashboard } from '@murmuration/page';
 import { checkLedgerIsRemembered, type PeerStatus } from '@murmuration/peer';
 import {
@@ -18,6 +17,7 @@ import {
   stopHolder,
 } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
+import { writeWholeFile } from '@murmuration/system';
 import { readRun } from '../overview/read-run.ts';
 import { statusNow } from '../overview/run-in-words.ts';
 import { openOwnActions } from '../page/own-actions.ts';

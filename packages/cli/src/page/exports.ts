@@ -2,10 +2,10 @@
 
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { expandHome } from '@murmuration/files';
 import type { ExportChoice, ExportFormat } from '@murmuration/page';
 import { exportKindsOf } from '@murmuration/run';
-import { Refusal } from '@murmuration/web';
+import { expandHome } from '@murmuration/system';
+import { Refusal } from '@murmuration/system/web';
 import type { ExportRequest } from './save-asked.ts';
 import { createWorker } from './worker.ts';
 

@@ -1,6 +1,6 @@
 /** Limits as people type them on the page: as the command has them, and an empty field takes a limit away. */
 import type { LimitsChange } from '@murmuration/peer';
-import { Refusal } from '@murmuration/web';
+import { Refusal } from '@murmuration/system/web';
 import { type LimitOptions, limitReaders, limitsChangeOf } from '../words/limits-from-words.ts';
 
 type Asked = Readonly<Record<string, unknown>>;

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { createPage, type Page } from '@murmuration/page';
 import { checkWay } from '@murmuration/peer';
 import { statusOf } from '@murmuration/run';
-import { isLoopback } from '@murmuration/web';
+import { isLoopback } from '@murmuration/system/web';
 import { leaveRun } from './leave-run.ts';
 import { openOwnActions } from './own-actions.ts';
 import { forgetKey, keyOf, lastPort, noteAddress, notePort, servedPage } from './page-files.ts';

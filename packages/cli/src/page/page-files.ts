@@ -1,8 +1,8 @@
 /** What a folder remembers of its page, so that a bookmark stays good. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isHeld, whenFreeSync, writeWholeFile } from '@murmuration/files';
-import { makeKey } from '@murmuration/web';
+import { isHeld, whenFreeSync, writeWholeFile } from '@murmuration/system';
+import { makeKey } from '@murmuration/system/web';
 
 const read = (store: string, name: string): string => {
   try {

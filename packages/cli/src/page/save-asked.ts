@@ -1,7 +1,7 @@
 /** Exports the newest model as the dashboard asks. It runs in the worker. */
 import type { ExportFormat } from '@murmuration/page';
 import { exportedRound, type SaveModelOptions, saveModel } from '@murmuration/run';
-import { Refusal } from '@murmuration/web';
+import { Refusal } from '@murmuration/system/web';
 import { quoted } from '../words/command-line.ts';
 import { nextStepsOf } from '../words/next-steps.ts';
 

@@ -13,8 +13,8 @@ import {
   temperatureDefault as temperature,
   trainPersonal,
 } from '@murmuration/run';
-import { Refusal, type RefusalFacts } from '@murmuration/web';
-import { type Prompt, promptOfText, type WriteOptions } from '@murmuration/writer';
+import { Refusal, type RefusalFacts } from '@murmuration/system/web';
+import { type Prompt, promptOfText, type WriteOptions } from '@murmuration/training';
 import { CliError } from '../errors.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { type ExportRequest, saveAsked } from './save-asked.ts';

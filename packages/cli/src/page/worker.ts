@@ -7,7 +7,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { minute } from '@murmuration/base';
 import type { ChatPiece, ChatRequest } from '@murmuration/page';
 import type { PersonalProgress } from '@murmuration/run';
-import { Refusal, type RefusalFacts } from '@murmuration/web';
+import { Refusal, type RefusalFacts } from '@murmuration/system/web';
 import { entryFile } from '../entry-file.ts';
 import { CliError } from '../errors.ts';
 import type { ExportRequest } from './save-asked.ts';

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { diskError, removeFile, whenFreeSync } from '@murmuration/files';
+import { diskError, removeFile, whenFreeSync } from '@murmuration/system';
 import { CliError } from '../errors.ts';
 
 /** Equal for all names of one file or folder. */

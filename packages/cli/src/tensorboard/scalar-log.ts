@@ -5,7 +5,7 @@
 import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MiB, second } from '@murmuration/base';
-import { isHeld, makeFolder } from '@murmuration/files';
+import { isHeld, makeFolder } from '@murmuration/system';
 import { placeOfScalar, type Scalar, scalarEvent, versionEvent } from './event-messages.ts';
 import { readRecords, recordOf } from './records.ts';
 

@@ -1,4 +1,4 @@
-import type { InspectionProgress } from '@murmuration/evaluator';
+import type { InspectionProgress } from '@murmuration/engine';
 import { createTimedLine, type TimedLine } from './timed-line.ts';
 
 /** How far the check of a model is, on the error output. */

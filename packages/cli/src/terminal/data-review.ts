@@ -2,7 +2,7 @@
 
 import { createInterface } from 'node:readline';
 import { minute } from '@murmuration/base';
-import type { TextSurvey } from '@murmuration/datasets';
+import type { TextSurvey } from '@murmuration/documents';
 import type { DataReview, JoinPlan } from '@murmuration/run';
 import type { PeerOptions } from '../commands/options.ts';
 import { endedWarning, invitationLines } from '../words/absence-in-words.ts';

@@ -1,5 +1,5 @@
 import { second } from '@murmuration/base';
-import type { DownloadProgress } from '@murmuration/hub';
+import type { DownloadProgress } from '@murmuration/models/hub';
 import { formatBytes, formatDuration } from '../words/format.ts';
 import { fitWidth } from '../words/text-width.ts';
 import { canRedraw, createLiveView, type LiveOutput } from './live-view.ts';

@@ -1,5 +1,5 @@
 import { delimiter, join, relative, sep } from 'node:path';
-import { hasLauncher, portableFolder } from '@murmuration/files';
+import { hasLauncher, portableFolder } from '@murmuration/system';
 import { isBundled } from '../entry-file.ts';
 
 /** A portable archive need not be on the PATH. PowerShell runs a quoted path only after `&`. */

@@ -1,4 +1,4 @@
-import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/datasets';
+import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/documents';
 import type { PeerEvent } from '@murmuration/peer';
 import { counted, formatBytes, formatCount } from './format.ts';
 import { regularizationParts, studyParts } from './study-in-words.ts';

@@ -1,4 +1,4 @@
-import type { TextSurvey } from '@murmuration/datasets';
+import type { TextSurvey } from '@murmuration/documents';
 import { counted } from './format.ts';
 import { printable } from './text-width.ts';
 

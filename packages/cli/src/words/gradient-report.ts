@@ -1,5 +1,5 @@
 /** What a check found of a model's gradients, in words. */
-import type { inspectFile } from '@murmuration/evaluator';
+import type { inspectFile } from '@murmuration/engine';
 
 type Inspection = Awaited<ReturnType<typeof inspectFile>>;
 type Gradient = Inspection['gradients'][number];

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { expandHome } from '@murmuration/files';
+import { expandHome } from '@murmuration/system';
 import { InvalidArgumentError } from 'commander';
 import { split } from 'shlex';
 

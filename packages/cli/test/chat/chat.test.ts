@@ -4,7 +4,7 @@ import { FactError } from '@murmuration/base';
 import type { NewestModel } from '@murmuration/run';
 import { chatOperations } from '@murmuration/run';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
-import type { WriteOptions, Writer } from '@murmuration/writer';
+import type { WriteOptions, Writer } from '@murmuration/training';
 import { chat } from '../../src/chat/chat.ts';
 import type { Turns } from '../../src/chat/turns.ts';
 

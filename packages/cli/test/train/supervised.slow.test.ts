@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom } from '@murmuration/base';
-import { cnn, writeModel } from '@murmuration/onnx';
+import { cnn, writeModel } from '@murmuration/graph';
 import { watchRun } from '@murmuration/run';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { virtualTest } from '../../../../test/virtual-test.ts';

@@ -1,6 +1,6 @@
 /** The input tensors of a model: their values, and their shapes for a batch. */
 import { EngineError } from '@murmuration/base';
-import type { ValueInfo } from '@murmuration/onnx';
+import type { ValueInfo } from '@murmuration/graph';
 import type { ArrayType } from '../arrays/npy.ts';
 import { inputValuesMax } from '../defaults.ts';
 

@@ -2,9 +2,18 @@
  * Samples for a model of which nobody has any: random floats, and integers in the range that the graph shows them to
  * have, as the rows of the table that they pick; 0 and 1 where it shows none.
  */
-import { classesOf, fixDimensions } from '@murmuration/autodiff';
+
 import { createRandom, EngineError } from '@murmuration/base';
-import { inferShapes, intOf, type Model, type Node, type Tensor, type ValueInfo } from '@murmuration/onnx';
+import {
+  classesOf,
+  fixDimensions,
+  inferShapes,
+  intOf,
+  type Model,
+  type Node,
+  type Tensor,
+  type ValueInfo,
+} from '@murmuration/graph';
 import { createInput, isArrayType } from './inputs.ts';
 import { reshaping, sourcesOf } from './value-rules.ts';
 

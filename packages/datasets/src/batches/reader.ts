@@ -1,5 +1,5 @@
 import type { DataSettings } from '@murmuration/base';
-import type { ValueInfo } from '@murmuration/onnx';
+import type { ValueInfo } from '@murmuration/graph';
 import type { Recipe } from '@murmuration/recipe';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { ReadingProgress } from './reports.ts';

@@ -1,7 +1,7 @@
 /** What is reported of a dataset once it is loaded. */
 
+import type { DocumentsReport } from '@murmuration/documents';
 import type { CorpusProgress } from '../corpus/corpus.ts';
-import type { DocumentsReport } from '../documents/report.ts';
 import type { ClassOrder, PictureClass } from '../images/pictures.ts';
 import type { ConversationFit } from '../sampling/sample-plan.ts';
 import type { UnitCount } from '../split/count-units.ts';

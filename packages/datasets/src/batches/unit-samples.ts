@@ -4,9 +4,9 @@
  */
 
 import { EngineError } from '@murmuration/base';
+import type { Patients } from '@murmuration/documents';
 import { defaultUnit, singleUnits } from '@murmuration/privacy';
 import type { UnitCount } from '../split/count-units.ts';
-import type { Patients } from '../split/patient-names.ts';
 import type { Inputs } from './inputs.ts';
 
 /** A peer's data by the units that privacy counts. */

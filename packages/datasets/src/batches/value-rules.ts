@@ -2,9 +2,16 @@
  * What the values of samples must be, beyond their type. A graph would not always notice: a value that is not finite
  * spoils a whole step, and negative classes and rows of tables are counted from the end, which PyTorch refuses.
  */
-import { classesOf, type TargetClasses } from '@murmuration/autodiff';
+
 import type { ParameterLayout } from '@murmuration/base';
-import { type Graph, intOf, type Model, type ValueInfo } from '@murmuration/onnx';
+import {
+  classesOf,
+  type Graph,
+  intOf,
+  type Model,
+  type TargetClasses,
+  type ValueInfo,
+} from '@murmuration/graph';
 import type { InputArray } from './inputs.ts';
 
 /** A rule for each value of an input. */

@@ -1,5 +1,5 @@
 import { closeSync, constants, fstatSync, fsyncSync, ftruncateSync, writeSync } from 'node:fs';
-import { openWhenFree, readInto } from '@murmuration/files';
+import { openWhenFree, readInto } from '@murmuration/system';
 import { writtenPieceBytes } from '../defaults.ts';
 import { diskError } from '../errors.ts';
 

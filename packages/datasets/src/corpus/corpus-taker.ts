@@ -1,5 +1,5 @@
+import type { FileMark, ReadFile, TextPiece, TextTaker } from '@murmuration/documents';
 import { commitEveryMs, roomCheckMs, turnMs } from '../defaults.ts';
-import type { FileMark, ReadFile, TextPiece, TextTaker } from '../documents/text-taker.ts';
 import type { DrawnSegments } from '../split/split.ts';
 import type { Ends, SplitColumn } from './column.ts';
 import type { FileWriter } from './file-writer.ts';

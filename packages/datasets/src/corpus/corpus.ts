@@ -9,8 +9,8 @@
  * const sampler = createSampler(corpus.training, { context: 128, batch: 8, seed: peerId });
  */
 
+import type { TextTaker } from '@murmuration/documents';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import type { TextTaker } from '../documents/text-taker.ts';
 import type { TokenStream } from '../sampling/token-stream.ts';
 import type { UnitCount } from '../split/count-units.ts';
 import type { Units } from './choose-units.ts';

@@ -1,5 +1,5 @@
+import type { TextTaker } from '@murmuration/documents';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import type { TextTaker } from '../documents/text-taker.ts';
 import { noColumns, TextWriter } from './text-writer.ts';
 
 /** Tells of each file how many tokens a peer would train on, and keeps none of them. */

@@ -5,11 +5,10 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeFile, removeTree, throwIfHeld, writeWholeFile } from '@murmuration/files';
+import type { FileMark } from '@murmuration/documents';
+import { inArchive, slackFolderAt } from '@murmuration/documents';
+import { removeFile, removeTree, throwIfHeld, writeWholeFile } from '@murmuration/system';
 import { formatVersion, writtenPieceBytes } from '../defaults.ts';
-import { slackFolderAt } from '../documents/source/slack-folder.ts';
-import { inArchive } from '../documents/source/zip-archive.ts';
-import type { FileMark } from '../documents/text-taker.ts';
 import { diskError } from '../errors.ts';
 import { type Extent, splitColumns } from './column.ts';
 import { noText } from './file-writer.ts';

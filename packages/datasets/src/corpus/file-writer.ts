@@ -1,4 +1,4 @@
-import type { TextPiece } from '../documents/text-taker.ts';
+import type { TextPiece } from '@murmuration/documents';
 
 /** What the texts of a file came to. */
 export interface TextCounts {

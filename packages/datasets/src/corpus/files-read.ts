@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { writeWholeFile } from '@murmuration/files';
+import type { ReadFile } from '@murmuration/documents';
+import { writeWholeFile } from '@murmuration/system';
 import { formatVersion, translatingVersion } from '../defaults.ts';
-import type { ReadFile } from '../documents/text-taker.ts';
 
 /** Has the form of an index, and names the files of stores that were made anew. */
 const earlierName = 'read-earlier.jsonl';

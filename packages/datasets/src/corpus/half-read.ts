@@ -1,8 +1,8 @@
 /** A file of which a part has been read: the next process makes tokens of the rest only. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree, throwIfHeld, writeWholeFile } from '@murmuration/files';
-import type { FileMark } from '../documents/text-taker.ts';
+import type { FileMark } from '@murmuration/documents';
+import { removeTree, throwIfHeld, writeWholeFile } from '@murmuration/system';
 import { diskError } from '../errors.ts';
 import type { Ends, SplitColumn } from './column.ts';
 import type { WriterState } from './file-writer.ts';

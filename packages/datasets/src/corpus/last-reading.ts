@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree, writeWholeFile } from '@murmuration/files';
+import { isPresent } from '@murmuration/documents';
+import { removeTree, writeWholeFile } from '@murmuration/system';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { isPresent } from '../documents/source/zip-folder.ts';
 import { diskError } from '../errors.ts';
 import { Column } from './column.ts';
 import { chooseMeasured, type Measured } from './measured.ts';

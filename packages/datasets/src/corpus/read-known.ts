@@ -1,4 +1,4 @@
-import type { TextTaker } from '../documents/text-taker.ts';
+import type { TextTaker } from '@murmuration/documents';
 import type { ReadInto } from './corpus.ts';
 
 /** What `read` gives where the taker recalls every file; reads no text otherwise. */

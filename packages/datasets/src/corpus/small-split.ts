@@ -3,8 +3,8 @@
  * of fine segments: sentences, records or conversations.
  */
 
+import type { TextTaker } from '@murmuration/documents';
 import { smallBytesMax, smallConversationsMax, smallTextBytesMax, splitDocumentsMin } from '../defaults.ts';
-import type { TextTaker } from '../documents/text-taker.ts';
 import { isKnown } from '../split/split.ts';
 import type { CorpusInit, ReadInto } from './corpus.ts';
 import { noColumns, type SeenSegment, type SmallSplit, TextWriter } from './text-writer.ts';

@@ -1,5 +1,5 @@
 import { closeSync } from 'node:fs';
-import { openWhenFree } from '@murmuration/files';
+import { openWhenFree } from '@murmuration/system';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { diskError } from '../errors.ts';
 import { lastAtMost } from '../sampling/sample-plan.ts';

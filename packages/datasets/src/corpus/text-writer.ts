@@ -1,6 +1,6 @@
+import type { TextPiece } from '@murmuration/documents';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { keptHeldOut, measuredBytesMax } from '../defaults.ts';
-import type { TextPiece } from '../documents/text-taker.ts';
 import type { Span } from '../sampling/token-stream.ts';
 import { createSegmentCutter } from '../split/segments.ts';
 import { cutSentences } from '../split/sentences.ts';

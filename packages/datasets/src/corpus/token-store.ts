@@ -9,9 +9,9 @@ import { existsSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { textSettingsOf } from '@murmuration/base';
-import { removeTree, throwIfHeld, whenFreeSync } from '@murmuration/files';
+import type { FileMark, ReadFile } from '@murmuration/documents';
+import { removeTree, throwIfHeld, whenFreeSync } from '@murmuration/system';
 import { commitEveryMs, formatVersion, writtenPieceBytes } from '../defaults.ts';
-import type { FileMark, ReadFile } from '../documents/text-taker.ts';
 import { diskError } from '../errors.ts';
 import { Column, type Ends, type Extent, type SplitColumn } from './column.ts';
 import { noText, type TextCounts } from './file-writer.ts';

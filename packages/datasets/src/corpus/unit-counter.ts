@@ -1,7 +1,6 @@
-import type { TextPiece } from '../documents/text-taker.ts';
+import type { TextPiece } from '@murmuration/documents';
+import { isLongNumber, TextMarker } from '@murmuration/documents';
 import { countUnits, type UnitCount } from '../split/count-units.ts';
-import { isLongNumber } from '../split/unit-value.ts';
-import { TextMarker } from './text-marker.ts';
 
 /** Counts units as `createUnitCorpus` does, without storing any text. It is called as a `TextTaker` is. */
 export class UnitCounter {

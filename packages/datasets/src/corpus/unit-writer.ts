@@ -1,13 +1,12 @@
+import type { TextPiece } from '@murmuration/documents';
+import { isLongNumber, type TextDigests, TextMarker } from '@murmuration/documents';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import type { TextPiece } from '../documents/text-taker.ts';
 import { DataError } from '../errors.ts';
 import { unlearned } from '../sampling/token-stream.ts';
-import { isLongNumber } from '../split/unit-value.ts';
 import type { Column } from './column.ts';
 import { type Encoded, encodeConversation } from './encoded.ts';
 import type { FileWriter, TextCounts, WriterState } from './file-writer.ts';
 import { noText } from './file-writer.ts';
-import { type TextDigests, TextMarker } from './text-marker.ts';
 import { TokenWriter } from './token-writer.ts';
 import { appendUnitText, type UnitColumn, unitTokensMax } from './unit-texts.ts';
 

@@ -1,6 +1,7 @@
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { folderDepthMax, picturesMax } from '../defaults.ts';
+import { folderDepthMax } from '@murmuration/documents';
+import { picturesMax } from '../defaults.ts';
 import { ImagesError } from '../errors.ts';
 import { isDicomImage } from './dicom/dicom-file.ts';
 

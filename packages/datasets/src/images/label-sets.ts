@@ -1,7 +1,6 @@
 /** Several labels for an image, listed in its row of a table or in its folder's name. */
 import { unknownClassesInWords } from '@murmuration/base';
-import { emptyLabelsInWords, labelsIn } from '../documents/formats/label-lists.ts';
-import { isMissing } from '../documents/formats/table-cell.ts';
+import { emptyLabelsInWords, isMissing, labelsIn } from '@murmuration/documents';
 import { ImagesError } from '../errors.ts';
 import type { ClassNumber } from './class-numbers.ts';
 import type { Collection } from './collection.ts';

@@ -1,9 +1,8 @@
 /** The classes of a founder's images, read without a model. */
 import { statSync } from 'node:fs';
 import { type ClassMap, foldName, isNeutralClass } from '@murmuration/base';
+import { isMissing, labelSplitterOf } from '@murmuration/documents';
 import { publishedPatientsMin } from '../defaults.ts';
-import { labelSplitterOf } from '../documents/formats/label-lists.ts';
-import { isMissing } from '../documents/formats/table-cell.ts';
 import { readClassNames, wholeNumber } from './class-numbers.ts';
 import { isComputedTomography } from './dicom/dicom-file.ts';
 import { classifyByName, collectionAt, foldersOf, hasMostlyPictures, tableName } from './open-pictures.ts';

@@ -2,8 +2,9 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { PixelRange } from '@murmuration/base';
 import { foldName, unknownClassesInWords } from '@murmuration/base';
-import { readErrorOf, throwIfHeld } from '@murmuration/files';
+import { isPatientName, labelsIn, listInWords } from '@murmuration/documents';
 import { defaultUnit } from '@murmuration/privacy';
+import { readErrorOf, throwIfHeld } from '@murmuration/system';
 import { checkUnitIsPatient } from '../batches/unit-samples.ts';
 import {
   aheadBytesMax,
@@ -12,9 +13,7 @@ import {
   inspectedPixels,
   keptBytesMax,
 } from '../defaults.ts';
-import { labelsIn, listInWords } from '../documents/formats/label-lists.ts';
 import { ImagesError } from '../errors.ts';
-import { isPatientName } from '../split/patient-names.ts';
 import {
   type ClassNumber,
   classOrderOf,

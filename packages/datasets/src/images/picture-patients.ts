@@ -1,6 +1,6 @@
 /** Whose each picture is: by a column of its table, or by its DICOM header. */
 import { hash } from 'node:crypto';
-import { unitValueOf } from '../split/unit-value.ts';
+import { unitValueOf } from '@murmuration/documents';
 import type { Collection } from './collection.ts';
 import { patientOf } from './dicom/dicom-file.ts';
 import type { RunPictures } from './pictures.ts';

@@ -9,7 +9,7 @@
  * await pictures?.read(0); // 224 × 224 × 3 bytes, row by row
  */
 import type { ClassMap } from '@murmuration/base';
-import type { Patients } from '../split/patient-names.ts';
+import type { Patients } from '@murmuration/documents';
 import type { Frame, Pixels } from './decode.ts';
 
 export interface PicturesInit {

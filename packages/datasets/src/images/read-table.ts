@@ -1,13 +1,16 @@
 /** Tables of files and labels: with any delimiter, with names above the columns or without, written on any system. */
 
 import { basename, join } from 'node:path';
+import {
+  beginsWithRecord,
+  excelDelimiter,
+  isPatientName,
+  isSureHeader,
+  rowsOfJson,
+} from '@murmuration/documents';
 import Papa from 'papaparse';
 import { headerRowsMax, sampledRows, tableBytesMax } from '../defaults.ts';
-import { beginsWithRecord, rowsOfJson } from '../documents/formats/json-rows.ts';
-import { isSureHeader } from '../documents/formats/sure-header.ts';
-import { excelDelimiter } from '../documents/formats/table-rows.ts';
 import { ImagesError } from '../errors.ts';
-import { isPatientName } from '../split/patient-names.ts';
 import type { Collection } from './collection.ts';
 import { readText } from './read-text.ts';
 

@@ -1,13 +1,11 @@
 /** Whether files that all peers may know, such as an example table, were taken from private data. */
 import { realpathSync } from 'node:fs';
 import type { DataSettings } from '@murmuration/base';
-import { pathKeys } from '@murmuration/files';
+import { type Cells, columnKeyOf, findFiles, readUnit } from '@murmuration/documents';
+import { pathKeys } from '@murmuration/system';
 import { sketchMatch, sketchSizes } from '../defaults.ts';
-import { findFiles } from '../documents/selection/find-files.ts';
-import { readUnit } from '../split/unit-value.ts';
 import { isIndexName } from '../tables/column-names.ts';
 import { type RowTaker, readRows, type TableHeader, tableFilesIn } from '../tables/read-rows.ts';
-import { type Cells, columnKeyOf } from '../tables/sheet.ts';
 import { sketchData } from './sketch-data.ts';
 import { keyAt, type Table, tablesIn } from './sketch-table.ts';
 

@@ -1,9 +1,9 @@
+import type { Cells } from '@murmuration/documents';
 import { sketchSizes } from '../defaults.ts';
 import { categoryKeyOf, isMissing } from '../tables/cells.ts';
 import { isIndexName } from '../tables/column-names.ts';
 import { readRows } from '../tables/read-rows.ts';
 import { markOfKeys } from '../tables/row-hashes.ts';
-import type { Cells } from '../tables/sheet.ts';
 import { hashOf, type Sketch, sumOf } from './sketch.ts';
 
 export interface Table {

@@ -1,8 +1,8 @@
 /** Images by their pixels, and rows of arrays by their values, whatever type stores them. */
 import { hash } from 'node:crypto';
+import { DiskFile } from '@murmuration/documents';
 import { parseNpyHeader, valueBytes } from '../arrays/npy.ts';
 import { sketchSizes } from '../defaults.ts';
-import { DiskFile } from '../documents/source/disk-file.ts';
 import type { GreyPicture } from '../images/collection.ts';
 import { pixelsOf, withDeepPicture } from '../images/decode.ts';
 import { readTrace } from '../images/read-trace.ts';

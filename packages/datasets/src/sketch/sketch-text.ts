@@ -1,9 +1,8 @@
 import { crc32 } from 'node:zlib';
 import type { DataSettings } from '@murmuration/base';
-import { TextMarker } from '../corpus/text-marker.ts';
+import type { TextPiece } from '@murmuration/documents';
+import { readBeginning, TextMarker } from '@murmuration/documents';
 import { sketchSizes } from '../defaults.ts';
-import { readBeginning } from '../documents/read-beginning.ts';
-import type { TextPiece } from '../documents/text-taker.ts';
 import { hashOf, type Sketch } from './sketch.ts';
 
 /** Adds lines and phrases, without case, punctuation and spacing. */

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { diskError, makeFolder, removeFile, writeWholeFile } from '@murmuration/files';
+import { diskError, makeFolder, removeFile, writeWholeFile } from '@murmuration/system';
 import type { Clip, SkippedClip } from './find-clips.ts';
 import { readClips } from './read-clips.ts';
 

@@ -3,8 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { EngineError, withHint } from '@murmuration/base';
-import { type Cue, cuesOfSubtitles } from '../documents/formats/subtitles.ts';
-import { findFiles, pathOfFound } from '../documents/selection/find-files.ts';
+import { type Cue, cuesOfSubtitles, findFiles, pathOfFound } from '@murmuration/documents';
 import { engineErrorOf } from '../errors.ts';
 import { audioName } from './decode-audio.ts';
 import { clipsMax } from './defaults.ts';

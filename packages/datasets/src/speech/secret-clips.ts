@@ -1,4 +1,4 @@
-import { loadScan } from '../documents/secrets/scanner.ts';
+import { loadScan } from '@murmuration/documents';
 import { type FoundClips, nameOfClip } from './find-clips.ts';
 
 /** Skips the clips whose transcripts have credentials or contact details: a sentence cannot be cut out of a recording. */

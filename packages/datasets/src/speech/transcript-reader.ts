@@ -1,7 +1,7 @@
 /** A transcript is too short to show its code page, so all that are not Unicode are taken to share one. */
+
+import { type CodePage, codePageOf, codePageSampleBytes } from '@murmuration/documents';
 import iconv from 'iconv-lite';
-import { codePageSampleBytes } from '../defaults.ts';
-import { type CodePage, codePageOf } from '../documents/encodings/code-page.ts';
 import { readText } from '../images/read-text.ts';
 import { transcriptBytesMax } from './defaults.ts';
 

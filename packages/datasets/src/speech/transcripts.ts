@@ -1,11 +1,15 @@
 /** The files that say what is spoken: tables and ELAN. Each parser gets text in NFC, with `\n`. */
 import { withHint } from '@murmuration/base';
+import {
+  beginsWithRecord,
+  type Cue,
+  excelDelimiter,
+  LeftOut,
+  rowsOfJson,
+  secondsOf,
+} from '@murmuration/documents';
 import { DomUtils, parseDocument } from 'htmlparser2';
 import Papa from 'papaparse';
-import { beginsWithRecord, rowsOfJson } from '../documents/formats/json-rows.ts';
-import { type Cue, secondsOf } from '../documents/formats/subtitles.ts';
-import { excelDelimiter } from '../documents/formats/table-rows.ts';
-import { LeftOut } from '../errors.ts';
 import { audioName } from './decode-audio.ts';
 
 export interface ListedClip extends Partial<Cue> {

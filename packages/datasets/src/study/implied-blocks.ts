@@ -1,8 +1,8 @@
 /** Structure that authors type instead of marking it up, in any format: questions, lists and headings. */
 
+import type { Block } from '@murmuration/documents';
+import { listMarker } from '@murmuration/documents';
 import { wordsOf } from '@murmuration/recipe/ingredients';
-import type { Block } from '../documents/content/blocks.ts';
-import { listMarker } from '../documents/markdown/wrapped-lines.ts';
 import { headingLengthMax } from './defaults.ts';
 import { hasColon, hasStop, isQuestion, isShort } from './sentences.ts';
 

@@ -1,5 +1,5 @@
 /** Text that states nothing, and that no reader marked as an aside. */
-import type { Block } from '../documents/content/blocks.ts';
+import type { Block } from '@murmuration/documents';
 import { hasColon, hasStop, isShort } from './sentences.ts';
 
 const address = /\b(?:https?|ftp):\/\/\S+/g;

@@ -1,5 +1,5 @@
 /** Lines that would be facts in a note, but are labels in a page that is largely menus, and debris in a manual. */
-import type { Block } from '../documents/content/blocks.ts';
+import type { Block } from '@murmuration/documents';
 import { hasStop, isQuestion } from './sentences.ts';
 
 const menus = { blocksMin: 20, shareMin: 1 / 3 } as const;

@@ -1,9 +1,9 @@
 /** Cuts a document into the sentences that answer questions, each with what a question may refer to. */
 import { parse } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import type { Block } from '@murmuration/documents';
+import { blocksOfMarkdown } from '@murmuration/documents';
 import { type Passage, questionOpeningsOf } from '@murmuration/recipe/ingredients';
-import type { Block } from '../documents/content/blocks.ts';
-import { blocksOfMarkdown } from '../documents/markdown/markdown-blocks.ts';
 import { headingLengthMax, passageLength } from './defaults.ts';
 import { impliedBlocks } from './implied-blocks.ts';
 import { withoutJunk, withoutNumber } from './junk.ts';

@@ -1,6 +1,6 @@
 /** The blocks of plain text, with the conventions that reStructuredText shares. */
-import type { Block } from '../documents/content/blocks.ts';
-import { listMarker, unwrapped } from '../documents/markdown/wrapped-lines.ts';
+import type { Block } from '@murmuration/documents';
+import { listMarker, unwrapped } from '@murmuration/documents';
 import { headingLengthMax } from './defaults.ts';
 
 const rule = /^([-=~^*#"_+])\1{2,}$/;

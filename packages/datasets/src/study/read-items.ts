@@ -1,11 +1,8 @@
 /** What there is to study in each file. */
 import { type DataSettings, dataSettingsOf } from '@murmuration/base';
+import type { ReadingOptions, TextPiece, TextTaker } from '@murmuration/documents';
+import { findTexts, pathOfFound, readBeginning } from '@murmuration/documents';
 import type { Item } from '@murmuration/recipe/ingredients';
-import type { ReadingOptions } from '../documents/formats/reading.ts';
-import { readBeginning } from '../documents/read-beginning.ts';
-import { pathOfFound } from '../documents/selection/find-files.ts';
-import { findTexts } from '../documents/selection/find-texts.ts';
-import type { TextPiece, TextTaker } from '../documents/text-taker.ts';
 import { studied } from './defaults.ts';
 import { passagesOf } from './passages.ts';
 

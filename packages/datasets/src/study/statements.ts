@@ -1,5 +1,5 @@
 /** Cuts the blocks below a heading into parts that are true by themselves: an item needs its lead-in, a cell its row. */
-import type { Block } from '../documents/content/blocks.ts';
+import type { Block } from '@murmuration/documents';
 import { isJunk } from './junk.ts';
 import { hasColon, hasStop, isShort, piecesOf, sentencesOf } from './sentences.ts';
 

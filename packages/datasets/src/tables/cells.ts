@@ -1,12 +1,9 @@
 /** What a cell means: a missing value, a number in any locale's notation, or the name of a category. */
 import { areCodes, foldName, minusSigns, type TableReading } from '@murmuration/base';
-import { type Cell, isMissing } from '../documents/formats/table-cell.ts';
+import { type Cell, type DecimalMark, isMissing } from '@murmuration/documents';
 
+export { unsavedFormula } from '@murmuration/documents';
 export { type Cell, isMissing };
-
-export type DecimalMark = '.' | ',';
-
-export { unsavedFormula } from '../documents/formats/table-cell.ts';
 
 /** The `5` of `<5` or `≥ 5`, as laboratories report values beyond their limits. */
 export const boundOf = (cell: Cell): string | undefined =>

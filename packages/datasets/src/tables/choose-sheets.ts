@@ -1,6 +1,6 @@
 /** Which sheets of a workbook hold its table. */
 import { namesInWords } from '@murmuration/base';
-import { type Cells, countNames, type Sheet, type WantedColumns } from './sheet.ts';
+import { type Cells, countNames, type Sheet, type WantedColumns } from '@murmuration/documents';
 
 interface Header {
   readonly names: readonly string[];

@@ -1,5 +1,5 @@
 /** What the name of a column suggests. */
-import { number, patientName, person, wordsOf } from '../split/patient-names.ts';
+import { number, patientName, person, wordsOf } from '@murmuration/documents';
 import type { Cell } from './cells.ts';
 
 /** The row numbers that pandas, R and spreadsheets write. Privacy marks depend on this. */

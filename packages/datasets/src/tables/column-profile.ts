@@ -1,14 +1,7 @@
 import { areCodes, foldName, minusSigns } from '@murmuration/base';
+import type { DecimalMark } from '@murmuration/documents';
 import { profiledCells, profiledValuesMax, publishedPatientsMin } from '../defaults.ts';
-import {
-  boundOf,
-  type Cell,
-  categoryKeyOf,
-  type DecimalMark,
-  isMissing,
-  numberOf,
-  writtenKeyOf,
-} from './cells.ts';
+import { boundOf, type Cell, categoryKeyOf, isMissing, numberOf, writtenKeyOf } from './cells.ts';
 
 /** A hash of an identifier, or the number of a row. */
 type Patient = bigint | number;

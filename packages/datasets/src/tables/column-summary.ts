@@ -2,6 +2,7 @@
 
 import type { Scaling, TableReading } from '@murmuration/base';
 import { createRandom, EngineError, namesInWords, type TableColumn, tableClip } from '@murmuration/base';
+import { columnKeyOf, isTooMany } from '@murmuration/documents';
 import {
   judgedValuesMin,
   notableClippedShare,
@@ -9,13 +10,11 @@ import {
   profiledCells,
   publishedPatientsMin,
 } from '../defaults.ts';
-import { isTooMany } from '../documents/formats/row-check.ts';
 import { boundOf, type Cell, categoryIndexer, isMissing, numberOf } from './cells.ts';
 import { momentsOf, quantileOf, suspectedCodesIn, withoutOutliers } from './distribution.ts';
 import { clippedTo, numberReader } from './encodings.ts';
 import type { Notation } from './read-rows.ts';
 import { hiddenCells, shown } from './row-problems.ts';
-import { columnKeyOf } from './sheet.ts';
 
 export interface ColumnReport {
   readonly name: string;

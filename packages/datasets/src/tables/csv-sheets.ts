@@ -1,8 +1,15 @@
+import {
+  countNames,
+  delimiterOf,
+  delimiters,
+  excelDelimiter,
+  rowsIn,
+  type SheetFormat,
+  unclosed,
+  type WantedColumns,
+} from '@murmuration/documents';
 import Papa from 'papaparse';
 import { tableHeaderRowMax } from '../defaults.ts';
-import { delimiterOf, delimiters } from '../documents/formats/table-delimiter.ts';
-import { excelDelimiter, rowsIn, unclosed } from '../documents/formats/table-rows.ts';
-import { countNames, type SheetFormat, type WantedColumns } from './sheet.ts';
 
 /** Without the spaces around it, and the `="007"` with which exports keep leading zeros. */
 function bare(cell: string): string {

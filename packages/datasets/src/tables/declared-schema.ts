@@ -1,13 +1,11 @@
 /** A schema as a person writes it, in TOML or JSON. docs/guides/tables.md describes the format. */
 import { readFile, stat } from 'node:fs/promises';
 import { EngineError, namesInWords, namesSchema, type TableColumn, type TableLabel } from '@murmuration/base';
+import { columnKeyOf, decodeText, inOneLine, reasonOf } from '@murmuration/documents';
 import { parse } from 'smol-toml';
 import * as z from 'zod';
 import { schemaBytesMax } from '../defaults.ts';
-import { decodeText } from '../documents/encodings/decode-text.ts';
-import { inOneLine, reasonOf } from '../errors.ts';
 import { inferSchema, type SchemaOptions, type TableSchema } from './infer-schema.ts';
-import { columnKeyOf } from './sheet.ts';
 
 const name = z.union([z.string(), z.number(), z.boolean()]).transform((value) => String(value).trim());
 

@@ -1,14 +1,20 @@
 /** A table's rows as model inputs: its columns are found by name, encoded by the run's schema, and kept in memory. */
 
 import { classNamesOf, type DataSettings, EngineError, type SettingsOf } from '@murmuration/base';
+import {
+  columnKeyOf,
+  countNames,
+  emptyLabelsInWords,
+  isPatientName,
+  listInWords,
+  noUnitInWords,
+  readUnit,
+} from '@murmuration/documents';
 import type { Column } from '../batches/rows/column.ts';
 import { countOf, type RowMarks } from '../batches/rows/row-marks.ts';
 import type { RunData, SkippedSamples } from '../batches/samples.ts';
 import { checkUnitIsPatient, unitFieldOf } from '../batches/unit-samples.ts';
 import { tableCellsMax } from '../defaults.ts';
-import { emptyLabelsInWords, listInWords } from '../documents/formats/label-lists.ts';
-import { isPatientName } from '../split/patient-names.ts';
-import { noUnitInWords, readUnit } from '../split/unit-value.ts';
 import { type Cell, isMissing } from './cells.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
 import { type ColumnReport, ColumnSummary, checkScales } from './column-summary.ts';
@@ -24,7 +30,6 @@ import { PatientFinder, type Patients } from './patients.ts';
 import { type Notation, type RowTaker, readRows, type TableHeader } from './read-rows.ts';
 import { RowHashes } from './row-hashes.ts';
 import { RowProblems } from './row-problems.ts';
-import { columnKeyOf, countNames } from './sheet.ts';
 
 export interface TableOptions extends DataSettings, EncodingContext {
   /** The privacy unit. With it, any number of rows may be invalid. */

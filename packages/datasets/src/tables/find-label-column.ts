@@ -1,10 +1,8 @@
+import { type Cells, columnKeyOf, isClassField, TakerFailed } from '@murmuration/documents';
 import { labelColumn } from '../defaults.ts';
-import { isClassField } from '../documents/conversations/named-pair.ts';
-import { TakerFailed } from '../errors.ts';
 import { isMissing } from './cells.ts';
 import { isIndexName } from './column-names.ts';
 import { readRows, tableName } from './read-rows.ts';
-import { type Cells, columnKeyOf } from './sheet.ts';
 
 const wordsIn = (text: string): number => text.split(/\s+/).length;
 

@@ -1,9 +1,13 @@
 import { EngineError, namesInWords } from '@murmuration/base';
-import { sampledRecords } from '../defaults.ts';
-import { type FileRecord, isTextName, textFieldsOf } from '../documents/formats/records.ts';
+import {
+  columnKeyOf,
+  type FileRecord,
+  isTextName,
+  sampledRecords,
+  textFieldsOf,
+} from '@murmuration/documents';
 import { isIndexName } from './column-names.ts';
 import { readRows } from './read-rows.ts';
-import { columnKeyOf } from './sheet.ts';
 
 export interface TextColumnOptions {
   readonly label: string;

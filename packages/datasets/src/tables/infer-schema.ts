@@ -1,7 +1,7 @@
 /** The schema that a table's own rows suggest. */
 import { type ClassMap, EngineError, type TableColumn, type TableLabel } from '@murmuration/base';
+import { type Cells, columnKeyOf, combinationsInWords, labelSplitterOf } from '@murmuration/documents';
 import { inferredCategoriesMax, madeUpRowsMax } from '../defaults.ts';
-import { combinationsInWords, labelSplitterOf } from '../documents/formats/label-lists.ts';
 import { isMissing } from './cells.ts';
 import { isIndexName, namesTotals } from './column-names.ts';
 import { ColumnProfile } from './column-profile.ts';
@@ -9,7 +9,6 @@ import { classesOf, columnOf, type LabelOptions, labelOf } from './column-types.
 import { classRenamer } from './label-encoding.ts';
 import { PatientFinder } from './patients.ts';
 import { type Notation, readRows } from './read-rows.ts';
-import { type Cells, columnKeyOf } from './sheet.ts';
 
 export interface SchemaOptions extends LabelOptions {
   /** The column to predict. */

@@ -1,10 +1,13 @@
-import { sampledRecords } from '../defaults.ts';
-import { elementsIn } from '../documents/formats/json-list.ts';
-import { beginsWithRecord, JsonColumns, recordIn } from '../documents/formats/json-rows.ts';
-import { wholeLines } from '../documents/formats/whole-lines.ts';
-import type { TextContent } from '../documents/source/source-file.ts';
-import { LeftOut } from '../errors.ts';
-import type { Cells, SheetFormat } from './sheet.ts';
+import type { Cells, SheetFormat, TextContent } from '@murmuration/documents';
+import {
+  beginsWithRecord,
+  elementsIn,
+  JsonColumns,
+  LeftOut,
+  recordIn,
+  sampledRecords,
+  wholeLines,
+} from '@murmuration/documents';
 
 /** Stands for a line or an element that is no object. */
 export const noRecord: Cells = [];

@@ -1,8 +1,8 @@
 /** Several labels for a record, with a column of yes and no for each. */
 import { type ClassMap, foldName } from '@murmuration/base';
+import type { Cells } from '@murmuration/documents';
 import { type Cell, isMissing } from './cells.ts';
 import { readRows } from './read-rows.ts';
-import type { Cells } from './sheet.ts';
 
 const flags: ReadonlyMap<string, boolean> = new Map([
   ...['1', '1.0', 'true', 'yes', 'y', 'x'].map((word) => [word, true] as const),

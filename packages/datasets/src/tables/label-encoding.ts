@@ -7,7 +7,7 @@ import {
   type TableLabel,
   type TableReading,
 } from '@murmuration/base';
-import { labelsIn } from '../documents/formats/label-lists.ts';
+import { labelsIn } from '@murmuration/documents';
 import { type Cell, categoryIndexer } from './cells.ts';
 import { type Encoding, type InputPart, numberReader, RowValues } from './encodings.ts';
 

@@ -1,6 +1,11 @@
-import { isParquet, openParquet, withShownRounding } from '../documents/formats/parquet.ts';
+import {
+  columnKeyOf,
+  isParquet,
+  openParquet,
+  type SheetFormat,
+  withShownRounding,
+} from '@murmuration/documents';
 import type { Cell } from './cells.ts';
-import { columnKeyOf, type SheetFormat } from './sheet.ts';
 
 function cellOf(value: unknown): Cell {
   if (typeof value === 'number') return value;
@@ -13,7 +18,7 @@ function cellOf(value: unknown): Cell {
 /** Structs are no cells, so such columns are absent. So are lists, unless they are asked for by name, as labels are. */
 export const parquetSheets: SheetFormat = async (source, { names, needsAll, unit }) => {
   if (!isParquet(source)) return undefined;
-  const { recordsOf } = await import('../documents/formats/parquet-rows.ts');
+  const { recordsOf } = await import('@murmuration/documents');
   const file = await openParquet(source);
   const keys = new Set(names.map(columnKeyOf));
   const flat = file.schema.children.filter(

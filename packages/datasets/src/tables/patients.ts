@@ -1,14 +1,13 @@
 /** Whose the rows of a table are: by the column that the schema names, or by an identifier that repeats. */
 
+import type { Patients } from '@murmuration/documents';
+import { type Cells, columnKeyOf, readUnit } from '@murmuration/documents';
 import { patientCandidatesMax } from '../defaults.ts';
-import type { Patients } from '../split/patient-names.ts';
 import { risingOnce } from '../split/rising-once.ts';
-import { readUnit } from '../split/unit-value.ts';
 import { type Cell, isMissing } from './cells.ts';
 import { isNamedAs, wordsOf } from './column-names.ts';
 import type { TableHeader } from './read-rows.ts';
 import { markOfKeys } from './row-hashes.ts';
-import { type Cells, columnKeyOf } from './sheet.ts';
 
 export type { Patients };
 

@@ -1,22 +1,38 @@
 /** The rows of the tables at some paths, in any format, under their headers. */
 import { basename } from 'node:path';
 import { EngineError, namesInWords } from '@murmuration/base';
-import { sampledRecords, tableHeaderRowMax } from '../defaults.ts';
-import { excelSheets } from '../documents/formats/excel-sheets.ts';
-import { isRecordWith, isSureHeader } from '../documents/formats/sure-header.ts';
-import { usualWidth } from '../documents/formats/table-delimiter.ts';
-import { unclosed } from '../documents/formats/table-rows.ts';
-import { findFiles, isFilePath, namedBy } from '../documents/selection/find-files.ts';
-import { DiskFile } from '../documents/source/disk-file.ts';
-import { type SourceFile, sourceOf } from '../documents/source/source-file.ts';
-import { unpack } from '../documents/source/unpack.ts';
-import { engineErrorOf, LeftOut, reasonOf, TakerFailed, WithoutUnit } from '../errors.ts';
-import { boundOf, type Cell, type DecimalMark, decimalMarkOf, isMissing, numberOf } from './cells.ts';
+import type { DecimalMark } from '@murmuration/documents';
+import {
+  type Cells,
+  columnKeyOf,
+  countNames,
+  DiskFile,
+  excelSheets,
+  findFiles,
+  isFilePath,
+  isRecordWith,
+  isSureHeader,
+  LeftOut,
+  namedBy,
+  reasonOf,
+  type Sheet,
+  type SourceFile,
+  sampledRecords,
+  sourceOf,
+  TakerFailed,
+  unclosed,
+  unpack,
+  usualWidth,
+  type WantedColumns,
+  WithoutUnit,
+} from '@murmuration/documents';
+import { tableHeaderRowMax } from '../defaults.ts';
+import { engineErrorOf } from '../errors.ts';
+import { boundOf, type Cell, decimalMarkOf, isMissing, numberOf } from './cells.ts';
 import { chooseSheets, type HeadedSheet } from './choose-sheets.ts';
 import { csvSheets } from './csv-sheets.ts';
 import { jsonSheets, noRecord } from './json-sheets.ts';
 import { parquetSheets } from './parquet-sheets.ts';
-import { type Cells, columnKeyOf, countNames, type Sheet, type WantedColumns } from './sheet.ts';
 
 /** How a column writes numbers. */
 export interface Notation {

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
+import type { Cells } from '@murmuration/documents';
 import { markOwners, type RowMarks, splitKeysOf } from '../batches/rows/row-marks.ts';
 import type { UnitField } from '../batches/unit-samples.ts';
 import { type Cell, categoryKeyOf, isMissing } from './cells.ts';
-import type { Cells } from './sheet.ts';
 
 /** Privacy ledgers store these. */
 export const markOfKeys = (keys: readonly string[]): bigint =>

@@ -1,7 +1,7 @@
 /** The rows of a table that cannot be used: which are skipped, and when the table is refused. */
 import { EngineError, namesInWords, unknownClassesInWords } from '@murmuration/base';
+import { isTooMany } from '@murmuration/documents';
 import type { SkippedSamples } from '../batches/samples.ts';
-import { isTooMany } from '../documents/formats/row-check.ts';
 import type { Cell } from './cells.ts';
 
 /** Of each column, so many invalid values are remembered, and so much of each. */

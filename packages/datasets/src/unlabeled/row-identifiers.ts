@@ -1,8 +1,8 @@
 /** What tells people which row of a table a prediction belongs to. */
 import { EngineError, namesInWords } from '@murmuration/base';
+import { type Cells, countNames } from '@murmuration/documents';
 import { isIdentifierName } from '../tables/column-names.ts';
 import type { TableHeader } from '../tables/read-rows.ts';
-import { type Cells, countNames } from '../tables/sheet.ts';
 
 export interface RowIdentifiers {
   readonly names: readonly string[];

@@ -1,7 +1,8 @@
 /** The rows of tables to predict, encoded as for training. Memory holds one piece of a file. */
 import { namesInWords, type SettingsOf, textColumnOf } from '@murmuration/base';
+import type { Cells } from '@murmuration/documents';
+import { TakerFailed } from '@murmuration/documents';
 import { predictionBatch } from '../defaults.ts';
-import { TakerFailed } from '../errors.ts';
 import { namesTotals } from '../tables/column-names.ts';
 import { ColumnSummary, checkScales } from '../tables/column-summary.ts';
 import { columnsOf, type TableOptions } from '../tables/encode-table.ts';
@@ -13,7 +14,6 @@ import {
   type TableHeader,
   tableFilesIn,
 } from '../tables/read-rows.ts';
-import type { Cells } from '../tables/sheet.ts';
 import { type BatchTaker, readBatch, type UnlabeledBatch, type UnlabeledRow } from './batch.ts';
 import { type IdentifierChoice, type RowIdentifiers, rowIdentifiersOf } from './row-identifiers.ts';
 

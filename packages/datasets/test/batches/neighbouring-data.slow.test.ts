@@ -8,13 +8,14 @@ import { byteTokenizer } from '@murmuration/tokenizer';
 import sharp from 'sharp';
 import { bytesOf, npyFile } from '../../../../test/npy-files.ts';
 import { fc } from '../../../../test/properties.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { runsOf } from '../../../../test/thorough.ts';
 import { createInput } from '../../src/batches/inputs.ts';
 import type { SampleFiles } from '../../src/batches/reader.ts';
 import { arrayReader } from '../../src/batches/rows/array-samples.ts';
 import type { RunData } from '../../src/batches/samples.ts';
 import { readTextData } from '../../src/batches/text/text-samples.ts';
-import { temporaryFolder, withoutText } from '../setting.ts';
+import { withoutText } from '../setting.ts';
 
 /** Three samples of each unit that is trained on, by its mark. A unit that is absent here is held out. */
 async function samplesOf(data: RunData): Promise<ReadonlyMap<bigint, string>> {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createLayout, type ParameterLayout } from '@murmuration/base';
-import { createGraphBuilder, int } from '@murmuration/onnx';
+import { createGraphBuilder, int } from '@murmuration/graph';
 import { type ValueRules, valueRulesOf } from '../../src/batches/value-rules.ts';
 
 /** Tokens as rows of two tables, after a change of shape; positions along another axis; a float, and targets. */

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { fc } from '../../../../test/properties.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { runsOf } from '../../../../test/thorough.ts';
 import type { ReadInto } from '../../src/corpus/corpus.ts';
 import { createCorpus, recallCorpus } from '../../src/corpus/create-corpus.ts';
 import { createShard, type Document } from '../../src/sampling/shard.ts';
 import { unlearned } from '../../src/sampling/token-stream.ts';
-import { temporaryFolder } from '../setting.ts';
 import { corpusOf, readInto, seed, type TestFile, textOf, tokensOf } from './setting.ts';
 
 /** Files of up to three texts from one pool of lines, so that passages occur twice. */

@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { fc } from '../../../../test/properties.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { runsOf } from '../../../../test/thorough.ts';
+import type { TextTaker } from '../../../documents/src/text-taker.ts';
 import type { UnitCorpus, UnitCorpusInit } from '../../src/corpus/corpus.ts';
 import { createUnitCorpus, recallUnitCorpus } from '../../src/corpus/create-unit-corpus.ts';
 import { takeUnits } from '../../src/corpus/take-units.ts';
@@ -12,8 +14,6 @@ import { TokenStore } from '../../src/corpus/token-store.ts';
 import { type UnitColumn, unitColumns } from '../../src/corpus/unit-texts.ts';
 import { withoutStale } from '../../src/corpus/without-stale.ts';
 import { unitFormatVersion } from '../../src/defaults.ts';
-import type { TextTaker } from '../../src/documents/text-taker.ts';
-import { temporaryFolder } from '../setting.ts';
 import { corpusOf, readInto, seed, type TestFile, textOf, tokensOf } from './setting.ts';
 
 /** 300 short texts in three files. */

@@ -3,9 +3,9 @@ import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync 
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { byteTokenizer } from '@murmuration/tokenizer';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { readCorpus, type TextFiles } from '../../src/batches/text/corpus.ts';
 import { eraseRemoved } from '../../src/corpus/erase-removed.ts';
-import { temporaryFolder } from '../setting.ts';
 import { textOf, tokensOf } from './setting.ts';
 
 const phrase = 'Zebulon withdrew';

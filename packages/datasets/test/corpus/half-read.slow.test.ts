@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { fc } from '../../../../test/properties.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { runsOf } from '../../../../test/thorough.ts';
+import type { TextPiece, TextTaker } from '../../../documents/src/text-taker.ts';
 import { splitColumns } from '../../src/corpus/column.ts';
 import { createCorpus } from '../../src/corpus/create-corpus.ts';
 import { takeSplit } from '../../src/corpus/take-split.ts';
 import { TokenStore } from '../../src/corpus/token-store.ts';
-import type { TextPiece, TextTaker } from '../../src/documents/text-taker.ts';
-import { temporaryFolder } from '../setting.ts';
 import { corpusOf, readInto, seed, type TestFile, textOf, tokensOf } from './setting.ts';
 
 const { vocabulary, begin, end } = byteTokenizer;

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { stopClock } from '../../../../test/clock.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import type { CorpusProgress } from '../../src/corpus/corpus.ts';
 import { createCorpus } from '../../src/corpus/create-corpus.ts';
 import { createPace } from '../../src/corpus/reading-pace.ts';
-import { temporaryFolder } from '../setting.ts';
 import { readInto, textOf } from './setting.ts';
 
 test('createPace goes by the last half minute: what was recalled before took no time', () => {

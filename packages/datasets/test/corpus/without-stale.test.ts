@@ -3,11 +3,11 @@ import { mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { byteTokenizer } from '@murmuration/tokenizer';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { splitColumns } from '../../src/corpus/column.ts';
 import { takeSplit } from '../../src/corpus/take-split.ts';
 import { type StoredFile, TokenStore } from '../../src/corpus/token-store.ts';
 import { withoutStale } from '../../src/corpus/without-stale.ts';
-import { temporaryFolder } from '../setting.ts';
 import { corpusOf, readInto, seed, type TestFile, textOf, tokensOf } from './setting.ts';
 
 const { vocabulary, begin, end } = byteTokenizer;

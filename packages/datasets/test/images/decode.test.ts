@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import sharp, { type Sharp } from 'sharp';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { checkPicture, decodePicture, type Frame } from '../../src/images/decode.ts';
-import { temporaryFolder } from '../setting.ts';
 
 const fixture = (name: string): string => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 

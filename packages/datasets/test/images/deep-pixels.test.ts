@@ -5,10 +5,10 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import sharp from 'sharp';
 import { writeFiles } from '../../../../test/image-files.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { decodeInRange, decodePicture } from '../../src/images/decode.ts';
 import { openRunPictures } from '../../src/images/open-pictures.ts';
 import { sketchPicture } from '../../src/sketch/sketch-tensors.ts';
-import { temporaryFolder } from '../setting.ts';
 
 const scan = (name: string): string => fileURLToPath(new URL(`fixtures/scans/${name}`, import.meta.url));
 const pillow = JSON.parse(readFileSync(scan('pillow.json'), 'utf8'));

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { writeFiles } from '../../../../test/image-files.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { type ImageClassesInit, listImageClasses } from '../../src/images/list-classes.ts';
 import { openPictures } from '../../src/images/open-pictures.ts';
-import { temporaryFolder } from '../setting.ts';
 
 type Files = Parameters<typeof writeFiles>[1];
 

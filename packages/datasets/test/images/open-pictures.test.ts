@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { writeFiles } from '../../../../test/image-files.ts';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { openPictures } from '../../src/images/open-pictures.ts';
 import type { Pictures, PicturesInit } from '../../src/images/pictures.ts';
-import { temporaryFolder } from '../setting.ts';
 
 const frame = { height: 4, width: 4, channels: 1 } as const;
 

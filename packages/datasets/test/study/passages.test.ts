@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { clozeOf, reworded } from '@murmuration/recipe/ingredients';
 import { fc } from '../../../../test/properties.ts';
-import type { Block } from '../../src/documents/content/blocks.ts';
+import type { Block } from '../../../documents/src/content/blocks.ts';
 import { passagesOf } from '../../src/study/passages.ts';
 
 const [first, second] = [

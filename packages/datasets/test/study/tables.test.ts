@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { readFiles } from '../../../documents/test/setting.ts';
 import { readItems } from '../../src/study/read-items.ts';
-import { readFiles } from '../documents/setting.ts';
-import { temporaryFolder } from '../setting.ts';
 
 async function studied(t: TestContext, table: string, field?: string) {
   const path = join(temporaryFolder(t), 'table.csv');

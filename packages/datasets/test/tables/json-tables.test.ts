@@ -3,14 +3,14 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { temporaryFolder } from '../../../../test/temporary-folder.ts';
+import { jsonLinesOf, readFiles } from '../../../documents/test/setting.ts';
 import { readTable } from '../../src/images/read-table.ts';
 import { sketchData } from '../../src/sketch/sketch-data.ts';
 import { readSchema } from '../../src/tables/declared-schema.ts';
 import { encodeTable } from '../../src/tables/encode-table.ts';
 import { inferSchema } from '../../src/tables/infer-schema.ts';
 import { readRows } from '../../src/tables/read-rows.ts';
-import { jsonLinesOf, readFiles } from '../documents/setting.ts';
-import { temporaryFolder } from '../setting.ts';
 
 function saved(t: TestContext, name: string, content: string | Buffer): string {
   const path = join(temporaryFolder(t), name);

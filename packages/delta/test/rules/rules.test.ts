@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aggregationRules, createRandom, preparations, type Random } from '@murmuration/base';
 import { fc } from '../../../../test/properties.ts';
-import { aggregate, denseOf, heardOf, type SparseDelta } from '../../src/index.ts';
+import { heardOf } from '../../src/aggregate.ts';
+import { aggregate, denseOf, type SparseDelta } from '../../src/index.ts';
 import type { AggregationRule, WeightedDelta } from '../../src/rules/aggregator.ts';
 
 const length = 600;

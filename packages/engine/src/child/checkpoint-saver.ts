@@ -1,7 +1,7 @@
 /** Decides when the engine writes a checkpoint: as often as its share of the write budget allows, if anything has changed. */
 import { computeDefaults } from '@murmuration/base';
-import { diskError, flushFile, heldFileOf, WriteBudget, watcherOf, writeShares } from '@murmuration/files';
-import type { CheckpointContents } from '@murmuration/parameters';
+import type { CheckpointContents } from '@murmuration/delta';
+import { diskError, flushFile, heldFileOf, WriteBudget, watcherOf, writeShares } from '@murmuration/system';
 import {
   checkpointBurstMs,
   checkpointIntervalMs,

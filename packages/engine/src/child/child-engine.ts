@@ -4,8 +4,6 @@
  */
 
 import { type Cid, EngineError, genesisHeightOf } from '@murmuration/base';
-import { type EvaluatorParts, serveEvaluator } from '@murmuration/evaluator';
-import { reserveFiles, whenFreeSync } from '@murmuration/files';
 import {
   createObserverHead,
   errorFeedbackOf,
@@ -13,15 +11,16 @@ import {
   holdParameters,
   nameOfVector,
   withTraining,
-} from '@murmuration/parameters';
-import type { GenerativeReplay } from '@murmuration/replay';
-import type { PreparedTrainer } from '@murmuration/training';
+} from '@murmuration/delta';
+import { reserveFiles, whenFreeSync } from '@murmuration/system';
+import type { GenerativeReplay, PreparedTrainer } from '@murmuration/training';
 import { freshCounters, ServedTrainer, type TrainerParts, type TrainingState } from '@murmuration/training';
 import { deltasRemembered } from '../defaults.ts';
 import type { Checkpoints } from '../disk/checkpoint.ts';
 import type { SavingProgress } from '../disk/checkpoint-file.ts';
 import { stateFiles } from '../disk/state-files.ts';
 import type { EngineState } from '../engine.ts';
+import { type EvaluatorParts, serveEvaluator } from '../evaluator/served-evaluator.ts';
 import type { CheckpointReport, ChildInit, EngineCall, EngineCalls } from '../process/messages.ts';
 import { fillFirstParameters } from '../shards/first-parameters.ts';
 import type { VectorPlace } from '../shards/place-vectors.ts';

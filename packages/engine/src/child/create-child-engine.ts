@@ -1,8 +1,8 @@
 import type { ReadingProgress } from '@murmuration/datasets';
-import { sha256 } from '@murmuration/files';
-import { DeltaReader } from '@murmuration/parameters';
-import { GenerativeReplay } from '@murmuration/replay';
+import { DeltaReader } from '@murmuration/delta';
+import { sha256 } from '@murmuration/system';
 import {
+  GenerativeReplay,
   generativeReplayOf,
   type OpenedRun,
   openRun,

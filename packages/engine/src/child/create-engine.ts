@@ -10,14 +10,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EngineError, toEngineError } from '@murmuration/base';
-import { diskError, flushFile, watcherOf } from '@murmuration/files';
 import {
+  diskError,
+  flushFile,
   machineMemory,
   memoryShareMax,
   startWatchdog,
   type Watchdog,
+  watcherOf,
   watchMemory,
-} from '@murmuration/machine';
+} from '@murmuration/system';
 import type { DeviceChoice } from '@murmuration/training';
 import { childSettings, cleanUpTrainer, errorTailBytes, loadRuntime } from '@murmuration/training';
 import { callsMax, closeSilenceMs } from '../defaults.ts';

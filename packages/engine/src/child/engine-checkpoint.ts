@@ -5,13 +5,8 @@
  */
 
 import { type Cid, EngineError } from '@murmuration/base';
-import type { BlockPosition, Head } from '@murmuration/parameters';
-import {
-  type CheckpointArray,
-  type CheckpointContents,
-  describeHead,
-  restoreHead,
-} from '@murmuration/parameters';
+import type { BlockPosition, Head } from '@murmuration/delta';
+import { type CheckpointArray, type CheckpointContents, describeHead, restoreHead } from '@murmuration/delta';
 import {
   type RunModel,
   type TrainingCounters,

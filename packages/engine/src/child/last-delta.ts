@@ -7,7 +7,7 @@
  * What deltas do not carry, a local part or running statistics, stays as the checkpoint has it.
  */
 import type { Cid } from '@murmuration/base';
-import { giveUpTrained, isTrainingHead } from '@murmuration/parameters';
+import { giveUpTrained, isTrainingHead } from '@murmuration/delta';
 import {
   type RunModel,
   type TrainingCounters,

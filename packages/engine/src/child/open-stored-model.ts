@@ -1,7 +1,7 @@
 import { EngineError } from '@murmuration/base';
-import { createStoredModel, type StoredModel, type StoredModelInit } from '@murmuration/evaluator';
-import { createObserverHead, errorFeedbackOf, undoBlock } from '@murmuration/parameters';
+import { createObserverHead, errorFeedbackOf, undoBlock } from '@murmuration/delta';
 import { readCheckpoint } from '../disk/checkpoint.ts';
+import { createStoredModel, type StoredModel, type StoredModelInit } from '../evaluator/stored-model.ts';
 import { restoreHeadAlone } from './engine-checkpoint.ts';
 
 export const noLocalPart = (directory: string): EngineError =>

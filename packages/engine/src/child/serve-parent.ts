@@ -1,7 +1,7 @@
 /** The child's side: messages in, calls of the engine, messages out. It ends as soon as its parent is gone. */
 import { getPriority, setPriority } from 'node:os';
 import { EngineError, type ErrorMessage, FactError, toErrorMessage } from '@murmuration/base';
-import { diskError, heldFileOf, isRunning, watchHeldFiles } from '@murmuration/files';
+import { diskError, heldFileOf, isRunning, watchHeldFiles } from '@murmuration/system';
 import { createSchedule, whenDoubled } from '@murmuration/training';
 import { checkpointPollMs } from '../defaults.ts';
 import { withDeltaBytes } from '../process/delta-files.ts';

@@ -7,8 +7,8 @@
 import { type CipherGCM, createCipheriv } from 'node:crypto';
 import { closeSync, constants, fdatasyncSync, fstatSync, ftruncateSync, openSync, writeSync } from 'node:fs';
 import { decodeCbor, EngineError, encodeCbor, vectorBytes } from '@murmuration/base';
-import { diskError, openWhenFree, readInto } from '@murmuration/files';
-import type { CheckpointArray, CheckpointReader } from '@murmuration/parameters';
+import type { CheckpointArray, CheckpointReader } from '@murmuration/delta';
+import { diskError, openWhenFree, readInto } from '@murmuration/system';
 import { checkpointFactsBytesMax, flushedPieceBytes, pieceBytes } from '../defaults.ts';
 import { bytesOfVector, writeValues } from '../shards/file-vectors.ts';
 

@@ -7,8 +7,8 @@ import { closeSync, constants, fsyncSync, mkdirSync, openSync, statSync } from '
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Cid, EngineError } from '@murmuration/base';
-import { diskError, flushFolderSync, removeFile, whenFree, whenFreeSync } from '@murmuration/files';
-import type { CheckpointContents, CheckpointReader } from '@murmuration/parameters';
+import type { CheckpointContents, CheckpointReader } from '@murmuration/delta';
+import { diskError, flushFolderSync, removeFile, whenFree, whenFreeSync } from '@murmuration/system';
 import { spareCheckpointBytesMax } from '../defaults.ts';
 import {
   type CheckpointFile,

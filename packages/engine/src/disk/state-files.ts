@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { removeFilesBut, saveFile } from '@murmuration/files';
-import type { ParameterFiles, ShardRunner } from '@murmuration/parameters';
+import type { ParameterFiles, ShardRunner } from '@murmuration/delta';
+import { removeFilesBut, saveFile } from '@murmuration/system';
 import { snapshotsKept } from '../defaults.ts';
 import { bytesOfVector, withNamedFile } from '../shards/file-vectors.ts';
 

@@ -4,7 +4,7 @@
  */
 import { closeSync } from 'node:fs';
 import { type Cid, EngineError } from '@murmuration/base';
-import { diskError, openWhenFree, readInto } from '@murmuration/files';
+import { diskError, openWhenFree, readInto } from '@murmuration/system';
 
 /** A file whose hash the peer has checked. */
 export interface DeltaFile {

@@ -2,14 +2,14 @@
 import { closeSync, fstatSync, ftruncateSync, mkdirSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Cid, vectorBytes } from '@murmuration/base';
-import { diskError, invalidStateFile, openWhenFree, readInto, removeFile, sha256 } from '@murmuration/files';
 import {
   type FileVector,
   nameOfVector,
   type ShardPlatform,
   type ShardRunner,
   type Vector,
-} from '@murmuration/parameters';
+} from '@murmuration/delta';
+import { diskError, invalidStateFile, openWhenFree, readInto, removeFile, sha256 } from '@murmuration/system';
 import { pieceBytes } from '../defaults.ts';
 
 const valueBytes = Float32Array.BYTES_PER_ELEMENT;

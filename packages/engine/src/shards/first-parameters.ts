@@ -1,4 +1,4 @@
-import { copyVector, type Head, nameOfVector } from '@murmuration/parameters';
+import { copyVector, type Head, nameOfVector } from '@murmuration/delta';
 import {
   amendedGenesis,
   checkSeeded,

@@ -1,8 +1,8 @@
 /** Where an engine's vectors lie, and how many threads work on them. */
 
+import type { ShardRunner, Vector } from '@murmuration/delta';
 import { shardCount } from '@murmuration/delta';
-import { machineCores, machineMemory } from '@murmuration/machine';
-import type { ShardRunner, Vector } from '@murmuration/parameters';
+import { machineCores, machineMemory } from '@murmuration/system';
 import type { TrainingInit } from '@murmuration/training';
 import { inMemoryShare, shardsPerThread, shardThreadsMax } from '../defaults.ts';
 import { createFileVector } from './file-vectors.ts';

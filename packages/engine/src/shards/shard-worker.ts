@@ -1,8 +1,7 @@
 /** A worker thread that runs shard jobs; `thread-pool.ts` is the other side. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { toErrorMessage } from '@murmuration/base';
-import { DeltaError } from '@murmuration/delta';
-import { createJobRunner } from '@murmuration/parameters';
+import { createJobRunner, DeltaError } from '@murmuration/delta';
 import { nodePlatform } from './file-vectors.ts';
 import type { JobRequest, JobResponse, WorkerInit } from './thread-pool.ts';
 

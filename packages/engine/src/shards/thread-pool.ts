@@ -5,8 +5,13 @@
 import { once } from 'node:events';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { EngineError, type ErrorMessage, toEngineError } from '@murmuration/base';
-import { DeltaError, type DeltaErrorCode } from '@murmuration/delta';
-import { createJobRunner, type ShardJob, type ShardRunner } from '@murmuration/parameters';
+import {
+  createJobRunner,
+  DeltaError,
+  type DeltaErrorCode,
+  type ShardJob,
+  type ShardRunner,
+} from '@murmuration/delta';
 import { jobsPerWorker, shardTimeoutMs } from '../defaults.ts';
 import { nodePlatform } from './file-vectors.ts';
 

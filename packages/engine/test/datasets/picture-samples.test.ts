@@ -9,7 +9,7 @@ import {
   type Model,
   type ParameterDeclaration,
   parametersKey,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
 import sharp from 'sharp';
 import { genesis, settingOf } from '../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';

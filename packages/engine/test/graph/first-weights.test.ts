@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { exampleRun, nameBlob, type RunConfigInput } from '@murmuration/base';
-import { initializeParameters, type Model, parametersKey, parametersOf } from '@murmuration/onnx';
+import { initializeParameters, type Model, parametersKey, parametersOf } from '@murmuration/graph';
 import { bytesOf } from '../../../../test/npy-files.ts';
 import { block, genesis, peer, type Setting, settingOf } from '../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';

@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { cidOf } from '@murmuration/base';
-import { shardLength } from '@murmuration/delta';
 import {
   copyVector,
   createObserverHead,
   nameOfVector,
   type ShardRunner,
+  shardLength,
   type Vector,
   withTraining,
-} from '@murmuration/parameters';
+} from '@murmuration/delta';
 import { executionOf, noise, peerOver, runOf } from '../../../../test/sharded-peers.ts';
 import { createFileVector } from '../../src/shards/file-vectors.ts';
 import { createThreadPool } from '../../src/shards/thread-pool.ts';

@@ -2,8 +2,13 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { attachLoss, withClassWeights } from '@murmuration/autodiff';
-import { createGraphBuilder, type Model, parametersKey } from '@murmuration/onnx';
+import {
+  attachLoss,
+  createGraphBuilder,
+  type Model,
+  parametersKey,
+  withClassWeights,
+} from '@murmuration/graph';
 import { secretRandomness } from '@murmuration/training';
 import { bytesOf, npyFile } from '../../../../test/npy-files.ts';
 import { genesis, settingOf } from '../../../../test/run-setting.ts';

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { frozenOf, prepareTraining, storeWeights, type Trainable } from '@murmuration/autodiff';
 import {
   createLayout,
   exampleRun,
@@ -12,9 +11,17 @@ import {
   type RunConfig,
   runIdOf,
 } from '@murmuration/base';
-import { graphOf } from '@murmuration/checkpoints';
-import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
-import { createObserverHead, errorFeedbackOf } from '@murmuration/parameters';
+import { createObserverHead, errorFeedbackOf } from '@murmuration/delta';
+import {
+  frozenOf,
+  initializeParameters,
+  parametersOf,
+  prepareTraining,
+  storeWeights,
+  type Trainable,
+  writeModel,
+} from '@murmuration/graph';
+import { graphOf } from '@murmuration/models';
 import { type Absence, withPrivateTuning } from '@murmuration/training';
 import { bytesOf } from '../../../../test/npy-files.ts';
 import { genesis } from '../../../../test/run-setting.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { digestOfCid, nameBlob, type PeerId, publicKeyOf, runDigest } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/delta';
 import { decodeDelta, deltaLimits, deltaNorm, encodeDelta } from '@murmuration/delta';
-import type { EncodedDelta } from '@murmuration/parameters';
 import { block, createSetting, genesis, peer } from '../../../../test/run-setting.ts';
 import { executionOf, startEngineHere } from '../setting.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type EvaluationSet, shippedSet } from '@murmuration/evaluations';
+import { type EvaluationSet, shippedSet } from '@murmuration/datasets';
 import { createSetting, genesis, settingOf } from '../../../../test/run-setting.ts';
 import { classifier } from '../../../../test/tiny-classifier.ts';
 import { startEngineHere } from '../setting.ts';

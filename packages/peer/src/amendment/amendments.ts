@@ -1,6 +1,5 @@
 /** The follower of amendments over a real peer's store, network, policy and links. */
 import { type Cid, encodeCbor, encodeRunConfig, type RunConfig, runIdOf } from '@murmuration/base';
-import { whenFree } from '@murmuration/files';
 import type { PoolNetwork } from '@murmuration/network';
 import { differencesOf } from '@murmuration/protocol';
 import {
@@ -11,6 +10,7 @@ import {
   type Task,
 } from '@murmuration/session';
 import { type Store, verifySignature } from '@murmuration/store';
+import { whenFree } from '@murmuration/system';
 import type { Clock } from '../clock.ts';
 import { PeerError } from '../errors.ts';
 import type { PeerEvent } from '../events/peer-event.ts';

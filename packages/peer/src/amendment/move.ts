@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { type Cid, encodeRunConfig, type RunConfig, runIdOf } from '@murmuration/base';
-import { flushFolderSync, removeMatching, removeTree } from '@murmuration/files';
 import { encodeState, genesisState } from '@murmuration/protocol';
 import type { Successor } from '@murmuration/session';
 import { importBlob, type Store, verifyBlob } from '@murmuration/store';
+import { flushFolderSync, removeMatching, removeTree } from '@murmuration/system';
 import { loadExclusions, saveStatements } from '../connecting/stored-exclusions.ts';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';
 import type { PeerError } from '../errors.ts';

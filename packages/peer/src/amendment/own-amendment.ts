@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { blobChunkBytes, type Cid, encodeRunConfig, type RunConfig } from '@murmuration/base';
-import { flushFolderSync, makeFolder } from '@murmuration/files';
 import {
   type Amendment,
   createWalk,
@@ -13,6 +12,7 @@ import {
 } from '@murmuration/protocol';
 import { approvalMs, type NamedRun, type OwnAmendment } from '@murmuration/session';
 import { hashBytes, type Store } from '@murmuration/store';
+import { flushFolderSync, makeFolder } from '@murmuration/system';
 import type { Clock } from '../clock.ts';
 import { readCommand, writeCommand } from '../commands/commands.ts';
 import { PeerError } from '../errors.ts';

@@ -8,9 +8,9 @@
 
 import { join } from 'node:path';
 import { decodeCbor, describeIssues, encodeCbor } from '@murmuration/base';
-import { type ChangingText, changingText, writeWholeFile } from '@murmuration/files';
 import type { OwnAmendment } from '@murmuration/session';
 import { withLock } from '@murmuration/store';
+import { type ChangingText, changingText, writeWholeFile } from '@murmuration/system';
 import { fromString } from 'uint8arrays/from-string';
 import { toString as textOf } from 'uint8arrays/to-string';
 import * as z from 'zod';

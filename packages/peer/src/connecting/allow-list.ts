@@ -1,6 +1,6 @@
 /** A file of peer ids, one a line, `#` begins a comment: only those connect. It is read again when it changes. */
 import { DigestError, type PeerId, publicKeyOf } from '@murmuration/base';
-import { type ChangingText, changingText } from '@murmuration/files';
+import { type ChangingText, changingText } from '@murmuration/system';
 import { allowFileBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 

@@ -1,6 +1,6 @@
 import { fineTunesText, hasGivenWeights, type RunConfig } from '@murmuration/base';
-import { modelTypeOf, originIn } from '@murmuration/checkpoints';
-import { readModel } from '@murmuration/onnx';
+import { readModel } from '@murmuration/graph';
+import { modelTypeOf, originIn } from '@murmuration/models';
 import { modelNameLengthMax } from '../defaults.ts';
 
 /** The pretrained model that a run began with. The graph is the founder's, so its metadata may be anything. */

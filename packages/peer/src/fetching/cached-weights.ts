@@ -2,10 +2,10 @@
  * Builds a run's weights from the Hugging Face cache, as its founder did. The graph comes from a stranger: it names only a
  * repository, and a blob is kept, and so served, only if it has the run's hash.
  */
-import { frozenValues } from '@murmuration/autodiff';
+
 import type { Cid, RunConfig } from '@murmuration/base';
-import { lazyGraphOf, openFolderWeights, originIn } from '@murmuration/checkpoints';
-import { type Model, parametersOf, readModel } from '@murmuration/onnx';
+import { frozenValues, type Model, parametersOf, readModel } from '@murmuration/graph';
+import { lazyGraphOf, openFolderWeights, originIn } from '@murmuration/models';
 import { importSources } from '@murmuration/store';
 import { cachedRevisionsMax } from '../defaults.ts';
 import { type RunWeights, weightsOf } from '../founding/run-weights.ts';
@@ -35,7 +35,7 @@ export async function importCachedWeights(
     const model = readModel(graph);
     const repository = originIn(model)?.repository;
     if (!repository) return false;
-    const { cachedSnapshots } = await import('@murmuration/hub');
+    const { cachedSnapshots } = await import('@murmuration/models/hub');
     const importFrom = async (folder: string): Promise<boolean> => {
       const source = weightsIn(folder, model, run)[cid === run.initial.tensors ? 'initial' : 'frozen'];
       if (source?.bytes !== bytes) return false;

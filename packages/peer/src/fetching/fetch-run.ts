@@ -7,7 +7,7 @@ import {
   type RunConfig,
   tokenizerFileOf,
 } from '@murmuration/base';
-import { setBytesMax } from '@murmuration/evaluations';
+import { setBytesMax } from '@murmuration/datasets';
 import type { PoolNetwork } from '@murmuration/network';
 import { type DownloadProgress, type Network, NetworkError } from '@murmuration/network';
 import { DownloadMeter, type DownloadReport, retryDelayMs } from '@murmuration/session';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { withHint } from '@murmuration/base';
-import { type ChosenFiles, compareSelection, type Lapse, type SelectedFiles } from '@murmuration/datasets';
+import { type ChosenFiles, compareSelection, type Lapse, type SelectedFiles } from '@murmuration/documents';
 import type { Settings } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { getJson, putJson } from '../json-settings.ts';

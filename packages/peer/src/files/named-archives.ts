@@ -1,6 +1,6 @@
 /** Versions up to 0.8.0 skipped a ZIP file among the data, and its owner may rely on that. */
 import { withHint } from '@murmuration/base';
-import { type ChosenFiles, firstOpenedArchive } from '@murmuration/datasets';
+import { type ChosenFiles, firstOpenedArchive } from '@murmuration/documents';
 import type { Settings } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { getJson, putJson } from '../json-settings.ts';

@@ -13,7 +13,7 @@ import {
   textSettingsOf,
   withHint,
 } from '@murmuration/base';
-import { DocumentsError, findTexts, isWithin, shownNamesMax, surveyFiles } from '@murmuration/datasets';
+import { DocumentsError, findTexts, isWithin, shownNamesMax, surveyFiles } from '@murmuration/documents';
 import type { Settings } from '@murmuration/store';
 import { earlierColumnsMax, previewBytesMax } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';

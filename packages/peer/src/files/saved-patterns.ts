@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { FileSettings } from '@murmuration/base';
 import { patternsOf, problemOfPatterns } from '@murmuration/base';
-import { type ChosenFiles, movedExclusions } from '@murmuration/datasets';
+import { type ChosenFiles, movedExclusions } from '@murmuration/documents';
 import { PeerError } from '../errors.ts';
 
 /** The next start may be in another working directory. */

@@ -2,8 +2,9 @@
  * A trunk that is trained from scratch, beside a part that each peer keeps to itself. Every step trains both, and deltas
  * carry the trunk alone. Its parameters come first, so the local ones are one range.
  */
-import { prepareTraining } from '@murmuration/autodiff';
+
 import { createLayout } from '@murmuration/base';
+import { countOf, parametersOf, prepareTraining } from '@murmuration/graph';
 import {
   addPart,
   graphOf,
@@ -11,8 +12,7 @@ import {
   neuronsFor,
   randomTrunk,
   type TrunkSizes,
-} from '@murmuration/checkpoints';
-import { countOf, parametersOf } from '@murmuration/onnx';
+} from '@murmuration/models';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { freshNonce, type TextModelConfig, withText } from '../create-run.ts';
 import type { RunModel } from './run-model.ts';

@@ -1,6 +1,5 @@
-import type { FrozenValues } from '@murmuration/autodiff';
 import type { RunConfigInput } from '@murmuration/base';
-import type { Model } from '@murmuration/onnx';
+import type { FrozenValues, Model } from '@murmuration/graph';
 
 /** A run's training graph, initial weights and data format. */
 export interface RunModel {

@@ -1,7 +1,7 @@
 /** θ₀ and the frozen weights of a new run, in whichever form its model has them. */
-import { frozenOf, storedLayout, storedPieces } from '@murmuration/autodiff';
+
 import { createLayout, type RunSizes, vectorBytes } from '@murmuration/base';
-import { initialPieces, parametersOf } from '@murmuration/onnx';
+import { frozenOf, initialPieces, parametersOf, storedLayout, storedPieces } from '@murmuration/graph';
 import { type BlobSource, sourceOf } from '@murmuration/store';
 import type { RunModel, UnstoredRunModel } from './run-model.ts';
 

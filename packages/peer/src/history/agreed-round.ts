@@ -4,9 +4,9 @@
  */
 import { join } from 'node:path';
 import type { RunConfig } from '@murmuration/base';
-import { saveVector } from '@murmuration/files';
 import { improvingHeights, readLedgerEntry } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
+import { saveVector } from '@murmuration/system';
 import { PeerError } from '../errors.ts';
 import { runAt, storedChain } from '../ledger/stored-chain.ts';
 import { type RebuiltRound, readRound } from './read-round.ts';

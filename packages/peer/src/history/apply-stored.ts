@@ -1,8 +1,8 @@
 import { EngineError } from '@murmuration/base';
 import { deltaRules, execute, probeIn, readDelta, statisticsIn } from '@murmuration/delta';
-import { readNamed } from '@murmuration/files';
 import type { AggregationInput, Block } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
+import { readNamed } from '@murmuration/system';
 import type { StoredRun } from '../ledger/stored-chain.ts';
 
 function intactBlob(store: Store, { blob, blobBytes }: AggregationInput): Uint8Array | undefined {

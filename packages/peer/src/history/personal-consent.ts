@@ -1,7 +1,7 @@
 /** A personal model is trained without noise and without secure aggregation, so it lacks the protection of both. */
 import { dataSettingsOf } from '@murmuration/base';
-import { localModelAt } from '@murmuration/files';
 import { readStore } from '@murmuration/store';
+import { localModelAt } from '@murmuration/system';
 import { PeerError } from '../errors.ts';
 import { storedChain } from '../ledger/stored-chain.ts';
 import { savedConfig } from '../peer-config.ts';

@@ -1,8 +1,8 @@
 /** The stored personal model: the shared model of one round, after local fine-tuning on the owner's data. */
 import { join } from 'node:path';
 import { type Cid, EngineError, type RunConfig } from '@murmuration/base';
-import { localModelAt, readVector } from '@murmuration/files';
 import type { Store } from '@murmuration/store';
+import { localModelAt, readVector } from '@murmuration/system';
 import { PeerError } from '../errors.ts';
 import { isRolledBack, storedChain } from '../ledger/stored-chain.ts';
 import type { RebuiltRound } from './read-round.ts';

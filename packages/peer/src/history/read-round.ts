@@ -1,8 +1,8 @@
 /** The common θ after any round that a store can rebuild. It only reads, so the peer may be running. */
 
 import { type Cid, EngineError } from '@murmuration/base';
-import { nameVector } from '@murmuration/files';
 import type { Store } from '@murmuration/store';
+import { nameVector } from '@murmuration/system';
 import { PeerError } from '../errors.ts';
 import { isRolledBack, runAt, type StoredRun, storedChain } from '../ledger/stored-chain.ts';
 import { applyStored } from './apply-stored.ts';

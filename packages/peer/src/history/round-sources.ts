@@ -3,9 +3,9 @@
 import { join } from 'node:path';
 import { type Cid, EngineError } from '@murmuration/base';
 import { checkpointPosition, openStoredModel } from '@murmuration/engine';
-import { readVector } from '@murmuration/files';
 import { genesisBlockId, readLedgerEntry } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
+import { readVector } from '@murmuration/system';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { isCertified } from '../ledger/blocks-after.ts';
 import type { StoredRun } from '../ledger/stored-chain.ts';

@@ -1,6 +1,6 @@
 import type { Cid } from '@murmuration/base';
-import { saveVector } from '@murmuration/files';
 import type { Store } from '@murmuration/store';
+import { saveVector } from '@murmuration/system';
 import { readRound } from './read-round.ts';
 
 /** Writes the common θ after a round as a raw file, and returns its verified name. Throws `PeerError` `no-round`. */

@@ -14,7 +14,7 @@ import {
   readDelta,
   statisticsIn,
 } from '@murmuration/delta';
-import { initializeParameters, parametersOf, readModel } from '@murmuration/onnx';
+import { initializeParameters, parametersOf, readModel } from '@murmuration/graph';
 import type { AggregationInput, Block } from '@murmuration/protocol';
 import { hashBytes } from '@murmuration/store';
 import type { LedgerSource } from './ledger-source.ts';

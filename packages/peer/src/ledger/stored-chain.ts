@@ -1,6 +1,6 @@
 import { type Cid, decodeRunConfig, EngineError, type RunConfig } from '@murmuration/base';
-import { readNamed } from '@murmuration/files';
 import type { Store } from '@murmuration/store';
+import { readNamed } from '@murmuration/system';
 
 /** A run of a store's chain of amendments. */
 export interface StoredRun {

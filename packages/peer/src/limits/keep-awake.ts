@@ -1,4 +1,4 @@
-import { answerOf, type System, thisSystem } from '@murmuration/machine';
+import { answerOf, type System, thisSystem } from '@murmuration/system';
 import type { Clock } from '../clock.ts';
 import { awakeWithoutProgressMs } from '../defaults.ts';
 import type { PeerStatus } from '../events/peer-status.ts';

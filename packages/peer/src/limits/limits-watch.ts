@@ -1,8 +1,8 @@
 /** What the owner allows the peer, with a look at the clock, the battery, the processor and the disk now and then. */
 
 import { frozenBytes, type RunConfig } from '@murmuration/base';
-import { isOnBattery, othersMs } from '@murmuration/machine';
 import { diskOf, folderBytes } from '@murmuration/store';
+import { isOnBattery, othersMs } from '@murmuration/system';
 import { diskEveryMs, memberHistoryBytesMax } from '../defaults.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import type { ProcessScope } from '../running/process-scope.ts';

@@ -9,8 +9,8 @@ import {
   sizesOfRun,
   withHint,
 } from '@murmuration/base';
-import { machineMemory } from '@murmuration/machine';
 import { diskOf, folderBytes } from '@murmuration/store';
+import { machineMemory } from '@murmuration/system';
 import { memoryShareMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { type PeerConfig, trainsWith } from '../peer-config.ts';

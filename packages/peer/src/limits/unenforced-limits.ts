@@ -1,4 +1,4 @@
-import { type System, thisSystem } from '@murmuration/machine';
+import { type System, thisSystem } from '@murmuration/system';
 import type { Attachment, PeerScope } from '../running/attachment.ts';
 import type { PeerLimits, UnenforcedLimit } from './peer-limits.ts';
 

@@ -10,11 +10,11 @@ import {
   withHint,
 } from '@murmuration/base';
 import { checkTexts, noValidation } from '@murmuration/datasets';
-import { removeTree } from '@murmuration/files';
+import { readModel } from '@murmuration/graph';
 import { createNetwork, type OnSend } from '@murmuration/network';
-import { readModel } from '@murmuration/onnx';
 import { explainRecipe, type RecipeValue, recipeOf, recipeWarnings, withoutUnset } from '@murmuration/recipe';
 import { openStore, processUsing, type Store, StoreError } from '@murmuration/store';
+import { removeTree } from '@murmuration/system';
 import { factsOf } from '@murmuration/training';
 import { checkCombination } from '../check-combination.ts';
 import { Admission } from '../connecting/admission.ts';

@@ -1,7 +1,8 @@
 /** What an owner sees before choosing whether the model memorizes its data. It is never stored, logged or sent. */
 import { once } from 'node:events';
 import { dataSettingsOf, type RunConfig, tokenizerFileOf } from '@murmuration/base';
-import { openRunTokenizer, readStudy, surveyTexts, type TextSurvey } from '@murmuration/datasets';
+import { openRunTokenizer, readStudy } from '@murmuration/datasets';
+import { surveyTexts, type TextSurvey } from '@murmuration/documents';
 import type { Store } from '@murmuration/store';
 import { reviewedSentences } from '../defaults.ts';
 import { PeerError } from '../errors.ts';

@@ -1,5 +1,5 @@
-import type { Catalog } from '@murmuration/parts';
 import { getJson, putJson } from '../json-settings.ts';
+import type { Catalog } from '../keeper/catalog.ts';
 import type { ModelNodeInit } from './model-node.ts';
 
 type KeeperOptions = Pick<ModelNodeInit, 'listen' | 'announce' | 'nickname'> & {

@@ -1,7 +1,7 @@
 import { type Cid, encodeRunConfig, tokenizerFileOf } from '@murmuration/base';
-import type { Catalog } from '@murmuration/parts';
 import type { Trunk } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
+import type { Catalog } from '../keeper/catalog.ts';
 
 /** Returns the CIDs of a trunk's graph, weights and tokenizer. */
 export const trunkFilesOf = ({ run: { model, initial, data } }: Trunk): readonly Cid[] =>

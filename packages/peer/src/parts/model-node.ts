@@ -1,11 +1,10 @@
 /** A keeper with its own libp2p node in the model's network. It remembers addresses, and logs what it sends. */
 
 import type { Cid } from '@murmuration/base';
-import { whenFree } from '@murmuration/files';
 import type { Network } from '@murmuration/network';
 import { isRendezvousNode } from '@murmuration/network';
-import { type Catalog, Keeper, type KeeperInit, type KnownKeeper, modelSecretOf } from '@murmuration/parts';
 import { type OpenedBook, openSentBook, openStore, type Store } from '@murmuration/store';
+import { whenFree } from '@murmuration/system';
 import { every } from '../clock.ts';
 import { openAtUsualPort } from '../connecting/listen-addresses.ts';
 import {
@@ -17,6 +16,9 @@ import {
 } from '../connecting/saved-addresses.ts';
 import { keeperLookMs, modelAddressesMax, visitorLookMs } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
+import type { Catalog } from '../keeper/catalog.ts';
+import { Keeper, type KeeperInit, type KnownKeeper } from '../keeper/keeper.ts';
+import { modelSecretOf } from '../keeper/model-secret.ts';
 import type { PeerLimits } from '../limits/peer-limits.ts';
 import { configSetting, savedConfig } from '../peer-config.ts';
 import { currentPorts } from '../ports.ts';

@@ -5,13 +5,13 @@
 
 import { decodeRunConfig, encodeCbor, type RunConfig } from '@murmuration/base';
 import type { Notices } from '@murmuration/network';
-import { Catalog } from '@murmuration/parts';
 import { isPartOf } from '@murmuration/protocol';
 import { linkAddresses } from '../connecting/link-addresses.ts';
 import { fieldsOf } from '../connecting/read-notices.ts';
 import { consentedNodes } from '../connecting/rendezvous.ts';
 import { addressLengthMax, defaults, modelAddressesMax, noticeTargetsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
+import { Catalog } from '../keeper/catalog.ts';
 import type { PeerLimits } from '../limits/peer-limits.ts';
 import { readPolicy } from '../policy/policy.ts';
 import type { PeerScope, ProcessAttachment, RunAttachment, RunScope } from '../running/attachment.ts';

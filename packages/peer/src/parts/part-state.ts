@@ -1,14 +1,9 @@
 import { type Cid, decodeRunConfig, type RunConfig } from '@murmuration/base';
-import {
-  Catalog,
-  type EditionPart,
-  findPart,
-  type PartState,
-  PartsError,
-  trunkName,
-} from '@murmuration/parts';
 import { genesisBlockId, type Trunk } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
+import { Catalog, type PartState } from '../keeper/catalog.ts';
+import { type EditionPart, findPart, trunkName } from '../keeper/edition.ts';
+import { PartsError } from '../keeper/errors.ts';
 
 /** θ of another part than the directory's own, or of the trunk alone, as a file. */
 export interface OfferedState extends Pick<PartState, 'round' | 'block' | 'tensors'> {

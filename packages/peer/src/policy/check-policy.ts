@@ -1,7 +1,7 @@
 /** Refuses what a policy forbids, with the line that does. */
 import { type Cid, hasGivenWeights, type RunConfig } from '@murmuration/base';
-import { licenceOf } from '@murmuration/checkpoints';
-import { allNodes, readModel } from '@murmuration/onnx';
+import { allNodes, readModel } from '@murmuration/graph';
+import { licenceOf } from '@murmuration/models';
 import { guaranteeInWords, isAtLeast } from '@murmuration/privacy';
 import { summedDataOf } from '@murmuration/secure';
 import { PeerError } from '../errors.ts';

@@ -1,4 +1,4 @@
-import { fileNamesIn } from '@murmuration/files';
+import { fileNamesIn } from '@murmuration/system';
 
 const name = 'policy.toml';
 /** As editors, browsers and file managers change the name. Backups such as `policy.toml.bak` are meant to have no effect. */

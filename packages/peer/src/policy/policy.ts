@@ -4,7 +4,7 @@
  */
 import { dirname, join } from 'node:path';
 import { type Cid, cidOf } from '@murmuration/base';
-import { type ChangingText, changingText } from '@murmuration/files';
+import { type ChangingText, changingText } from '@murmuration/system';
 import { parse, TomlError } from 'smol-toml';
 import { policyFileBytesMax, quotedLineMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';

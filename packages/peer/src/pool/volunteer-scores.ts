@@ -6,8 +6,8 @@
  * volunteer is evicted only if most of its delta points uphill. Clipping bounds the rest.
  */
 import type { PeerId } from '@murmuration/base';
+import type { ScoredPooledDelta } from '@murmuration/delta';
 import type { Engine } from '@murmuration/engine';
-import type { ScoredPooledDelta } from '@murmuration/parameters';
 import type { PooledDelta } from '@murmuration/session';
 import { scoredBytesMax, volunteerTrial } from '../defaults.ts';
 

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { expandHomeUnlessPresent } from '@murmuration/files';
+import { expandHomeUnlessPresent } from '@murmuration/system';
 
 /**
  * Where all peers of this user and machine keep what was given away of their data: not in a peer's folder, since a second

@@ -1,7 +1,7 @@
 /** Where a peer that trains with noise stands, and what it may say of its deltas. */
 import { EngineError, type RunConfig } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/delta';
 import type { EngineState } from '@murmuration/engine';
-import type { EncodedDelta } from '@murmuration/parameters';
 import type { Guarantee } from '@murmuration/privacy';
 import type { PrivacyClaim } from '@murmuration/protocol';
 import type { TrainProgress } from '@murmuration/training';

@@ -3,7 +3,7 @@ import type { DataSettings } from '@murmuration/base';
 import type { ProtectedPath } from '@murmuration/budget';
 import { ProtectedContents, withPending } from '@murmuration/budget';
 import { type Sketch, sketchData } from '@murmuration/datasets';
-import { readErrorOf, throwIfHeld, whenFree } from '@murmuration/files';
+import { readErrorOf, throwIfHeld, whenFree } from '@murmuration/system';
 
 async function originalOf(sketch: Sketch, contents: ProtectedContents): Promise<ProtectedPath | undefined> {
   const [found] = contents.originals((known) => sketch.fileSharing(known));

@@ -22,10 +22,11 @@ import {
   registerPeer,
   unregisterPeer,
 } from '@murmuration/budget';
-import { dataRevision, type Sketch } from '@murmuration/datasets';
-import { removeTree } from '@murmuration/files';
+import type { Sketch } from '@murmuration/datasets';
+import { dataRevision } from '@murmuration/documents';
 import type { Guarantee } from '@murmuration/privacy';
 import { openStore, type Store } from '@murmuration/store';
+import { removeTree } from '@murmuration/system';
 import { PeerError } from '../errors.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
 import { getJson, putJson } from '../json-settings.ts';

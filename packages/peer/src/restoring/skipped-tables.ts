@@ -4,7 +4,8 @@
  */
 import { join } from 'node:path';
 import { withHint } from '@murmuration/base';
-import { filesRead, firstTableAmong } from '@murmuration/datasets';
+import { filesRead } from '@murmuration/datasets';
+import { firstTableAmong } from '@murmuration/documents';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { getJson, putJson } from '../json-settings.ts';

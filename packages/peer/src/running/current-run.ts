@@ -1,8 +1,8 @@
 import { type PeerId, runDigest } from '@murmuration/base';
-import { heldFileOf } from '@murmuration/files';
 import type { Verdict } from '@murmuration/network';
 import { isOfOtherRun } from '@murmuration/protocol';
 import { hashBytes } from '@murmuration/store';
+import { heldFileOf } from '@murmuration/system';
 import { findFasterTrainer } from '@murmuration/trainer';
 import { fetchBase } from '../fetching/fetch-checkpoint.ts';
 import { trainsWith } from '../peer-config.ts';

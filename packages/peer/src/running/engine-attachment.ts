@@ -1,8 +1,8 @@
 /** How a feature attaches to an engine: what it receives of the session, and the hooks that it returns. */
 
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/delta';
 import type { EngineInit, EngineState, FullEngine } from '@murmuration/engine';
-import type { EncodedDelta } from '@murmuration/parameters';
 import type { ReplicaView, Report, Role, Testimony } from '@murmuration/protocol';
 import type { Hooks, Ports, RoundLoop } from '@murmuration/session';
 import type { TrainProgress } from '@murmuration/training';

@@ -3,8 +3,8 @@
  * contribution can say so. A peer that promises something to the people in its data never does.
  */
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import type { ScoredDelta } from '@murmuration/delta';
 import type { Engine } from '@murmuration/engine';
-import type { ScoredDelta } from '@murmuration/parameters';
 import {
   type Block,
   type Scores,

@@ -11,7 +11,7 @@ import {
   type TextSettings,
   textColumnOf,
 } from '@murmuration/base';
-import type { EncodedDelta } from '@murmuration/parameters';
+import type { EncodedDelta } from '@murmuration/delta';
 import {
   type Block,
   endingFormat,

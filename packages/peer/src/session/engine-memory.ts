@@ -3,7 +3,7 @@
  * of the peer takes. An engine that took more all the same makes its steps in smaller parts the next time.
  */
 import type { FactError } from '@murmuration/base';
-import { machineMemory } from '@murmuration/machine';
+import { machineMemory } from '@murmuration/system';
 import { memoryShareMax, memorySuspectShare, peerMemoryBytes } from '../defaults.ts';
 import type { PeerLimits } from '../limits/peer-limits.ts';
 

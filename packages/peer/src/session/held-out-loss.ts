@@ -14,9 +14,9 @@ import {
   type TextSettings,
 } from '@murmuration/base';
 import type { Engine } from '@murmuration/engine';
-import { heldFileOf, WriteBudget, writeShares } from '@murmuration/files';
 import type { BlockId } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
+import { heldFileOf, WriteBudget, writeShares } from '@murmuration/system';
 import {
   earlyPointsMax,
   earlyPointsMissedMax,

@@ -2,7 +2,7 @@
 
 import { type MetricName, metricValues } from '@murmuration/base';
 import { type MetricKind, metricKindOf } from '@murmuration/base/metrics';
-import type { Evaluation } from '@murmuration/evaluator';
+import type { Evaluation } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { keptClassesMax, keptReportsMax } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';

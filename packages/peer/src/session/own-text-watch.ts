@@ -4,8 +4,7 @@
  */
 import type { Cid, EngineError } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base';
-import type { EngineState, FullEngine } from '@murmuration/engine';
-import type { OwnText } from '@murmuration/evaluator';
+import type { EngineState, FullEngine, OwnText } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { finalAnswers, recitationSamples } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';

@@ -3,8 +3,8 @@
  * The privacy ledger is the only state, so a restart, a restore, an amendment or changed files begin nothing anew.
  */
 import type { Cid, RunConfig } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/delta';
 import type { EngineState } from '@murmuration/engine';
-import type { EncodedDelta } from '@murmuration/parameters';
 import { privateValidationSteps } from '../defaults.ts';
 import type { EarlyStopping } from './early-stopping.ts';
 import type { ProbeWatch } from './probe-watch.ts';

@@ -1,6 +1,6 @@
 /** Early stopping in a run with a probe (R160): a peer is unfinished while θ shows that it owes a message. */
 import type { Cid } from '@murmuration/base';
-import type { EncodedDelta } from '@murmuration/parameters';
+import type { EncodedDelta } from '@murmuration/delta';
 import type { RosterView } from '@murmuration/protocol';
 import type { TrainerPort } from '@murmuration/session';
 import type { Store } from '@murmuration/store';

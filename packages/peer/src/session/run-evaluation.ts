@@ -2,8 +2,9 @@
  * What a session does about the run's evaluation sets: measures certified states on them, says what it found until the
  * ledger has it, and notes what members agree on. θ of what was measured is kept, since founders may release it.
  */
+
+import { decodeSet, type EvaluationSet } from '@murmuration/datasets';
 import type { Engine } from '@murmuration/engine';
-import { decodeSet, type EvaluationSet } from '@murmuration/evaluations';
 import {
   type AgreedResults,
   type Block,

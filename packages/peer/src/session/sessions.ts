@@ -5,7 +5,7 @@
 
 import type { FactError } from '@murmuration/base';
 import { isStatisticsOnly } from '@murmuration/base';
-import { heldFileOf, isLocked, watcherOf } from '@murmuration/files';
+import { heldFileOf, isLocked, watcherOf } from '@murmuration/system';
 import { sleep } from '../clock.ts';
 import type { OtherReleases } from '../connecting/other-releases.ts';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';

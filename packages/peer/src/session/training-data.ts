@@ -5,9 +5,10 @@
 
 import { basename, join } from 'node:path';
 import { EngineError } from '@murmuration/base';
-import { dataRevision, eraseRemoved, isUnread, type LeftFile, passedOverReason } from '@murmuration/datasets';
-import { heldFileOf, readErrorOf, watcherOf } from '@murmuration/files';
+import { eraseRemoved } from '@murmuration/datasets';
+import { dataRevision, isUnread, type LeftFile, passedOverReason } from '@murmuration/documents';
 import { lockFolder, StoreError } from '@murmuration/store';
+import { heldFileOf, readErrorOf, watcherOf } from '@murmuration/system';
 import { PeerError } from '../errors.ts';
 import { hasReadFilteredText } from '../files/studied-files.ts';
 import { inheritedPaths } from '../inherited-data.ts';

@@ -8,8 +8,8 @@
 
 import { EventEmitter, once } from 'node:events';
 import { EngineError, type RunConfig } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/delta';
 import type { Engine, EngineState } from '@murmuration/engine';
-import type { EncodedDelta } from '@murmuration/parameters';
 import type { ReplicaView } from '@murmuration/protocol';
 import { decodeStep, encodeStep, SecureError, type StepSums } from '@murmuration/secure';
 import type { Store } from '@murmuration/store';

@@ -12,8 +12,8 @@ import {
   usualCellMin,
   usualStudyOf,
 } from '@murmuration/base';
-import { columnKeyOf } from '@murmuration/datasets';
-import { changingText } from '@murmuration/files';
+import { columnKeyOf } from '@murmuration/documents';
+import { changingText } from '@murmuration/system';
 import { parse, TomlError } from 'smol-toml';
 import * as z from 'zod';
 import { policyFileBytesMax } from '../defaults.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { nameBlob } from '@murmuration/base';
-import { editionOf, findPart } from '@murmuration/parts';
+import { editionOf, findPart } from '@murmuration/peer';
 import { openStore } from '@murmuration/store';
 import { offerOf, trunkOf } from '../../../../test/offered-parts.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';

@@ -1,7 +1,8 @@
-import { Catalog, type KeeperInit } from '@murmuration/parts';
+import { Catalog } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { ModelNode, saveLinkAddresses } from '../../src/index.ts';
+import type { KeeperInit } from '../../src/keeper/keeper.ts';
 
 /** A keeper on loopback in a new data directory, which knows the addresses of another one. */
 export async function startKeeper(

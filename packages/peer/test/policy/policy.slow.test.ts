@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { cidOf, exampleRun, parseRunConfig } from '@murmuration/base';
-import { gpt, writeModel } from '@murmuration/onnx';
+import { gpt, writeModel } from '@murmuration/graph';
 import { openStore } from '@murmuration/store';
 import { checkLimits, checkPeer, checkRun, checkWay } from '../../src/policy/check-policy.ts';
 import { parsePolicy, readPolicy } from '../../src/policy/policy.ts';

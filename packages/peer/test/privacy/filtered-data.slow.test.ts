@@ -6,14 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { openBudget } from '@murmuration/budget';
-import {
-  createUnitCorpus,
-  eraseRemoved,
-  filesRead,
-  type ReadingOptions,
-  readTexts,
-  sketchData,
-} from '@murmuration/datasets';
+import { createUnitCorpus, eraseRemoved, filesRead, sketchData } from '@murmuration/datasets';
+import { type ReadingOptions, readTexts } from '@murmuration/documents';
 import { parseGuarantee } from '@murmuration/privacy';
 import { byteTokenizer } from '@murmuration/tokenizer';
 

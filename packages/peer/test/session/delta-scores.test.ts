@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Cid, cidOf, type PeerId, peerIdOf } from '@murmuration/base';
-import type { ScoredDelta } from '@murmuration/parameters';
+import type { ScoredDelta } from '@murmuration/delta';
 import { type Block, type Scores, scoreOf } from '@murmuration/protocol';
 import { DeltaScores } from '../../src/session/delta-scores.ts';
 

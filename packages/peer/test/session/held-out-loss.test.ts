@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import type { Engine } from '@murmuration/engine';
-import type { Evaluation } from '@murmuration/evaluator';
+import type { Engine, Evaluation } from '@murmuration/engine';
 import type { BlockId } from '@murmuration/protocol';
 import { openStore, type Store } from '@murmuration/store';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';

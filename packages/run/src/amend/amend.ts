@@ -4,7 +4,6 @@
  * the peers of the others add their signatures by themselves.
  */
 import { type Cid, encodeCbor, type PeerId, type RunConfig, runIdOf } from '@murmuration/base';
-import { removeFile } from '@murmuration/files';
 import {
   alreadySigned,
   forkAt,
@@ -30,6 +29,7 @@ import {
 import { matchingSuccessor } from '@murmuration/session';
 import type { Store } from '@murmuration/store';
 import { readStore } from '@murmuration/store';
+import { removeFile } from '@murmuration/system';
 import { toString as toText } from 'uint8arrays/to-string';
 import type { AmendmentPlan } from '../audit/amendment-plan.ts';
 import { badOption, RunError } from '../errors.ts';

@@ -13,7 +13,7 @@ import {
   unitOf,
 } from '@murmuration/base';
 import { classSumsIn, deltaLimits, type IndexedDelta, indexDelta } from '@murmuration/delta';
-import { parametersOf, readModel } from '@murmuration/onnx';
+import { parametersOf, readModel } from '@murmuration/graph';
 import type { StoredRun } from '@murmuration/peer';
 import { type Contribution, readLedgerEntry } from '@murmuration/protocol';
 import type { SentLine, Store } from '@murmuration/store';

@@ -1,7 +1,7 @@
 /** What was said so far, as the model reads it. */
 
 import type { Turn } from '@murmuration/tokenizer';
-import { type Prompt, promptOfText, promptOfTurns, type WriteOptions } from '@murmuration/writer';
+import { type Prompt, promptOfText, promptOfTurns, type WriteOptions } from '@murmuration/training';
 import type { ReadyModel } from '../use/newest-model.ts';
 
 export interface Talk {

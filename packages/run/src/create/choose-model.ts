@@ -1,5 +1,5 @@
 import { weightsSeedOf } from '@murmuration/base';
-import { isCheckpoint } from '@murmuration/checkpoints';
+import { isCheckpoint } from '@murmuration/models';
 import { freshNonce, pathModel, textModel } from '@murmuration/peer';
 import { readTokenizer } from '@murmuration/training';
 import { badOption, RunError } from '../errors.ts';

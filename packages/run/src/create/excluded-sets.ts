@@ -8,7 +8,7 @@ export async function checkExcludedSets({
   exclude,
 }: Pick<Request, 'evaluation' | 'exclude'>): Promise<void> {
   if (!exclude) return;
-  const { findTexts } = await import('@murmuration/datasets');
+  const { findTexts } = await import('@murmuration/documents');
   const paths = evaluation.map(({ path }) => path).filter(existsSync);
   const { left } = findTexts(paths, { exclude, isEvaluationSet: true });
   const file = left.find(({ reason }) => reason.startsWith('excluded'));

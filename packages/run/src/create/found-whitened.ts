@@ -1,8 +1,9 @@
 /** Creates a run whose adapters begin with a whitened A. That runs the model, so a dry run leaves it out. */
-import { frozenOf, storeWeights } from '@murmuration/autodiff';
+
 import { assert, createLayout, peerIdOf, tokenizerFileOf, weightsSeedOf } from '@murmuration/base';
-import { machineCores } from '@murmuration/machine';
+import { frozenOf, storeWeights } from '@murmuration/graph';
 import { freshNonce } from '@murmuration/peer';
+import { machineCores } from '@murmuration/system';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 import { whitenedParameters } from '@murmuration/training';
 import { checkedDraft, type FoundedRun, type FoundOptions } from '../govern/found.ts';

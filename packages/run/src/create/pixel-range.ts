@@ -17,8 +17,7 @@ export async function withPixelRange(model: RunModel, given: PixelRange | undefi
   const { data, graph } = model;
   if (data.kind === 'arrays') {
     const { pictureInputOf } = await import('@murmuration/datasets');
-    const { frozenOf } = await import('@murmuration/autodiff');
-    const { parametersOf } = await import('@murmuration/onnx');
+    const { frozenOf, parametersOf } = await import('@murmuration/graph');
     const weights = new Set([...parametersOf(graph), ...frozenOf(graph)].map(({ name }) => name));
     if (graph.graph.inputs.some((input) => !weights.has(input.name) && pictureInputOf(input)))
       return { ...model, data: { ...data, pixelRange: given ?? exportedRange(model) ?? 'per-image' } };

@@ -26,7 +26,7 @@ async function download(
   use: ModelUse | 'tokenizer',
   { signal, onProgress }: Following,
 ): Promise<string> {
-  const { downloadModel, hubNameOf } = await import('@murmuration/hub');
+  const { downloadModel, hubNameOf } = await import('@murmuration/models/hub');
   const name = hubNameOf(text);
   if (!name) return text;
   const shown = name.repository.replace(/.*\//, '');
@@ -54,7 +54,7 @@ export async function resolveModel(
   use: ModelUse | 'tokenizer',
   following: Following,
 ): Promise<ResolvedModel> {
-  const { isCheckpoint, modelNameOf, readModelHeader } = await import('@murmuration/checkpoints');
+  const { isCheckpoint, modelNameOf, readModelHeader } = await import('@murmuration/models');
   const path = existsSync(nameOrPath) ? nameOrPath : await download(nameOrPath, use, following);
   const name = modelNameOf(path);
   if (use !== 'tokenizer' && use.kind === 'training' && isCheckpoint(path))

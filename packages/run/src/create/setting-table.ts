@@ -1,5 +1,5 @@
 /** Every setting of a new run. A row gives the key of a request, the flag of `init`, `train` and `amend`, and the stored value. */
-import type { LossSettings, Trainable } from '@murmuration/autodiff';
+
 import {
   aggregationRules,
   classesSchema,
@@ -10,6 +10,7 @@ import {
   sampleKindNames,
   second,
 } from '@murmuration/base';
+import type { LossSettings, Trainable } from '@murmuration/graph';
 import * as z from 'zod';
 import { contextDefault } from '../prepare/model-from-file.ts';
 import type { ChosenSet } from '../use/named-sets.ts';

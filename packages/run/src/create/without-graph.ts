@@ -54,7 +54,7 @@ export async function modelWithoutGraph(request: Request): Promise<ChosenModel> 
     throw badOption(
       `Cannot use ${flagOf(stray)} with --samples own: attached jobs have their own model code, optimizer and data. Omit it.`,
     );
-  const { openGraphless } = await import('@murmuration/checkpoints');
+  const { openGraphless } = await import('@murmuration/models');
   const { graph, parameters } = openGraphless(folder);
   if (!request.samples)
     notify(

@@ -5,9 +5,9 @@
 import { lstatSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Cid, PeerId } from '@murmuration/base';
-import { flushFolderSync, writeWholeFile } from '@murmuration/files';
 import { type Opening, parseOpening } from '@murmuration/protocol';
 import { identityIn, newKeyText, spareHeading } from '@murmuration/store';
+import { flushFolderSync, writeWholeFile } from '@murmuration/system';
 import { fromString } from 'uint8arrays/from-string';
 import { toString as toText } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';

@@ -1,8 +1,7 @@
 import { EngineError, GiB, MiB, type RoleNeeds, roleNeeds, sizesOfRun, thisRelease } from '@murmuration/base';
-import { syncServiceOf } from '@murmuration/files';
-import { machineMemory } from '@murmuration/machine';
 import { machineRoom, misfitInWords, roleOf, savedConfig, shortfallOf } from '@murmuration/peer';
 import { diskOf, folderBytes } from '@murmuration/store';
+import { machineMemory, syncServiceOf } from '@murmuration/system';
 import { isTorch, lookForPyTorch } from '@murmuration/trainer';
 import { measureDevices } from '@murmuration/training';
 import { runOf } from '../run-of.ts';

@@ -1,9 +1,15 @@
 /** The run of a trainer's self-test: a small transformer, a text that is easy to learn, and what onnxruntime computes. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { differentiate, gradientName } from '@murmuration/autodiff';
 import { createLayout, tensorView } from '@murmuration/base';
-import { gpt, initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
+import {
+  differentiate,
+  gpt,
+  gradientName,
+  initializeParameters,
+  parametersOf,
+  writeModel,
+} from '@murmuration/graph';
 import { makeZeros, type RunMessage, type SamplesPlace, writeArrays } from '@murmuration/trainer';
 import { createSession, createTensor, loadRuntime, runSession } from '@murmuration/training';
 

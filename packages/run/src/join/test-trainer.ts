@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { second } from '@murmuration/base';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import {
   makeScratchFolder,
   readArray,

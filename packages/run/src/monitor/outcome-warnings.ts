@@ -1,4 +1,4 @@
-import type { Evaluation } from '@murmuration/evaluator';
+import type { Evaluation } from '@murmuration/engine';
 import type { Warning } from './warnings.ts';
 
 /** A model that has kept less is damaged. SmolLM2-135M kept 0.97 to 0.99 with replay, and 0.84 after 11 rounds without. */

@@ -37,8 +37,8 @@ function modelOfSettings(run: RunConfig): TrainedModel {
 export async function modelOf(run: RunConfig, store: Pick<Store, 'getBlob'>): Promise<TrainedModel> {
   const model = modelOfSettings(run);
   if (!model.isPretrained) return model;
-  const { constantWeightsIn, originIn } = await import('@murmuration/checkpoints');
-  const { readModel } = await import('@murmuration/onnx');
+  const { constantWeightsIn, originIn } = await import('@murmuration/models');
+  const { readModel } = await import('@murmuration/graph');
   try {
     const bytes = await store.getBlob(run.model.graph);
     if (!bytes) return model;

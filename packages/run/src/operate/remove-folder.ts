@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeMatching, removeTree } from '@murmuration/files';
 import { openStore, processUsing } from '@murmuration/store';
+import { removeMatching, removeTree } from '@murmuration/system';
 import { RunError } from '../errors.ts';
 
 const storeFile =

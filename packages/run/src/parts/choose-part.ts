@@ -1,6 +1,5 @@
 /** What commands that evaluate or export do first in a model with parts. */
-import { findPart, trunkName } from '@murmuration/parts';
-import { noParts } from '@murmuration/peer';
+import { findPart, noParts, trunkName } from '@murmuration/peer';
 import { settingsOf } from '../run-of.ts';
 import { fittingParts, type MeasureOptions, measureParts } from './measure-parts.ts';
 import { catalogIn, type PartsPlace, withParts } from './parts-access.ts';

@@ -1,5 +1,4 @@
-import { Catalog } from '@murmuration/parts';
-import { savedKeepers } from '@murmuration/peer';
+import { Catalog, savedKeepers } from '@murmuration/peer';
 import { type EditionReport, modelLinkOf, reportOf } from './edition-report.ts';
 
 function reading<Result>(directory: string, read: (catalog: Catalog) => Result): Result | undefined {

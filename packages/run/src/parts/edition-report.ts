@@ -1,7 +1,13 @@
 /** An edition as people see it: its parts, who keeps them, and what the whole weighs. */
 import { type Cid, frozenBytes, type PeerId } from '@murmuration/base';
-import { type Catalog, editionOf, type KnownKeeper, modelSecretOf, type PartState } from '@murmuration/parts';
-import { linkAddresses } from '@murmuration/peer';
+import {
+  type Catalog,
+  editionOf,
+  type KnownKeeper,
+  linkAddresses,
+  modelSecretOf,
+  type PartState,
+} from '@murmuration/peer';
 import { formatRunWord } from '../join/link-word.ts';
 
 export interface Size {

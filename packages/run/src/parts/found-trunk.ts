@@ -1,10 +1,10 @@
 /** A trunk is an open model with room for parts. Its settings have the form of a run's, in which nobody trains. */
-import type { FrozenBits } from '@murmuration/autodiff';
+
 import { tokenizerFileOf } from '@murmuration/base';
-import { contextOf, neuronsFor, partPrefix, readModelHeader, weightShapes } from '@murmuration/checkpoints';
-import { countOf, readModel } from '@murmuration/onnx';
-import { Catalog } from '@murmuration/parts';
-import { checkRunIn, draftRun, freshNonce, type RunModel } from '@murmuration/peer';
+import type { FrozenBits } from '@murmuration/graph';
+import { countOf, readModel } from '@murmuration/graph';
+import { contextOf, neuronsFor, partPrefix, readModelHeader, weightShapes } from '@murmuration/models';
+import { Catalog, checkRunIn, draftRun, freshNonce, type RunModel } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { openStore, readStore } from '@murmuration/store';
 import { checkRun } from '@murmuration/training';

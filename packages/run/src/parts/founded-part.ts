@@ -1,5 +1,5 @@
 import type { RunConfig } from '@murmuration/base';
-import type { Catalog } from '@murmuration/parts';
+import type { Catalog } from '@murmuration/peer';
 import { checkOffer, type Offer } from '@murmuration/protocol';
 import { hashBytes, type Store, verifySignature } from '@murmuration/store';
 import { RunError } from '../errors.ts';

@@ -1,7 +1,8 @@
 import { type Cid, second } from '@murmuration/base';
-import { type Catalog, findPart } from '@murmuration/parts';
 import {
+  type Catalog,
   changedLimits,
+  findPart,
   limitsOfPolicy,
   ModelNode,
   PeerError,

@@ -1,7 +1,7 @@
 /** A keeper shows that it is alive by the time of an empty file, which it can set on a full disk. */
 import { existsSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Catalog } from '@murmuration/parts';
+import { Catalog } from '@murmuration/peer';
 import { processUsing } from '@murmuration/store';
 import { editionIn } from './edition-in.ts';
 import type { EditionReport } from './edition-report.ts';

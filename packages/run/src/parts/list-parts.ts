@@ -1,4 +1,4 @@
-import { editionOf } from '@murmuration/parts';
+import { editionOf } from '@murmuration/peer';
 import { encodeEdition } from '@murmuration/protocol';
 import { writeProofFile } from '../audit/proof-file.ts';
 import { RunError } from '../errors.ts';

@@ -8,10 +8,10 @@ import {
   isPartWeight,
   saveFolder,
   withSpecialTokens,
-} from '@murmuration/checkpoints';
-import { removeTree } from '@murmuration/files';
+} from '@murmuration/models';
 import { checkLocalPartIsCharged, checkWay } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
+import { removeTree } from '@murmuration/system';
 import { noteFile } from '../audit/note-file.ts';
 import { RunError } from '../errors.ts';
 import { settingsOf } from '../run-of.ts';

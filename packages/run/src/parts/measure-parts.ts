@@ -1,7 +1,6 @@
 /** Which part fits some text: the one with the lowest loss on a sample of it. */
 import { type FileSettings, KiB, type TextSettings, textSettingsOf } from '@murmuration/base';
-import { editionOf, PartsError, trunkName } from '@murmuration/parts';
-import { type KeptState, keptState } from '@murmuration/peer';
+import { editionOf, type KeptState, keptState, PartsError, trunkName } from '@murmuration/peer';
 import { withOffline } from '../use/use-model.ts';
 import type { PartsAccess } from './parts-access.ts';
 

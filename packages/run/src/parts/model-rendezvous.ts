@@ -1,5 +1,4 @@
-import { Catalog } from '@murmuration/parts';
-import { consentedNodes, savedConfig, savedKeeperOptions } from '@murmuration/peer';
+import { Catalog, consentedNodes, savedConfig, savedKeeperOptions } from '@murmuration/peer';
 import type { RunLink } from '../join/run-link.ts';
 
 /** The rendezvous nodes that a command may contact in a model's network. `peer`: the settings of the directory's peer. */

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RunConfig, runIdOf, second, vectorBytes } from '@murmuration/base';
-import type { Catalog, KnownKeeper, ListedPart } from '@murmuration/parts';
+import type { Catalog, KnownKeeper, ListedPart } from '@murmuration/peer';
 import {
   betterThanLast,
   checkBestMayLeave,

@@ -1,16 +1,20 @@
 /** A command's view of a model with parts: the directory's catalog, and a visiting node that brings it up to date. */
 import { second } from '@murmuration/base';
 import { isRendezvousNode, rendezvousHosts } from '@murmuration/network';
-import { Catalog, type EditionPart, isModelLink, type KnownKeeper, PartsError } from '@murmuration/parts';
 import {
+  Catalog,
   checkPeerIn,
   checkRunIn,
+  type EditionPart,
   fetchRun,
+  isModelLink,
+  type KnownKeeper,
   lastAddresses,
   ModelNode,
   mayEnterUnasked,
   noParts,
   openRemoteLedger,
+  PartsError,
   PeerError,
   type PeerEvent,
   type PeerLimits,

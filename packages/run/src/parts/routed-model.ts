@@ -1,7 +1,7 @@
 /** A model with parts for somebody to talk to: the trunk stays in memory, and each answer gets the weights of one part. */
 
-import type { Checkpoint } from '@murmuration/checkpoints';
-import { editionOf, findPart, PartsError, trunkName } from '@murmuration/parts';
+import type { Checkpoint } from '@murmuration/models';
+import { editionOf, findPart, PartsError, trunkName } from '@murmuration/peer';
 import { encodePrompt } from '@murmuration/tokenizer';
 import {
   createRememberingModel,
@@ -10,7 +10,7 @@ import {
   storageFor,
   type Writer,
   WriterError,
-} from '@murmuration/writer';
+} from '@murmuration/training';
 import { type CertifiedModel, type CommonModel, readCommonModel } from '../use/common-model.ts';
 import type { NewestModel, NewestModelOptions, PartWish, ReadyModel } from '../use/newest-model.ts';
 import { PartsAccess, type PartsPlace } from './parts-access.ts';

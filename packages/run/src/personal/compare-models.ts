@@ -4,8 +4,8 @@
  */
 import { join } from 'node:path';
 import { unitOf } from '@murmuration/base';
-import type { LocalModel } from '@murmuration/files';
 import { agreedModel, personalFolder, personalModelCaveat } from '@murmuration/peer';
+import type { LocalModel } from '@murmuration/system';
 import { generationThreads } from '../chat/chosen-model.ts';
 import { RunError } from '../errors.ts';
 import { baselineCheckpoints } from '../monitor/baseline/train-alone.ts';

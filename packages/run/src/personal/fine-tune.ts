@@ -4,9 +4,9 @@
  */
 import { type Cid, cidOfDigest, encodeCbor, type RunConfig, sha256 } from '@murmuration/base';
 import type { EngineState, FullEngine } from '@murmuration/engine';
-import type { LocalModel } from '@murmuration/files';
 import type { Recipe } from '@murmuration/recipe';
 import { personalSteps } from '@murmuration/recipe/presets';
+import type { LocalModel } from '@murmuration/system';
 import { validated } from './defaults.ts';
 
 /** The schedule has so many rounds, since the number of steps is known only once the engine has read the data. */

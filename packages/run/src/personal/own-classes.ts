@@ -1,6 +1,5 @@
-import { classesOf, withOnlyClasses } from '@murmuration/autodiff';
 import { dataSettingsOf, isMultiLabel } from '@murmuration/base';
-import { readModel, writeModel } from '@murmuration/onnx';
+import { classesOf, readModel, withOnlyClasses, writeModel } from '@murmuration/graph';
 import type { LonePeer } from '../monitor/baseline/lone-engine.ts';
 import { countClasses } from '../prepare/count-classes.ts';
 

@@ -1,5 +1,5 @@
 /** Whether one model is better than another on the same samples. */
-import type { SampleLoss } from '@murmuration/evaluator';
+import type { SampleLoss } from '@murmuration/engine';
 import type { ModelComparison } from './personal.ts';
 
 type Difference = Pick<ModelComparison, 'gain' | 'margin'>;

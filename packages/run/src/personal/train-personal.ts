@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { type LocalModel, saveVector } from '@murmuration/files';
 import {
   measuredRounds,
   notableRise,
@@ -12,6 +11,7 @@ import {
 } from '@murmuration/peer';
 import type { Store } from '@murmuration/store';
 import { readStore } from '@murmuration/store';
+import { type LocalModel, saveVector } from '@murmuration/system';
 import { runOf } from '../run-of.ts';
 import type { PersonalModel, PersonalOptions } from './personal.ts';
 import { Workshop } from './workshop.ts';

@@ -3,12 +3,12 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { dataSettingsOf, EngineError, encodeCbor, fineTunesText, sha256 } from '@murmuration/base';
-import { dataRevision } from '@murmuration/datasets';
+import { dataRevision } from '@murmuration/documents';
 import type { FullEngine } from '@murmuration/engine';
-import { type LocalModel, localModelAt, readVector, recordLocalModel, removeTree } from '@murmuration/files';
 import { ledgerOf, personalFolder } from '@murmuration/peer';
 import { type Recipe, recipeOf } from '@murmuration/recipe';
 import { lockFolder, type Store, StoreError } from '@murmuration/store';
+import { type LocalModel, localModelAt, readVector, recordLocalModel, removeTree } from '@murmuration/system';
 import { generationThreads } from '../chat/chosen-model.ts';
 import { badOption, RunError } from '../errors.ts';
 import { type LonePeer, lonePeerOf, openLoneEngine } from '../monitor/baseline/lone-engine.ts';

@@ -1,4 +1,4 @@
-import type { Model } from '@murmuration/onnx';
+import type { Model } from '@murmuration/graph';
 import { RunError } from '../errors.ts';
 
 /** Samples of a step, and tokens of each. */
@@ -12,7 +12,7 @@ const badSize = (option: keyof TextSizes, expected: string, got: string | number
 
 /** Rows of the smallest table that fixed indices reach beyond, as those of positions do; absent if there is none. */
 async function exceededRows(model: Model): Promise<number | undefined> {
-  const { inferShapes, intOf, simplifyModel } = await import('@murmuration/onnx');
+  const { inferShapes, intOf, simplifyModel } = await import('@murmuration/graph');
   const simple = simplifyModel(model);
   const { nodes, initializers } = simple.graph;
   const shapes = inferShapes(simple);
@@ -31,8 +31,7 @@ async function exceededRows(model: Model): Promise<number | undefined> {
  * know the position of so many tokens only.
  */
 export async function checkTextSizes(model: Model, { batch, context }: TextSizes): Promise<void> {
-  const { fixDimensions } = await import('@murmuration/autodiff');
-  const { inferShapes, OnnxError } = await import('@murmuration/onnx');
+  const { fixDimensions, inferShapes, OnnxError } = await import('@murmuration/graph');
   const [rows, columns] = model.graph.inputs.find(({ name }) => name === 'tokens')?.shape ?? [];
   if (typeof rows === 'number' && rows !== batch)
     throw badSize('batch', `${rows} (fixed by the model's "tokens" input)`, batch);

@@ -1,14 +1,15 @@
 /** A run that fine-tunes a text encoder as a classifier. */
-import type { FrozenBits, Trainable, TrainingRequest } from '@murmuration/autodiff';
+
 import { createLayout, type SettingsOf, weightsSeedOf } from '@murmuration/base';
+import type { FrozenBits, Trainable, TrainingRequest } from '@murmuration/graph';
+import { initializeParameters, type Model, parametersOf } from '@murmuration/graph';
 import {
   type Classifier,
   classifierGraphOf,
   classifierOf,
   openCheckpoint,
   withMeanPooling,
-} from '@murmuration/checkpoints';
-import { initializeParameters, type Model, parametersOf } from '@murmuration/onnx';
+} from '@murmuration/models';
 import type { RunModel } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
 import { fitsProbe, withProbe } from './with-probe.ts';
@@ -59,7 +60,7 @@ export async function trainableModel(
   seed: string,
   request: TrainingRequest,
 ): Promise<Omit<RunModel, 'data'>> {
-  const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
+  const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/graph');
   const prepared = prepareTraining(forward, { ...request, tying: false });
   const declarations = parametersOf(prepared.model);
   const adapters = declarations.filter(({ initial }) => initial.kind !== 'given');

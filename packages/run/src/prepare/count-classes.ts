@@ -16,9 +16,9 @@ export async function countClasses(
   paths: readonly string[],
   settings: DataSettings,
 ): Promise<readonly number[]> {
-  const { classesOf, frozenOf } = await import('@murmuration/autodiff');
+  const { classesOf, frozenOf } = await import('@murmuration/graph');
   const { readerOf, valueRulesOf } = await import('@murmuration/datasets');
-  const { parametersOf } = await import('@murmuration/onnx');
+  const { parametersOf } = await import('@murmuration/graph');
   const { byteTokenizer } = await import('@murmuration/tokenizer');
   const [layout, frozen] = [createLayout(parametersOf(model)), createLayout(frozenOf(model))];
   const weights = new Set([...layout.slots, ...frozen.slots].map(({ name }) => name));

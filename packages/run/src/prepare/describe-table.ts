@@ -106,7 +106,7 @@ export async function describeTable(options: DescribeTableOptions): Promise<Desc
     ...(needsReading && { columns: found.columns.map((column) => ({ ...column, reading: 2 })) }),
   };
   if (!schema.label) return { kind: 'table', schema };
-  const { combinationsInWords } = await import('@murmuration/datasets');
+  const { combinationsInWords } = await import('@murmuration/documents');
   const combinations = !saved && 'classes' in schema.label && combinationsInWords(schema.label.classes);
   if (combinations) warnings.push(combinations);
   try {

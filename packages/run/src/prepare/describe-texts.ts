@@ -8,7 +8,8 @@ import {
   replacingFields,
   splitSeedOf,
 } from '@murmuration/base';
-import type { CheckedRun, ReadingProgress, TextsReport, TextTaker } from '@murmuration/datasets';
+import type { CheckedRun, ReadingProgress, TextsReport } from '@murmuration/datasets';
+import type { TextTaker } from '@murmuration/documents';
 import { type Owner, type Recipe, recipeOf } from '@murmuration/recipe';
 import { readStore } from '@murmuration/store';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
@@ -177,9 +178,10 @@ async function read(
   options: TextsOptions,
   { tokenizer, unit, inherits, keeps, run }: Reader,
 ): Promise<TextsReport & Pick<DescribedTexts, 'read'>> {
-  const { countTokens, createPace, readTexts, UnitCounter, unitFieldOf, learnsAllIn } = await import(
+  const { countTokens, createPace, UnitCounter, unitFieldOf, learnsAllIn } = await import(
     '@murmuration/datasets'
   );
+  const { readTexts } = await import('@murmuration/documents');
   const secondsLeft = createPace();
   const tokens = countTokens(tokenizer);
   const first = new FirstConversation(tokenizer);

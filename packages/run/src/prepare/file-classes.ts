@@ -1,6 +1,6 @@
 /** The class names of a run around an ONNX file. */
 import { classesSchema, classNamesKey } from '@murmuration/base';
-import type { Model } from '@murmuration/onnx';
+import type { Model } from '@murmuration/graph';
 import { RunError } from '../errors.ts';
 
 const badClasses = (problem: string): RunError =>

@@ -1,4 +1,4 @@
-import type { TextPiece } from '@murmuration/datasets';
+import type { TextPiece } from '@murmuration/documents';
 import type { Tokenizer } from '@murmuration/tokenizer';
 
 /** How much of a conversation is shown. */

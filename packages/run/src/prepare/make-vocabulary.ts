@@ -1,7 +1,7 @@
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { basename, join, normalize, sep } from 'node:path';
 import { type FileSettings, MiB } from '@murmuration/base';
-import type { FoundTexts } from '@murmuration/datasets';
+import type { FoundTexts } from '@murmuration/documents';
 import type { GroupCost, TokenizerSource } from '@murmuration/tokenizer';
 import { RunError } from '../errors.ts';
 import { SampledTexts } from './sampled-texts.ts';
@@ -59,7 +59,7 @@ export async function makeVocabulary({
   speaker,
   ...patterns
 }: VocabularyOptions): Promise<MadeVocabulary> {
-  const { findTexts, pathOfFound, readFound } = await import('@murmuration/datasets');
+  const { findTexts, pathOfFound, readFound } = await import('@murmuration/documents');
   const { trainVocabulary } = await import('@murmuration/tokenizer');
   const all = findTexts(texts, patterns);
   // The ignore files of a folder also apply to the languages in it.

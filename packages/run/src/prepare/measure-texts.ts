@@ -1,6 +1,6 @@
 /** How much there is to train on, before a run exists: quick for data of any size, since it is estimated from a sample. */
 import { type DataSettings, dataSettingsOf, KiB, MiB } from '@murmuration/base';
-import type { TextPiece, TextTaker } from '@murmuration/datasets';
+import type { TextPiece, TextTaker } from '@murmuration/documents';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { withThinking } from '@murmuration/tokenizer';
 import { SampledTexts } from './sampled-texts.ts';
@@ -59,7 +59,8 @@ async function sampleInto(
   { paths, ...options }: MeasureTextsOptions,
   unit: string | undefined,
 ): Promise<Pick<UnitMeasure, 'warnings' | 'units'> & { readonly share: number }> {
-  const { noText, readTexts, UnitCounter, unitFieldOf } = await import('@murmuration/datasets');
+  const { noText, readTexts } = await import('@murmuration/documents');
+  const { UnitCounter, unitFieldOf } = await import('@murmuration/datasets');
   const enough = new AbortController();
   let share = 1;
   const counter = unit === undefined ? undefined : new UnitCounter(unit);

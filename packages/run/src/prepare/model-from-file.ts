@@ -1,7 +1,8 @@
 /** A run around an ONNX file: its graph made ready to train, and the sizes of a step that go with it. */
-import type { LossSettings, Tie, TrainingRequest } from '@murmuration/autodiff';
+
 import { createLayout, runDefaults, type SampleKind, sampleKinds } from '@murmuration/base';
-import { isCheckpoint, openCheckpoint, readModelHeader, withTrainedStop } from '@murmuration/checkpoints';
+import type { LossSettings, Tie, TrainingRequest } from '@murmuration/graph';
+import { isCheckpoint, openCheckpoint, readModelHeader, withTrainedStop } from '@murmuration/models';
 import type { RunModel } from '@murmuration/peer';
 import { checkTextSizes } from './check-text-sizes.ts';
 import { classNamesFor } from './file-classes.ts';
@@ -75,9 +76,9 @@ export async function modelFromFile({
   onProgress,
   ...request
 }: FileModelOptions): Promise<FileModel> {
-  const { classesOf, frozenOf, prepareTraining, storeWeights } = await import('@murmuration/autodiff');
+  const { classesOf, frozenOf, prepareTraining, storeWeights } = await import('@murmuration/graph');
   const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/training');
-  const { contextIn } = await import('@murmuration/checkpoints');
+  const { contextIn } = await import('@murmuration/models');
   const { nameTokenizer } = await import('@murmuration/peer');
   if (isCheckpoint(file) && !streams)
     await checkModelSize(file, readModelHeader(file), {
@@ -93,7 +94,7 @@ export async function modelFromFile({
     partNeurons,
   );
   const source = switchThinking(own, thinking);
-  const { parametersOf, replaceHead } = await import('@murmuration/onnx');
+  const { parametersOf, replaceHead } = await import('@murmuration/graph');
   const resized = classes && replacesHead && trains.kind !== 'lora' && replaceHead(forward, classes.length);
   const prepared = prepareTraining(resized || forward, {
     ...request,

@@ -1,13 +1,9 @@
 /** Refuses a model that is too large, from its header. Every figure is a lower bound: what could work is never refused. */
-import type { FrozenBits, Trainable } from '@murmuration/autodiff';
+
 import { type Role, type RunConfig, type RunSizes, roleNeeds } from '@murmuration/base';
-import {
-  architectureKindOf,
-  checkArchitecture,
-  type ModelHeader,
-  weightShapes,
-} from '@murmuration/checkpoints';
-import { countOf } from '@murmuration/onnx';
+import type { FrozenBits, Trainable } from '@murmuration/graph';
+import { countOf } from '@murmuration/graph';
+import { architectureKindOf, checkArchitecture, type ModelHeader, weightShapes } from '@murmuration/models';
 import type { Alternative, MachineRoom } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
 
@@ -48,7 +44,7 @@ function leastBits({ tensors }: ModelHeader, bits: FrozenBits): Bits {
 
 /** Adapters count on the shorter side of each matrix, and what patterns choose counts as frozen. */
 async function sizesOf(shapes: Shapes, trains: Trainable, bits: Bits): Promise<RunSizes> {
-  const { frozenBytesOf } = await import('@murmuration/autodiff');
+  const { frozenBytesOf } = await import('@murmuration/graph');
   const count = shapes.reduce((sum, shape) => sum + countOf(shape), 0);
   if (trains.kind === 'all')
     return { parameters: count, hasInitialBlob: true, frozenValues: 0, frozenBytes: 0, deltaBytes: 0 };
@@ -100,7 +96,7 @@ export async function checkModelSize(
   use: ModelUse,
   memoryBytes?: number,
 ): Promise<void> {
-  const { machineMemory } = await import('@murmuration/machine');
+  const { machineMemory } = await import('@murmuration/system');
   checkArchitecture(header.config, architectureKindOf(use.kind === 'training' ? use : {}));
   const shapes = weightShapes(header);
   const count = shapes.reduce((sum, shape) => sum + countOf(shape), 0);

@@ -1,7 +1,7 @@
 /** How long a site computes in a run with a probe, on one AVX2 core, from the sizes of model and data alone. */
-import { fixDimensions } from '@murmuration/autodiff';
+
 import { sumsLength, tuningRules } from '@murmuration/delta';
-import { countOf, inferShapes, type Model } from '@murmuration/onnx';
+import { countOf, fixDimensions, inferShapes, type Model } from '@murmuration/graph';
 import type { RunModel } from '@murmuration/peer';
 import { probePresets } from '@murmuration/recipe/presets';
 import { probeTuning } from '@murmuration/training';

@@ -1,4 +1,4 @@
-import type { ReadFile, TextPiece, TextTaker } from '@murmuration/datasets';
+import type { ReadFile, TextPiece, TextTaker } from '@murmuration/documents';
 
 /** Keeps an even part of some texts in memory, as much as fits: each piece, or every second, fourth, … one. */
 export class SampledTexts implements TextTaker {

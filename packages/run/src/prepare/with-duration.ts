@@ -1,7 +1,8 @@
 /** Turns a binary classifier's table into a survival model's. All of it follows from the schema, so it discloses nothing more. */
 import { namesInWords, type SettingsOf, type TableLabel } from '@murmuration/base';
 import type { TableSchema } from '@murmuration/datasets';
-import { columnKeyOf, hasClearEvent } from '@murmuration/datasets';
+import { hasClearEvent } from '@murmuration/datasets';
+import { columnKeyOf } from '@murmuration/documents';
 import { badOption } from '../errors.ts';
 
 interface Outcome {

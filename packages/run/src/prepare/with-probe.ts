@@ -1,8 +1,7 @@
-import { adaptersOf } from '@murmuration/autodiff';
 import { assert, createLayout, type ProbeSettings, probeLimits, type TensorSlot } from '@murmuration/base';
-import type { Classifier } from '@murmuration/checkpoints';
 import { stateLength } from '@murmuration/delta';
-import { type ParameterDeclaration, parametersKey, parametersOf } from '@murmuration/onnx';
+import { adaptersOf, type ParameterDeclaration, parametersKey, parametersOf } from '@murmuration/graph';
+import type { Classifier } from '@murmuration/models';
 import type { RunModel } from '@murmuration/peer';
 
 type Weights = Omit<RunModel, 'data'>;

@@ -1,8 +1,8 @@
 import { minute, second, tokenizerFileOf } from '@murmuration/base';
-import { machineCores } from '@murmuration/machine';
 import type { JoinPlan } from '@murmuration/peer';
 import { recipeOf } from '@murmuration/recipe';
 import { passages, unknownData, usualLength } from '@murmuration/recipe/presets';
+import { machineCores } from '@murmuration/system';
 import { planRun } from '../train/recipes/fine-tuning-plan.ts';
 import type { PlanFacts } from '../train/recipes/plan-facts.ts';
 import { bytesPerToken, studiedTokens } from './defaults.ts';

@@ -1,4 +1,4 @@
-import { isPresent } from '@murmuration/datasets';
+import { isPresent } from '@murmuration/documents';
 import { previewLeftOut } from '@murmuration/peer';
 import { readStore } from '@murmuration/store';
 import type { PeerRequest } from '../create/request.ts';

@@ -2,8 +2,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { entriesBelow, languageModelSizeAt, modelNameOf, ollamaModelsIn } from '@murmuration/checkpoints';
-import { cachedSnapshots, hubSettings } from '@murmuration/hub';
+import { entriesBelow, languageModelSizeAt, modelNameOf, ollamaModelsIn } from '@murmuration/models';
+import { cachedSnapshots, hubSettings } from '@murmuration/models/hub';
 
 export interface ModelOnDisk {
   /** For display: `qwen3:0.6b`. */

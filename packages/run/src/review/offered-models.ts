@@ -1,5 +1,5 @@
-import { machineMemory, memoryShareMax } from '@murmuration/machine';
 import { unknownData } from '@murmuration/recipe/presets';
+import { machineMemory, memoryShareMax } from '@murmuration/system';
 import { planRun } from '../train/recipes/fine-tuning-plan.ts';
 import { modelsOnDisk } from './models-on-disk.ts';
 import { typicalModel } from './typical-model.ts';

@@ -1,5 +1,5 @@
 /** What an owner can answer in a review, so that the files are read otherwise. */
-import type { surveyFiles } from '@murmuration/datasets';
+import type { surveyFiles } from '@murmuration/documents';
 import { askedSpeakersMax, askedTablesMax } from './defaults.ts';
 
 type Survey = Pick<Awaited<ReturnType<typeof surveyFiles>>, 'read' | 'left'>;

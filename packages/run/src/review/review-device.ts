@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { answerOf } from '@murmuration/machine';
+import { answerOf } from '@murmuration/system';
 import { findCards, latestDevice } from '@murmuration/training';
 import { savedIn } from '../train/start-peer.ts';
 

@@ -10,7 +10,7 @@ import {
   noText,
   surveyFiles,
   type TextSurvey,
-} from '@murmuration/datasets';
+} from '@murmuration/documents';
 import { listPassages } from '../prepare/list-passages.ts';
 import { checkedBytesMax, listedFilesMax, sampled } from './defaults.ts';
 import { type Questions, questionsOf } from './questions.ts';

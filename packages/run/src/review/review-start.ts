@@ -1,9 +1,8 @@
 /** What starting with a form would do, from the dry runs of `train` and `join`. Nothing derived from the data is sent. */
 import { isAbsolute, join } from 'node:path';
 import { dataSettingsOf, type RunConfig, roleNeeds, sizesOfRun } from '@murmuration/base';
-import { modelNameOf } from '@murmuration/checkpoints';
 import { holdsClips, keptFilesIn, unitFieldOf } from '@murmuration/datasets';
-import { machineMemory } from '@murmuration/machine';
+import { modelNameOf } from '@murmuration/models';
 import {
   audienceOf,
   checkAskedPrivacy,
@@ -20,6 +19,7 @@ import {
 } from '@murmuration/peer';
 import { privateExamplesMin } from '@murmuration/recipe/presets';
 import { openStore, readStore } from '@murmuration/store';
+import { machineMemory } from '@murmuration/system';
 import type { Following } from '../create/progress.ts';
 import { checkedRequest, type PeerRequest } from '../create/request.ts';
 import { badOption } from '../errors.ts';

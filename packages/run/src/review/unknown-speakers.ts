@@ -1,5 +1,5 @@
 import { dataSettingsOf } from '@murmuration/base';
-import { findTexts, pathOfFound, surveyedBytesMax, surveyFiles } from '@murmuration/datasets';
+import { findTexts, pathOfFound, surveyedBytesMax, surveyFiles } from '@murmuration/documents';
 import { settledDataPaths } from '../create/data-paths.ts';
 import type { PeerRequest } from '../create/request.ts';
 import { savedIn } from '../train/start-peer.ts';

@@ -3,7 +3,7 @@ import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { KiB, nameBlob } from '@murmuration/base';
-import { type HubName, parseHubName } from '@murmuration/hub';
+import { type HubName, parseHubName } from '@murmuration/models/hub';
 import { getJson, putJson } from '@murmuration/peer';
 import { hashBytes, openStore, readStore } from '@murmuration/store';
 

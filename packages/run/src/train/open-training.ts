@@ -25,7 +25,7 @@ export const startPeer = async (request: PeerRequest, link?: RunLink): Promise<P
 
 async function runLinkOf(link: string | RunLink): Promise<RunLink> {
   const parsed = typeof link === 'object' ? link : parseRunLink(String(link));
-  const { isModelLink } = await import('@murmuration/parts');
+  const { isModelLink } = await import('@murmuration/peer');
   if (isModelLink(parsed))
     throw badOption(
       'This is the link of a model with parts, and each part is a run with a link of its own. To join a part, ask ' +

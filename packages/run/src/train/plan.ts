@@ -4,8 +4,8 @@
  */
 
 import { peerIdOf, type RunConfig, second } from '@murmuration/base';
-import { modelNameOf } from '@murmuration/checkpoints';
-import type { TextSurvey } from '@murmuration/datasets';
+import type { TextSurvey } from '@murmuration/documents';
+import { modelNameOf } from '@murmuration/models';
 import { checkPatterns, protectionWarnings } from '@murmuration/peer';
 import { type Owner, type RecipeValue, recipeWarnings } from '@murmuration/recipe';
 import { keepingTokenizer } from '@murmuration/tokenizer';

@@ -3,7 +3,8 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { foldName, isMultiLabel, type RunConfig, type SettingsOf } from '@murmuration/base';
-import { columnKeyOf, declaresSchema, readSchema, type TableSchema } from '@murmuration/datasets';
+import { declaresSchema, readSchema, type TableSchema } from '@murmuration/datasets';
+import { columnKeyOf } from '@murmuration/documents';
 import { checkRunPlan } from '@murmuration/peer';
 import { overridesIn } from '@murmuration/recipe';
 import { notify } from '../create/progress.ts';

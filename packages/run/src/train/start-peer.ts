@@ -1,7 +1,6 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { describeIssues, problemOfFields, replacingFields } from '@murmuration/base';
-import { expandHome } from '@murmuration/files';
 import {
   createPeer,
   type FollowedColumns,
@@ -18,6 +17,7 @@ import {
   savedConfig,
 } from '@murmuration/peer';
 import { readStore, StoreError } from '@murmuration/store';
+import { expandHome } from '@murmuration/system';
 import { attachPrefix, jobFolderOf } from '@murmuration/trainer';
 import * as z from 'zod';
 import { settledDataPaths } from '../create/data-paths.ts';

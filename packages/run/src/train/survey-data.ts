@@ -1,5 +1,5 @@
 import { dataSettingsOf } from '@murmuration/base';
-import { surveyTexts } from '@murmuration/datasets';
+import { surveyTexts } from '@murmuration/documents';
 import { checkPatterns, settledPatterns } from '@murmuration/peer';
 import { notify } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { removeTree } from '@murmuration/files';
 import {
   checkCertificate,
   checkCombination,
@@ -13,6 +12,7 @@ import {
 } from '@murmuration/peer';
 import { overridesIn } from '@murmuration/recipe';
 import { checkSurvivesUpdate } from '@murmuration/store';
+import { removeTree } from '@murmuration/system';
 import { withoutRepeats } from '../create/progress.ts';
 import {
   checkedRequest,

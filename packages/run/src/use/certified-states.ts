@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { type Cid, EngineError, genesisHeightOf, type RunConfig } from '@murmuration/base';
+import type { CommonState, StoredModel } from '@murmuration/engine';
 import { checkpointPosition } from '@murmuration/engine';
-import type { CommonState, StoredModel } from '@murmuration/evaluator';
 import {
   applyStored,
   bestOf,

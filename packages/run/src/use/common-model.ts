@@ -9,10 +9,10 @@ import {
   tokenizerFileOf,
   withHint,
 } from '@murmuration/base';
-import { type Checkpoint, checkpointIn, mergePart } from '@murmuration/checkpoints';
+import type { CommonState, StoredModel } from '@murmuration/engine';
 import { openStoredModel } from '@murmuration/engine';
-import type { CommonState, StoredModel } from '@murmuration/evaluator';
-import type { Model } from '@murmuration/onnx';
+import type { Model } from '@murmuration/graph';
+import { type Checkpoint, checkpointIn, mergePart } from '@murmuration/models';
 import {
   agreedModel,
   chosenRound,

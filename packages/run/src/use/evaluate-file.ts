@@ -1,10 +1,10 @@
-import { contextOf, graphOf, isCheckpoint, openCheckpoint } from '@murmuration/checkpoints';
 import {
   createExportedModel,
   type ExportedModel,
   openTextModel,
   readExportedModel,
-} from '@murmuration/evaluator';
+} from '@murmuration/engine';
+import { contextOf, graphOf, isCheckpoint, openCheckpoint } from '@murmuration/models';
 import { byteTokenizer, openTokenizer } from '@murmuration/tokenizer';
 import type { PromptedModel } from './measure-prompts.ts';
 import { checkpointOf } from './newest-model.ts';

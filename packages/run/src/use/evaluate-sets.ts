@@ -7,7 +7,7 @@ import {
   millionths,
   type SetKind,
   type SetResult,
-} from '@murmuration/evaluations';
+} from '@murmuration/datasets';
 import type { OfflineRun } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
 import { measurePrompts, type PromptedModel, withPromptedModel } from './measure-prompts.ts';

@@ -1,15 +1,21 @@
 /** Measures a set of prompts with batched generation. The weights stay exact, so the result is that of the peers. */
-import type { Checkpoint } from '@murmuration/checkpoints';
+
 import {
   keepsTo,
   type MeasuredModel,
   millionths,
   type PromptItem,
   type SetResult,
-} from '@murmuration/evaluations';
+} from '@murmuration/datasets';
+import type { Checkpoint } from '@murmuration/models';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
-import { loadRuntime } from '@murmuration/training';
-import { createRememberingModel, type LanguageModel, type Reading, storageFor } from '@murmuration/writer';
+import {
+  createRememberingModel,
+  type LanguageModel,
+  loadRuntime,
+  type Reading,
+  storageFor,
+} from '@murmuration/training';
 import { readCommonModel } from './common-model.ts';
 
 export interface PromptedModel extends Pick<MeasuredModel, 'context' | 'tokenizer'> {

@@ -1,7 +1,6 @@
 /** Evaluation sets by what people name them with: a file, or the name of a shipped one. */
 import { existsSync } from 'node:fs';
 import { evaluationSetsMax } from '@murmuration/base';
-import { DocumentsError, loadScan } from '@murmuration/datasets';
 import {
   bitsPerByteMax,
   type EvaluationSet,
@@ -12,7 +11,8 @@ import {
   setBytesMax,
   shippedNames,
   shippedSet,
-} from '@murmuration/evaluations';
+} from '@murmuration/datasets';
+import { DocumentsError, loadScan } from '@murmuration/documents';
 import type { RunOptions } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
 

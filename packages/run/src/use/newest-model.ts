@@ -2,7 +2,8 @@
 
 import { statSync } from 'node:fs';
 import { basename, extname } from 'node:path';
-import { mergeAdapters } from '@murmuration/autodiff';
+import { createExportedModel, type ExportedFile, readExportedModel } from '@murmuration/engine';
+import { mergeAdapters } from '@murmuration/graph';
 import {
   type Checkpoint,
   checkpointIn,
@@ -11,18 +12,17 @@ import {
   modelNameOf,
   openCheckpoint,
   type Values,
-} from '@murmuration/checkpoints';
-import { createExportedModel, type ExportedFile, readExportedModel } from '@murmuration/evaluator';
+} from '@murmuration/models';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
-import { loadRuntime } from '@murmuration/training';
 import {
   createRememberingModel,
   createRereadingModel,
   createWriter,
+  loadRuntime,
   type RememberingModel,
   storageFor,
   type Writer,
-} from '@murmuration/writer';
+} from '@murmuration/training';
 import type { CertifiedModel, CommonModel } from './common-model.ts';
 import { createCachedModel } from './quantized-cache.ts';
 

@@ -13,14 +13,14 @@ import {
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import type { Checkpoint } from '@murmuration/checkpoints';
-import { flushFile, makeFolder, removeTree, sha256 } from '@murmuration/files';
-import { createWeightFiles } from '@murmuration/training';
+import type { Checkpoint } from '@murmuration/models';
+import { flushFile, makeFolder, removeTree, sha256 } from '@murmuration/system';
 import {
   createRememberingModel,
+  createWeightFiles,
   type RememberingModel,
   type RememberingModelInit,
-} from '@murmuration/writer';
+} from '@murmuration/training';
 
 type Build = Parameters<NonNullable<RememberingModelInit['cache']>>[0];
 

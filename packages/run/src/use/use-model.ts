@@ -2,7 +2,7 @@
 
 import type { ClassMap, FileSettings, TextSettings } from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
-import type { Evaluation, GeneratedAnswers, Recitation } from '@murmuration/evaluator';
+import type { Evaluation, GeneratedAnswers, Recitation } from '@murmuration/engine';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
 import type { ModelPlace, NewestModel } from './newest-model.ts';
 import { openNewestModel } from './open-model.ts';
@@ -114,7 +114,7 @@ export async function generateWith(
   options: Pick<GenerateOptions, 'prompt' | 'bytes' | 'temperature' | 'seed'>,
 ): Promise<{ readonly text: string; readonly part?: string | undefined }> {
   const { prompt = '', bytes = 200, temperature = temperatureDefault, seed = 'murmuration' } = options;
-  const { promptOfText } = await import('@murmuration/writer');
+  const { promptOfText } = await import('@murmuration/training');
   const { writer, tokenizer, part } = await model.newest({ text: prompt });
   const { tokens } = promptOfText(tokenizer, prompt);
   const how = { bytesMax: bytes, temperature, seed, slides: true };

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readModelHeader, weightShapes } from '@murmuration/checkpoints';
+import { readModelHeader, weightShapes } from '@murmuration/models';
 import { createPeer, textModel } from '@murmuration/peer';
 import { openStore } from '@murmuration/store';
 import { found, modelFromFile, ownTexts, saveModel, watchRun } from '../../src/index.ts';

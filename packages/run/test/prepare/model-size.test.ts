@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
-import { type ModelHeader, safetensorsIn } from '@murmuration/checkpoints';
+import { type ModelHeader, safetensorsIn } from '@murmuration/models';
 import { llamaHeader } from '../../../../test/mock-hub.ts';
 import { checkModelSize, type ModelUse } from '../../src/index.ts';
 

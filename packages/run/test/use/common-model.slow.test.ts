@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { continuingGraphOf } from '@murmuration/checkpoints';
+import { continuingGraphOf } from '@murmuration/models';
 import { createPeer, textModel } from '@murmuration/peer';
 import { virtualTest } from '../../../../test/virtual-test.ts';
 import {

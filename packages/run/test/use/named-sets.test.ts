@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { shippedNames } from '@murmuration/evaluations';
+import { shippedNames } from '@murmuration/datasets';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { readChosenSets } from '../../src/use/named-sets.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
-import { type EvaluationSet, measureSet, shippedSet } from '@murmuration/evaluations';
+import { type EvaluationSet, measureSet, shippedSet } from '@murmuration/datasets';
 import { textModel } from '@murmuration/peer';
 import { loadRuntime } from '@murmuration/training';
 import {

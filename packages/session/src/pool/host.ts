@@ -7,8 +7,8 @@ import {
   runDigest,
   tokensPerStep,
 } from '@murmuration/base';
+import type { EncodedDelta } from '@murmuration/delta';
 import { DeltaError, deltaLimits, indexDelta } from '@murmuration/delta';
-import type { EncodedDelta } from '@murmuration/parameters';
 import type { Effect, ReplicaView } from '@murmuration/protocol';
 import { Cancellation } from '../cancellation.ts';
 import { type Clock, sleep, within } from '../clock.ts';

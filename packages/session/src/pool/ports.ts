@@ -1,7 +1,7 @@
 /** What hosts and volunteers need from outside, beyond the round loop's ports, and what they report. */
 import type { Cid, PeerId, RunConfig } from '@murmuration/base';
+import type { PooledDelta } from '@murmuration/delta';
 import type { Rates } from '@murmuration/network';
-import type { PooledDelta } from '@murmuration/parameters';
 import type { Cancellation } from '../cancellation.ts';
 import type { Pending } from '../task.ts';
 import type { EvictionTerms, Refusal, ReplyOf } from './messages.ts';

@@ -1,7 +1,7 @@
 /** A volunteer's training: once per block while it has a place, until the run's steps are done or the host is about to merge. */
 
 import type { Cid, EngineError } from '@murmuration/base';
-import type { EncodedDelta } from '@murmuration/parameters';
+import type { EncodedDelta } from '@murmuration/delta';
 import { sleep } from '../clock.ts';
 import { stuckRestMs } from '../defaults.ts';
 import type { EngineLane } from '../engine-lane.ts';

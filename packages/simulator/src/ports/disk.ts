@@ -1,7 +1,7 @@
 /** What of a peer survives the end of its process. */
 
 import type { Cid } from '@murmuration/base';
-import type { EncodedDelta } from '@murmuration/parameters';
+import type { EncodedDelta } from '@murmuration/delta';
 import type { Amendment, BlockId, DurableRecord, LedgerEntry, Succession } from '@murmuration/protocol';
 import type { OwnAmendment } from '@murmuration/session';
 import type { Checkpoint } from '../training/trained.ts';

@@ -3,7 +3,7 @@
  * other calls are served between two steps, and a checkpoint holds the step counters and the pending deltas.
  */
 import { assert, type Cid, tokensPerStep } from '@murmuration/base';
-import type { EncodedDelta } from '@murmuration/parameters';
+import type { EncodedDelta } from '@murmuration/delta';
 import type { Block, Execution } from '@murmuration/protocol';
 import type { PooledDelta } from '@murmuration/session';
 import {

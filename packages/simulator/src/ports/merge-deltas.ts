@@ -1,5 +1,5 @@
 import { assert } from '@murmuration/base';
-import { poolWeights } from '@murmuration/parameters';
+import { poolWeights } from '@murmuration/delta';
 import type { PooledDelta } from '@murmuration/session';
 import type { Setting } from '../peers/setting.ts';
 import type { Trainer } from '../training/trainer.ts';

@@ -21,7 +21,7 @@ from murmuration_trainer.trace_graph import OLDEST_OPERATOR_SET, GraphTracer
 
 from .engine_runs import run_script
 
-MODELS = Path(__file__).parents[3] / "autodiff/test/conformance/fixtures/models.bin"
+MODELS = Path(__file__).parents[3] / "graph/test/autodiff/conformance/fixtures/models.bin"
 
 NOT_COMPUTED = {
     # Drawn by another generator.

@@ -1,8 +1,9 @@
 /** Steps of the run's own graph on random samples, which show whether a device is right, and how fast. */
-import { classesOf } from '@murmuration/autodiff';
+
 import { createRandom, EngineError, type ParameterLayout } from '@murmuration/base';
-import { isEncoderGraph, isSpeechGraph } from '@murmuration/checkpoints';
 import { tablesOf } from '@murmuration/datasets';
+import { classesOf } from '@murmuration/graph';
+import { isEncoderGraph, isSpeechGraph } from '@murmuration/models';
 import { comparedSteps, deviceErrorMax, passTokensMax, timedSteps, trialTokensMin } from '../defaults.ts';
 import type { PackedModel } from '../graph/packed-model.ts';
 import type { RunModel } from '../graph/run-model.ts';

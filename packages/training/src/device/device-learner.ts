@@ -4,7 +4,7 @@
  * ones are freed. What crosses to the host in a step is samples, the loss, and one number per parameter for the norm.
  */
 import type { ParameterLayout, RunConfig } from '@murmuration/base';
-import type { ParameterDeclaration } from '@murmuration/onnx';
+import type { ParameterDeclaration } from '@murmuration/graph';
 import type { Tensor } from 'onnxruntime-node';
 import { type TrainingGraph, wantedBy } from '../graph/training-graph.ts';
 import { type Blend, type Optimizer, plainSum, warmupShareAt } from '../optimizers/optimizer.ts';

@@ -5,7 +5,7 @@
  */
 
 import { EngineError } from '@murmuration/base';
-import { createGraphBuilder, type Model, writeModel } from '@murmuration/onnx';
+import { createGraphBuilder, type Model, writeModel } from '@murmuration/graph';
 import type { InferenceSession, Tensor } from 'onnxruntime-node';
 import { createTensor, ownErrorsOnly, runtime } from '../runtime/load-runtime.ts';
 import { webgpuProvider } from '../runtime/providers.ts';

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus, hostname } from 'node:os';
 import { join } from 'node:path';
 import { acceleratorNames, thisRelease } from '@murmuration/base';
-import { makeFolder } from '@murmuration/files';
+import { makeFolder } from '@murmuration/system';
 import { deviceChoiceMs } from '../defaults.ts';
 import type { DeviceChoice } from '../runtime/devices.ts';
 import type { TrainingInit } from '../training-init.ts';

@@ -9,7 +9,7 @@ import {
   type GraphBuilder,
   type Model,
   type ParameterDeclaration,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
 import { adamwScalars } from '../optimizers/adamw.ts';
 import { orthogonalize } from '../optimizers/newton-schulz.ts';
 import { isMatrix } from '../optimizers/ranges.ts';

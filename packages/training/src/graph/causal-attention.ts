@@ -1,6 +1,12 @@
 /** Finds out which attention of a model is causal, by computing its masks, and lets a step skip what they hide. */
-import { attentionMasks, splitAttention } from '@murmuration/autodiff';
-import { type Model, type Node, pruneModel, simplifyModel } from '@murmuration/onnx';
+import {
+  attentionMasks,
+  type Model,
+  type Node,
+  pruneModel,
+  simplifyModel,
+  splitAttention,
+} from '@murmuration/graph';
 import type { Tensor } from 'onnxruntime-node';
 import { createSession, runSession } from '../runtime/session.ts';
 

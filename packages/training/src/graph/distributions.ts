@@ -1,5 +1,5 @@
 /** A packed model's whole next-token distributions: to read them, and to train towards them. */
-import { createGraphBuilder, int, type Model, pruneModel } from '@murmuration/onnx';
+import { createGraphBuilder, int, type Model, pruneModel } from '@murmuration/graph';
 import { createTensor } from '../runtime/load-runtime.ts';
 import type { IntegerWeights } from './integer-weights.ts';
 import type { PackedModel } from './packed-model.ts';

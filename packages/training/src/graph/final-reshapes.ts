@@ -1,4 +1,4 @@
-import { inferShapes, type Model, type Node, usedValues } from '@murmuration/onnx';
+import { inferShapes, type Model, type Node, usedValues } from '@murmuration/graph';
 
 /** The node before a last Reshape that may give the output by itself. */
 interface Shortcut {

@@ -1,6 +1,6 @@
 import { type Cid, EngineError, frozenBytes } from '@murmuration/base';
-import { nameVector, openNamed, readVector } from '@murmuration/files';
-import { initializeParameters, initialPieces } from '@murmuration/onnx';
+import { initializeParameters, initialPieces } from '@murmuration/graph';
+import { nameVector, openNamed, readVector } from '@murmuration/system';
 import type { TrainingInit } from '../training-init.ts';
 import { type FrozenWeights, openFrozenWeights } from './frozen-weights.ts';
 import type { RunModel } from './run-model.ts';

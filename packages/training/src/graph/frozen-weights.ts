@@ -1,3 +1,5 @@
+import { createLayout, fromHalves } from '@murmuration/base';
+import type { Model } from '@murmuration/graph';
 import {
   type DevicePiece,
   type FrozenValues,
@@ -7,11 +9,9 @@ import {
   readWeights,
   type StoredPart,
   storedLayout,
-} from '@murmuration/autodiff';
-import { createLayout, fromHalves } from '@murmuration/base';
-import type { ByteMatrix, NibbleMatrix } from '@murmuration/checkpoints';
-import type { NamedFile } from '@murmuration/files';
-import type { Model } from '@murmuration/onnx';
+} from '@murmuration/graph';
+import type { ByteMatrix, NibbleMatrix } from '@murmuration/models';
+import type { NamedFile } from '@murmuration/system';
 import type { Tensor } from 'onnxruntime-node';
 import { largeFrozenValues } from '../defaults.ts';
 import { createTensor, halfTensor } from '../runtime/load-runtime.ts';

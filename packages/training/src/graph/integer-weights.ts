@@ -1,12 +1,13 @@
 /** Frozen matrices as products in 8-bit integers read them: one copy for the forward pass, one for the backward pass. */
+
+import type { Model } from '@murmuration/graph';
 import {
   type FrozenWeight,
   frozenOf,
   type IntegerMatrix,
   quantizedMatrices,
   withIntegerProducts,
-} from '@murmuration/autodiff';
-import type { Model } from '@murmuration/onnx';
+} from '@murmuration/graph';
 import type { Tensor } from 'onnxruntime-node';
 import { createTensor } from '../runtime/load-runtime.ts';
 import type { FrozenWeights } from './frozen-weights.ts';

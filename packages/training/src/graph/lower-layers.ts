@@ -1,6 +1,6 @@
 /** The layers of a packed model below its first trained parameter. Their output never changes, so it can be cached. */
 import type { Inputs } from '@murmuration/datasets';
-import { inferShapes, type Model, pruneModel } from '@murmuration/onnx';
+import { inferShapes, type Model, pruneModel } from '@murmuration/graph';
 import { createTensor } from '../runtime/load-runtime.ts';
 import type { IntegerWeights } from './integer-weights.ts';
 import { loadPackedSession } from './packed-program.ts';

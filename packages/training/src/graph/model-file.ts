@@ -1,8 +1,6 @@
 import { closeSync, fstatSync, openSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import nodePath, { dirname, resolve } from 'node:path';
 import { EngineError } from '@murmuration/base';
-import { addPart, graphOf, isCheckpoint, lazyGraphOf, openCheckpoint } from '@murmuration/checkpoints';
-import { diskError, readInto } from '@murmuration/files';
 import {
   checkExternalLocation,
   type Model,
@@ -10,7 +8,9 @@ import {
   OnnxError,
   type ReadExternal,
   readModel,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
+import { addPart, graphOf, isCheckpoint, lazyGraphOf, openCheckpoint } from '@murmuration/models';
+import { diskError, readInto } from '@murmuration/system';
 import type { TokenizerSource } from '@murmuration/tokenizer';
 import { readTokenizer, type TokenizerChoice } from './tokenizer-choice.ts';
 
@@ -88,7 +88,7 @@ export function readModelWithTokenizer(
 }
 
 /**
- * Reads an open model on disk (`@murmuration/checkpoints`), or an ONNX file with weights that lie beside it in its
+ * Reads an open model on disk (`@murmuration/models`), or an ONNX file with weights that lie beside it in its
  * folder. A location that leaves the folder, also by a symbolic link, and what is no file (reading a pipe would wait
  * for ever) are refused. Weights have the names that PyTorch knows them by. Throws `EngineError` `disk` or `bad-graph`,
  * `OnnxError`, `CheckpointError`.

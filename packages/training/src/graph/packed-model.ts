@@ -1,8 +1,8 @@
 /** A run's model for packed sequences: its decoder built again, followed by the run's own loss. */
-import { adaptersOf, classesOf } from '@murmuration/autodiff';
-import { adapterInputs, decoderGraphOf } from '@murmuration/checkpoints';
+
 import type { Inputs } from '@murmuration/datasets';
-import { type Graph, type Model, pruneModel, renameGraph } from '@murmuration/onnx';
+import { adaptersOf, classesOf, type Graph, type Model, pruneModel, renameGraph } from '@murmuration/graph';
+import { adapterInputs, decoderGraphOf } from '@murmuration/models';
 import { passTokensMax } from '../defaults.ts';
 import type { RunModel } from './run-model.ts';
 

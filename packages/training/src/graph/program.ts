@@ -1,11 +1,10 @@
 /** Programs: sessions of onnxruntime over vectors that stay where they are. */
 
-import { gradientName, outsideTraining, withExactRows } from '@murmuration/autodiff';
 import { type ParameterLayout, tensorView } from '@murmuration/base';
-import { isEncoderGraph, isSpeechGraph } from '@murmuration/checkpoints';
 import type { Inputs, TargetScores } from '@murmuration/datasets';
-import { machineMemory } from '@murmuration/machine';
-import { type Model, pruneModel } from '@murmuration/onnx';
+import { gradientName, type Model, outsideTraining, pruneModel, withExactRows } from '@murmuration/graph';
+import { isEncoderGraph, isSpeechGraph } from '@murmuration/models';
+import { machineMemory } from '@murmuration/system';
 import type { Tensor } from 'onnxruntime-node';
 import { heldShareMax } from '../defaults.ts';
 import type { DeviceName } from '../runtime/devices.ts';

@@ -1,9 +1,9 @@
 /** What a run's graph shows of its recipe. */
-import { adaptersOf, classesOf } from '@murmuration/autodiff';
+
 import type { RunConfig } from '@murmuration/base';
 import type { RunData } from '@murmuration/datasets';
-import { type Model, parametersOf } from '@murmuration/onnx';
-import type { CoordinateRange } from '@murmuration/parameters';
+import type { CoordinateRange } from '@murmuration/delta';
+import { adaptersOf, classesOf, type Model, parametersOf } from '@murmuration/graph';
 import { type Facts, type Owner, type Recipe, recipeOf } from '@murmuration/recipe';
 import { parameterRanges } from '../optimizers/ranges.ts';
 import type { RunModel } from './run-model.ts';

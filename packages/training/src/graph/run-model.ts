@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import { checkOperators, frozenOf, storedLayout } from '@murmuration/autodiff';
 import {
   createLayout,
   EngineError,
@@ -9,15 +8,18 @@ import {
   type RunConfig,
 } from '@murmuration/base';
 import { readerOf } from '@murmuration/datasets';
+import type { CoordinateRange } from '@murmuration/delta';
 import { stateLength } from '@murmuration/delta';
 import {
+  checkOperators,
+  frozenOf,
   type Model,
   type ParameterDeclaration,
   parametersOf,
   readModel,
+  storedLayout,
   type ValueInfo,
-} from '@murmuration/onnx';
-import type { CoordinateRange } from '@murmuration/parameters';
+} from '@murmuration/graph';
 import { factorCount, type MomentTensor, momentTensors } from '../optimizers/factored-moments.ts';
 import { type AverageRange, parameterRanges } from '../optimizers/ranges.ts';
 import { statisticsLayersOf } from './statistics-layers.ts';

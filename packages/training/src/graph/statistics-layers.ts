@@ -1,5 +1,5 @@
 import { createLayout, type RunConfig, type StatisticsLayer } from '@murmuration/base';
-import { type Model, parametersOf } from '@murmuration/onnx';
+import { type Model, parametersOf } from '@murmuration/graph';
 
 /**
  * Where the running statistics of a training model lie in θ, by layer. `undefined` if it has none, or if they are not

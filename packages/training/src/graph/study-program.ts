@@ -1,7 +1,7 @@
 /** Steps that weigh each target (token-weights.ts), and score it for adaptive sampling. */
-import { labelSmoothingOf } from '@murmuration/autodiff';
+
 import type { TargetScores } from '@murmuration/datasets';
-import { createGraphBuilder, int, type Model } from '@murmuration/onnx';
+import { createGraphBuilder, int, labelSmoothingOf, type Model } from '@murmuration/graph';
 import type { Recipe } from '@murmuration/recipe';
 import { createTensor } from '../runtime/load-runtime.ts';
 import { withoutLoss } from './distributions.ts';

@@ -1,6 +1,6 @@
 /** Graphs that can write text: they give logits, and take texts of any length. */
 import { EngineError, type RunConfig } from '@murmuration/base';
-import type { ValueInfo } from '@murmuration/onnx';
+import type { ValueInfo } from '@murmuration/graph';
 import type { RunModel } from './run-model.ts';
 
 /**

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '@murmuration/base';
-import { isGguf, openCheckpoint } from '@murmuration/checkpoints';
-import type { Model } from '@murmuration/onnx';
+import type { Model } from '@murmuration/graph';
+import { isGguf, openCheckpoint } from '@murmuration/models';
 import {
   byteTokenizer,
   openTokenizer,

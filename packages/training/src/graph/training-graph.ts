@@ -1,15 +1,10 @@
 /** The graph of a step, and what is fed to it beside weights. */
-import {
-  differentiate,
-  differentiateByUnit,
-  estimateMemory,
-  maskDropout,
-  noiseOf,
-} from '@murmuration/autodiff';
+
 import { EngineError, FactError } from '@murmuration/base';
 import { createInputs, type Inputs, type InputValues, type SizedInputs } from '@murmuration/datasets';
-import { machineMemory } from '@murmuration/machine';
-import type { Model } from '@murmuration/onnx';
+import type { Model } from '@murmuration/graph';
+import { differentiate, differentiateByUnit, estimateMemory, maskDropout, noiseOf } from '@murmuration/graph';
+import { machineMemory } from '@murmuration/system';
 import type { Tensor } from 'onnxruntime-node';
 import { createTensor } from '../runtime/load-runtime.ts';
 import { createNoise, type Noise } from './dropout-noise.ts';

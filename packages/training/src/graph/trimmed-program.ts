@@ -1,5 +1,5 @@
-import { fixDimensions } from '@murmuration/autodiff';
 import { createInputs } from '@murmuration/datasets';
+import { fixDimensions } from '@murmuration/graph';
 import { encoderPassTokensMax } from '../defaults.ts';
 import { loadPass, mix, type PassInit } from './packed-program.ts';
 import type { TrainingProgram } from './program.ts';

@@ -1,7 +1,6 @@
-import { classesOf, frozenOf } from '@murmuration/autodiff';
 import { createLayout } from '@murmuration/base';
 import { tablesOf } from '@murmuration/datasets';
-import { type Model, parametersOf } from '@murmuration/onnx';
+import { classesOf, frozenOf, type Model, parametersOf } from '@murmuration/graph';
 
 /**
  * So many tokens a model that is ready to train on text knows: the rows of its embedding, or the classes of its loss

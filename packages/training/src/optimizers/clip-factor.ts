@@ -1,4 +1,4 @@
-import type { CoordinateRange } from '@murmuration/parameters';
+import type { CoordinateRange } from '@murmuration/delta';
 
 /** 0 for a gradient that is not finite, which counts as none. */
 export function clipFactor(

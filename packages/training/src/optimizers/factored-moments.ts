@@ -3,7 +3,7 @@
  * columns, whose products over the mean of all are the matrix of rank one that has the same means. Vectors stay whole.
  */
 import { createLayout, type ParameterLayout, type RunConfig } from '@murmuration/base';
-import type { ParameterDeclaration } from '@murmuration/onnx';
+import type { ParameterDeclaration } from '@murmuration/graph';
 import { momentSlots } from './ranges.ts';
 
 /** A tensor in an optimizer's vector of second moments; a vector has one column. */

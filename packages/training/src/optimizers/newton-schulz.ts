@@ -1,4 +1,4 @@
-import { createGraphBuilder, float, type GraphBuilder, int, type Model } from '@murmuration/onnx';
+import { createGraphBuilder, float, type GraphBuilder, int, type Model } from '@murmuration/graph';
 import type { InferenceSession } from 'onnxruntime-node';
 import { threadedMatrixMin } from '../defaults.ts';
 import { createTensor } from '../runtime/load-runtime.ts';

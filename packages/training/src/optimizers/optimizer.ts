@@ -4,8 +4,8 @@
  * onnxruntime reads (`parameters`) and writes (`gradient`) where they lie.
  */
 import type { ParameterLayout, RunConfig } from '@murmuration/base';
-import type { ParameterDeclaration } from '@murmuration/onnx';
-import { createVectorMemory, type FlatVector } from '@murmuration/parameters';
+import { createVectorMemory, type FlatVector } from '@murmuration/delta';
+import type { ParameterDeclaration } from '@murmuration/graph';
 import { presets } from '@murmuration/recipe';
 import { createAdamW } from './adamw.ts';
 import { createMuon } from './muon.ts';

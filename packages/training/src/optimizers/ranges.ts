@@ -1,7 +1,7 @@
 import type { ParameterLayout, RunConfig, TensorSlot } from '@murmuration/base';
 import { addScaled } from '@murmuration/base';
-import type { ParameterDeclaration } from '@murmuration/onnx';
-import type { CoordinateRange } from '@murmuration/parameters';
+import type { CoordinateRange } from '@murmuration/delta';
+import type { ParameterDeclaration } from '@murmuration/graph';
 
 /** Neighbouring coordinates that a step treats alike. */
 export interface TrainedRange {

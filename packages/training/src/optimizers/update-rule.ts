@@ -1,4 +1,4 @@
-import type { FlatVector, VectorMemory } from '@murmuration/parameters';
+import type { FlatVector, VectorMemory } from '@murmuration/delta';
 
 /** One step, as an optimizer's rule sees it. */
 export interface StepContext {

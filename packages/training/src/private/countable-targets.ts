@@ -3,10 +3,16 @@
  * target it gets one: the mean over full windows stays the same.
  */
 
-import { attachLoss, classesOf, labelSmoothingOf } from '@murmuration/autodiff';
 import { EngineError } from '@murmuration/base';
 import { fillerTarget } from '@murmuration/datasets';
-import { createGraphBuilder, type Model, pruneModel } from '@murmuration/onnx';
+import {
+  attachLoss,
+  classesOf,
+  createGraphBuilder,
+  labelSmoothingOf,
+  type Model,
+  pruneModel,
+} from '@murmuration/graph';
 import type { RunModel } from '../graph/run-model.ts';
 
 function withIgnoredTarget(model: Model): Model {

@@ -1,7 +1,7 @@
 /** Makes the learner of private steps: on the processor, or with the gradients of a trainer. */
 
-import { classesOf } from '@murmuration/autodiff';
 import { sizeInputs } from '@murmuration/datasets';
+import { classesOf } from '@murmuration/graph';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { unitNormShare } from '../defaults.ts';
 import { movedRangesOf } from '../graph/recipe-facts.ts';

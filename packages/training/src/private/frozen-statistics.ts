@@ -1,4 +1,4 @@
-import { outsideTraining } from '@murmuration/autodiff';
+import { outsideTraining } from '@murmuration/graph';
 import type { RunModel } from '../graph/run-model.ts';
 
 /**

@@ -4,7 +4,7 @@
  * later (moments, parameters, deltas) is made of that sum and tells no more.
  */
 
-import type { CoordinateRange } from '@murmuration/parameters';
+import type { CoordinateRange } from '@murmuration/delta';
 import type { Optimizer } from '../optimizers/optimizer.ts';
 import { createHostLearner, type Learner } from '../steps/learner.ts';
 import type { Lots } from './lots.ts';

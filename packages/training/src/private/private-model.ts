@@ -1,5 +1,5 @@
 /** What changes in a run's model when each unit's gradient is clipped. */
-import { classesOf, withNeutralClassWeights } from '@murmuration/autodiff';
+import { classesOf, withNeutralClassWeights } from '@murmuration/graph';
 import type { RunModel } from '../graph/run-model.ts';
 import { withFrozenStatistics } from './frozen-statistics.ts';
 

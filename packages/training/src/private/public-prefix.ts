@@ -3,7 +3,7 @@
  * units' passes begin after it. So no gradient flows through it, which suits a whitened A: that hardly reads these tokens.
  */
 import { encoderOf, type Inputs, type InputValues, inputsOfSamples } from '@murmuration/datasets';
-import { pruneModel } from '@murmuration/onnx';
+import { pruneModel } from '@murmuration/graph';
 import { generalQuiz } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { createIntegerWeights } from '../graph/integer-weights.ts';

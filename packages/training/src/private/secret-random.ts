@@ -4,7 +4,7 @@
  */
 import { randomFillSync } from 'node:crypto';
 import { drawUnits, type UnitData } from '@murmuration/datasets';
-import type { CoordinateRange } from '@murmuration/parameters';
+import type { CoordinateRange } from '@murmuration/delta';
 
 /** 64 KiB at once; two words make one number. */
 const words = new Uint32Array(16_384);

@@ -1,8 +1,8 @@
 /** Clipped gradients of a packed model, one sequence a pass, and what such a pass costs. */
 import type { Inputs } from '@murmuration/datasets';
-import { machineMemory } from '@murmuration/machine';
-import { countOf, type Model } from '@murmuration/onnx';
-import type { CoordinateRange } from '@murmuration/parameters';
+import type { CoordinateRange } from '@murmuration/delta';
+import { countOf, type Model } from '@murmuration/graph';
+import { machineMemory } from '@murmuration/system';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { activationCache, cost, pacing } from '../defaults.ts';
 import { cutOf, loadLowerLayers } from '../graph/lower-layers.ts';

@@ -3,7 +3,7 @@
  * unit at a time, which works for every graph.
  */
 import { EngineError } from '@murmuration/base';
-import type { CoordinateRange } from '@murmuration/parameters';
+import type { CoordinateRange } from '@murmuration/delta';
 import { createTrainingProgram, type TrainingProgram } from '../graph/program.ts';
 import { clipFactor } from '../optimizers/clip-factor.ts';
 import type { LearnerInit } from '../steps/create-learner.ts';

@@ -2,7 +2,7 @@
  * The frozen A of LoRA for DP-SGD: a random projection of each adapter's input, whitened on the general exchanges. Noise in B then
  * changes general text as little as possible, while inputs that are unlike it are amplified. No private data are read.
  */
-import { adaptersOf } from '@murmuration/autodiff';
+
 import {
   addScaled,
   assert,
@@ -16,9 +16,9 @@ import {
   triangleIn,
   triangleSize,
 } from '@murmuration/base';
-import { contextIn } from '@murmuration/checkpoints';
 import { encoderOf, inputsOfSamples, sizeInputs } from '@murmuration/datasets';
-import { createGraphBuilder, int, pruneModel } from '@murmuration/onnx';
+import { adaptersOf, createGraphBuilder, int, pruneModel } from '@murmuration/graph';
+import { contextIn } from '@murmuration/models';
 import { generalSamples } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { whitening } from '../defaults.ts';

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeCbor, EngineError, encodeCbor } from '@murmuration/base';
 import { tagOf } from '@murmuration/delta';
-import { saveFile, whenFreeSync } from '@murmuration/files';
+import { saveFile, whenFreeSync } from '@murmuration/system';
 import { probeDrawsMax } from '../defaults.ts';
 
 export interface Draw {

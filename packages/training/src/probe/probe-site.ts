@@ -5,21 +5,23 @@
 import type { PeerId, ProbeSettings, RunConfig } from '@murmuration/base';
 import {
   classSumsIn,
+  copyVector,
   curveLength,
   discriminantsOf,
+  type Head,
   isSameTag,
   type ProbeMessage,
   type ProbeState,
   pooledTemperature,
   probeSitesMax,
   probeStages,
+  probeValuesOf,
   readState,
   recordCount,
   siteOf,
   tagOf,
   tuningRules,
 } from '@murmuration/delta';
-import { copyVector, type Head, probeValuesOf } from '@murmuration/parameters';
 import { plainSumsNoise, privateCurvesMax, probeTuning } from '../defaults.ts';
 import type { Protection } from '../private/protection.ts';
 import { secretRandomness } from '../private/secret-random.ts';

@@ -1,9 +1,8 @@
 /** Fits a site's duties into the round loop, which orders steps and then a delta: a message counts as a round's steps. */
 import { EngineError, runDigest } from '@murmuration/base';
 import type { RunData } from '@murmuration/datasets';
-import type { ProbeMessage } from '@murmuration/delta';
-import type { DeltaReader, EncodedDelta, Head } from '@murmuration/parameters';
-import { encodeMessage } from '@murmuration/parameters';
+import type { DeltaReader, EncodedDelta, Head, ProbeMessage } from '@murmuration/delta';
+import { encodeMessage } from '@murmuration/delta';
 import { progressMs } from '../defaults.ts';
 import type { TrainProgress } from '../local-trainer.ts';
 import type { Protection } from '../private/protection.ts';

@@ -4,7 +4,7 @@
  */
 
 import { EngineError, type ParameterLayout } from '@murmuration/base';
-import { type Model, type Tensor, withRunnableOpset } from '@murmuration/onnx';
+import { type Model, type Tensor, withRunnableOpset } from '@murmuration/graph';
 import type { InferenceSession } from 'onnxruntime-node';
 import { type AcceleratorName, oneLine } from './devices.ts';
 import type { Profile } from './profile.ts';

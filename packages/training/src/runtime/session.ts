@@ -8,7 +8,7 @@
  */
 
 import { EngineError } from '@murmuration/base';
-import { inferShapes, type Model, type Node, type ValueInfo, writeModelWithShapes } from '@murmuration/onnx';
+import { inferShapes, type Model, type Node, type ValueInfo, writeModelWithShapes } from '@murmuration/graph';
 import type { InferenceSession } from 'onnxruntime-node';
 import { ownErrorsOnly, runtime } from './load-runtime.ts';
 

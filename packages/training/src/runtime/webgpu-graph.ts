@@ -17,7 +17,7 @@ import {
   microsoft,
   type Node,
   type Tensor,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
 
 /** What a rewriting adds to a graph. */
 interface Additions {

@@ -1,6 +1,13 @@
 /** Frozen weights as buffers of WebGPU. All sessions of a process are fed the same ones, so the GPU holds them once. */
-import { type DevicePiece, type readOnDevice, typeCodes } from '@murmuration/autodiff';
-import { createGraphBuilder, int, type Model, writeModel } from '@murmuration/onnx';
+import {
+  createGraphBuilder,
+  type DevicePiece,
+  int,
+  type Model,
+  type readOnDevice,
+  typeCodes,
+  writeModel,
+} from '@murmuration/graph';
 import type { InferenceSession, Tensor } from 'onnxruntime-node';
 import { createTensor, halfTensor, ownErrorsOnly, runtime } from './load-runtime.ts';
 import { webgpuProvider } from './providers.ts';

@@ -6,8 +6,8 @@
 import { mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { diskError, isRunning, removeTree } from '@murmuration/files';
-import type { Tensor } from '@murmuration/onnx';
+import type { Tensor } from '@murmuration/graph';
+import { diskError, isRunning, removeTree } from '@murmuration/system';
 import { externalBytesMin } from '../defaults.ts';
 
 export interface WeightFiles {

@@ -13,7 +13,7 @@
  */
 
 import type { PeerId, RunConfig } from '@murmuration/base';
-import type { CheckpointContents, CheckpointReader, SaidMoments } from '@murmuration/parameters';
+import type { CheckpointContents, CheckpointReader, SaidMoments } from '@murmuration/delta';
 import { momentAuthorsMax } from '../defaults.ts';
 import {
   factorMoments,

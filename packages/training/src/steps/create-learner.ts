@@ -1,10 +1,10 @@
 /** Makes the learner of a run on the chosen device. */
 
-import { frozenOf, storedLayout } from '@murmuration/autodiff';
 import { EngineError, type RunConfig } from '@murmuration/base';
-import { isEncoderGraph, isSpeechGraph } from '@murmuration/checkpoints';
-import { machineMemory } from '@murmuration/machine';
+import { frozenOf, storedLayout } from '@murmuration/graph';
+import { isEncoderGraph, isSpeechGraph } from '@murmuration/models';
 import type { Recipe } from '@murmuration/recipe';
+import { machineMemory } from '@murmuration/system';
 import { deviceSpeedMin, deviceWeightsFactor, integerShareMax } from '../defaults.ts';
 import { compareLearners, timeSteps } from '../device/check-device.ts';
 import { createDeviceDeadlines, type DeviceDeadlines, type OnDeviceCall } from '../device/device-deadline.ts';

@@ -1,7 +1,7 @@
 /** Time and memory of fine-tuning an open language model on the CPU, from its sizes alone. */
 
 import { processesBytes, roleNeeds } from '@murmuration/base';
-import { machineMemory } from '@murmuration/machine';
+import { machineMemory } from '@murmuration/system';
 import { cost, integerShareMax, largeFrozenValues, passTokensMax } from '../defaults.ts';
 
 export interface TrainingSizes {

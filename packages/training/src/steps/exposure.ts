@@ -4,7 +4,7 @@
  * taught, so it trains in every round at a lower rate.
  */
 import type { RunConfig } from '@murmuration/base';
-import { learningRateAt } from '@murmuration/parameters';
+import { learningRateAt } from '@murmuration/delta';
 import { dilution, scaledPeersMax } from '../defaults.ts';
 
 export interface Exposed {

@@ -2,9 +2,9 @@
  * A mean loss is a sum over a divisor. Where the divisor depends on the samples, as a count of targets does, gradient
  * accumulation must weight each micro-batch by it to give the gradient of the whole batch.
  */
-import { classesOf } from '@murmuration/autodiff';
+
 import type { Inputs } from '@murmuration/datasets';
-import { type Node, neededFor, textOf } from '@murmuration/onnx';
+import { classesOf, type Node, neededFor, textOf } from '@murmuration/graph';
 import type { RunMessage } from '@murmuration/trainer';
 import type { RunModel } from '../graph/run-model.ts';
 

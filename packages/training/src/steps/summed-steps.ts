@@ -5,7 +5,7 @@
  * Blocks do not move these parameters. A delta is their distance from θ, so θ follows them, whatever compression has left out.
  */
 import { assert, type Cid, EngineError, type RunConfig } from '@murmuration/base';
-import { learningRateAt } from '@murmuration/parameters';
+import { learningRateAt } from '@murmuration/delta';
 import type { TrainProgress } from '../local-trainer.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
 import type { Learner } from './learner.ts';

@@ -1,5 +1,5 @@
 import type { RunConfig } from '@murmuration/base';
-import type { DeltaCounters } from '@murmuration/parameters';
+import type { DeltaCounters } from '@murmuration/delta';
 import type { TimeUse, TrainProgress } from '../local-trainer.ts';
 import type { TrainingTrouble } from '../trouble.ts';
 

@@ -5,7 +5,7 @@
  */
 import { type RunConfig, tokensPerStep } from '@murmuration/base';
 import type { SampleSource } from '@murmuration/datasets';
-import { learningRateAt } from '@murmuration/parameters';
+import { learningRateAt } from '@murmuration/delta';
 import { longStepMs, progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
 import { sequencesIn, tokensIn } from '../graph/passes.ts';
 import type { TrainProgress } from '../local-trainer.ts';

@@ -2,9 +2,10 @@
  * Inner steps that an attached job makes at its own pace. It trains on while the peer encodes and applies: the peer adds
  * the job's changes to θ_local, and gives it θ_local when a block has moved that. An order only waits for the next change.
  */
-import { adaptersOf } from '@murmuration/autodiff';
+
 import { EngineError, sampleKindOf, tokenizerFileOf, tokensPerStep } from '@murmuration/base';
-import type { Head } from '@murmuration/parameters';
+import type { Head } from '@murmuration/delta';
+import { adaptersOf } from '@murmuration/graph';
 import { type Change, JobFolder, TrainerError } from '@murmuration/trainer';
 import { jobChangeMaxMs, jobPollMs } from '../defaults.ts';
 import type { RunModel } from '../graph/run-model.ts';

@@ -4,7 +4,6 @@
  */
 import { closeSync, fstatSync, openSync, renameSync } from 'node:fs';
 import { EngineError } from '@murmuration/base';
-import { diskError as engineDiskError } from '@murmuration/files';
 import {
   type Addend,
   copyVector,
@@ -13,7 +12,8 @@ import {
   mergeTrained,
   type ShardRunner,
   type Vector,
-} from '@murmuration/parameters';
+} from '@murmuration/delta';
+import { diskError as engineDiskError } from '@murmuration/system';
 import { diskError } from '@murmuration/trainer';
 
 export interface LocalFileInit {

@@ -1,14 +1,13 @@
 /** Starts the program that trains a run, and writes down for it what that is. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { classesOf, labelSmoothingOf } from '@murmuration/autodiff';
 import { computeDefaults, EngineError, isMultiLabel, peerSeedsOf, taskTraitsOf } from '@murmuration/base';
-import { configIn, isEncoderGraph } from '@murmuration/checkpoints';
 import { createInputs, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
-import { diskError, removeTree, writeShares } from '@murmuration/files';
-import { writeModel as encodeModel } from '@murmuration/onnx';
-import type { ShardRunner } from '@murmuration/parameters';
+import type { ShardRunner } from '@murmuration/delta';
+import { classesOf, writeModel as encodeModel, labelSmoothingOf } from '@murmuration/graph';
+import { configIn, isEncoderGraph } from '@murmuration/models';
 import type { Recipe } from '@murmuration/recipe';
+import { diskError, removeTree, writeShares } from '@murmuration/system';
 import {
   makeArrayFolder,
   makeZeros,

@@ -4,7 +4,7 @@
  */
 import { tokensPerStep } from '@murmuration/base';
 import type { SampleSource } from '@murmuration/datasets';
-import { learningRateAt } from '@murmuration/parameters';
+import { learningRateAt } from '@murmuration/delta';
 import { type Progress, type Trained, TrainerError } from '@murmuration/trainer';
 import { orderSeconds, orderSecondsMax, progressMs, rateRise, skippedStepsMax } from '../defaults.ts';
 import type { TrainProgress } from '../local-trainer.ts';

@@ -1,7 +1,7 @@
 /** A trainer's frozen weights: the store's own file if it reads quantized weights, else a float32 copy. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { frozenOf, storedLayout } from '@murmuration/autodiff';
+import { frozenOf, storedLayout } from '@murmuration/graph';
 import { type FrozenPlace, folderWithRoom, type TensorFile, writeArrays } from '@murmuration/trainer';
 import type { FrozenWeights } from '../graph/frozen-weights.ts';
 import type { RunModel } from '../graph/run-model.ts';

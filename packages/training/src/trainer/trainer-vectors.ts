@@ -1,5 +1,5 @@
 /** What a trainer must be told of θ_local and its optimizer before an order, and what counts of its reply. */
-import type { Vector } from '@murmuration/parameters';
+import type { Vector } from '@murmuration/delta';
 import type { SharedVectors } from '../steps/learner.ts';
 import type { LocalFile } from './local-file.ts';
 import type { TrainerMoments } from './trainer-moments.ts';

@@ -1,5 +1,5 @@
 /** A process of its own in which a driver is tried, because a driver can end its process. It sends one result. */
-import { graphicsCards } from '@murmuration/machine';
+import { graphicsCards } from '@murmuration/system';
 import type { TrialOrder } from './trial-process.ts';
 
 async function answer(order: TrialOrder): Promise<object> {

@@ -3,7 +3,7 @@ import { fork } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { second } from '@murmuration/base';
-import { type GraphicsCard, startWatchdog } from '@murmuration/machine';
+import { type GraphicsCard, startWatchdog } from '@murmuration/system';
 import { cardsTimeoutMs, trialTimeoutMs } from '../defaults.ts';
 import { childSettings } from '../runtime/child-options.ts';
 import type { AcceleratorName, DeviceChoice, TrialFailure } from '../runtime/devices.ts';

@@ -4,7 +4,7 @@
  */
 
 import { availableParallelism } from 'node:os';
-import { createGraphBuilder, type Model, writeModel } from '@murmuration/onnx';
+import { createGraphBuilder, type Model, writeModel } from '@murmuration/graph';
 import type { Tensor } from 'onnxruntime-node';
 import { adaptersMax, slowRunMs, trialProducts, trialRuns, trialSizes } from '../defaults.ts';
 import type { AcceleratorName, TrialResult } from '../runtime/devices.ts';

@@ -1,10 +1,10 @@
 /** LoRA steps of a small random Llama on a device, as in a run: for a report, where there may be no run. */
-import { frozenOf, prepareTraining, type StoredWidth, storeWeights } from '@murmuration/autodiff';
+
 import { createLayout, createRandom, exampleRun } from '@murmuration/base';
-import { type Checkpoint, graphOf } from '@murmuration/checkpoints';
 import { sizeInputs } from '@murmuration/datasets';
-import { machineCores } from '@murmuration/machine';
-import { parametersOf } from '@murmuration/onnx';
+import { frozenOf, parametersOf, prepareTraining, type StoredWidth, storeWeights } from '@murmuration/graph';
+import { type Checkpoint, graphOf } from '@murmuration/models';
+import { machineCores } from '@murmuration/system';
 import { trialModel } from '../defaults.ts';
 import { timeSteps } from '../device/check-device.ts';
 import { openFrozenWeights } from '../graph/frozen-weights.ts';

@@ -7,7 +7,7 @@ import {
   gpt,
   int,
   type Model,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
 import { Tensor } from 'onnxruntime-node';
 import { withCausalBlocks } from '../../src/graph/causal-attention.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createGraphBuilder, int64Tensor } from '@murmuration/onnx';
+import { createGraphBuilder, int64Tensor } from '@murmuration/graph';
 import { Tensor } from 'onnxruntime-node';
 import { skipFinalReshapes } from '../../src/graph/final-reshapes.ts';
 import { createInPlaceSession } from '../../src/runtime/session.ts';

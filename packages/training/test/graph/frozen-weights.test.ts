@@ -2,10 +2,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type FrozenWeight, readWeights, storeWeights } from '@murmuration/autodiff';
 import { nameBlob } from '@murmuration/base';
-import { openNamed } from '@murmuration/files';
-import { createGraphBuilder } from '@murmuration/onnx';
+import { createGraphBuilder, type FrozenWeight, readWeights, storeWeights } from '@murmuration/graph';
+import { openNamed } from '@murmuration/system';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { openFrozenWeights } from '../../src/graph/frozen-weights.ts';
 

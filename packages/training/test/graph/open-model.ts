@@ -1,10 +1,15 @@
 /** Tiny open models as programs take them, and padded rows of samples. */
 import assert from 'node:assert/strict';
-import { frozenOf, prepareTraining, storeWeights, type TrainingRequest } from '@murmuration/autodiff';
 import { createLayout, createRandom } from '@murmuration/base';
-import { type Checkpoint, graphOf } from '@murmuration/checkpoints';
 import { type Inputs, type InputValues, sizeInputs } from '@murmuration/datasets';
-import { parametersOf } from '@murmuration/onnx';
+import {
+  frozenOf,
+  parametersOf,
+  prepareTraining,
+  storeWeights,
+  type TrainingRequest,
+} from '@murmuration/graph';
+import { type Checkpoint, graphOf } from '@murmuration/models';
 import { fc } from '../../../../test/properties.ts';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';
 import { openFrozenWeights } from '../../src/graph/frozen-weights.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { gpt, writeModel } from '@murmuration/onnx';
+import { gpt, writeModel } from '@murmuration/graph';
 import { fc } from '../../../../test/properties.ts';
 import { settingOf } from '../../../../test/run-setting.ts';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { frozenOf, prepareTraining, storeWeights } from '@murmuration/autodiff';
 import { createLayout, createRandom } from '@murmuration/base';
-import { classifierGraphOf, classifierOf, openCheckpoint } from '@murmuration/checkpoints';
 import { type Inputs, type InputValues, sizeInputs } from '@murmuration/datasets';
-import { parametersOf } from '@murmuration/onnx';
+import { frozenOf, parametersOf, prepareTraining, storeWeights } from '@murmuration/graph';
+import { classifierGraphOf, classifierOf, openCheckpoint } from '@murmuration/models';
 import { encoderFolder, tinyEncoders } from '../../../../test/tiny-encoders.ts';
 import { openFrozenWeights } from '../../src/graph/frozen-weights.ts';
 import { createForwardProgram, createTrainingProgram } from '../../src/graph/program.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createLayout, createRandom, exampleRun, parseRunConfig, type RunConfig } from '@murmuration/base';
-import type { ParameterDeclaration } from '@murmuration/onnx';
+import type { ParameterDeclaration } from '@murmuration/graph';
 import { fc } from '../../../../test/properties.ts';
 import { createOptimizer, type Optimizer } from '../../src/optimizers/optimizer.ts';
 import { parameterRanges, splitMatrices } from '../../src/optimizers/ranges.ts';

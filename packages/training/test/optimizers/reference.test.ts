@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createLayout, exampleRun, parseRunConfig, type RunConfig } from '@murmuration/base';
-import type { ParameterDeclaration } from '@murmuration/onnx';
+import type { ParameterDeclaration } from '@murmuration/graph';
 import { createOptimizer } from '../../src/optimizers/optimizer.ts';
 
 interface Reference {

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { classesOf, labelSmoothingOf, prepareTraining } from '@murmuration/autodiff';
-import { graphOf } from '@murmuration/checkpoints';
-import { readModel, writeModel } from '@murmuration/onnx';
+import { classesOf, labelSmoothingOf, prepareTraining, readModel, writeModel } from '@murmuration/graph';
+import { graphOf } from '@murmuration/models';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';
 import { withCountableTargets } from '../../src/private/countable-targets.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { adaptersOf } from '@murmuration/autodiff';
 import { dot, tensorView } from '@murmuration/base';
-import { mlpNames } from '@murmuration/checkpoints';
 import { encoderOf, inputsOfSamples } from '@murmuration/datasets';
+import { adaptersOf } from '@murmuration/graph';
+import { mlpNames } from '@murmuration/models';
 import { generalQuiz } from '@murmuration/recipe/ingredients';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';
 import { createPackedLoss } from '../../src/graph/packed-program.ts';

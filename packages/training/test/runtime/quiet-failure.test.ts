@@ -6,7 +6,7 @@ const source = (path: string): string => JSON.stringify(new URL(path, import.met
 
 /** Graphs that onnxruntime refuses when it loads one, and when it runs one, in each kind of session. */
 const script = `
-  const { createGraphBuilder, int } = await import('@murmuration/onnx');
+  const { createGraphBuilder, int } = await import('@murmuration/graph');
   const { createInPlaceSession, createSession, runSession } = await import(${source('../../src/runtime/session.ts')});
   const { Tensor } = await import('onnxruntime-node');
   const graph = (operator) => {

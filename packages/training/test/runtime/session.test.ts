@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EngineError } from '@murmuration/base';
-import { createGraphBuilder, int, type Model } from '@murmuration/onnx';
+import { createGraphBuilder, int, type Model } from '@murmuration/graph';
 import { Tensor } from 'onnxruntime-node';
 import { createInPlaceSession } from '../../src/runtime/session.ts';
 

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { float32Tensor } from '@murmuration/onnx';
+import { float32Tensor } from '@murmuration/graph';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { createWeightFiles } from '../../src/runtime/weight-files.ts';
 

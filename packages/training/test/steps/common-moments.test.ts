@@ -8,7 +8,7 @@ import {
   parseRunConfig,
   type RunConfig,
 } from '@murmuration/base';
-import type { ParameterDeclaration } from '@murmuration/onnx';
+import type { ParameterDeclaration } from '@murmuration/graph';
 import { readerOf } from '../../../../test/checkpoint-reader.ts';
 import { peer } from '../../../../test/run-setting.ts';
 import { factorMoments, momentCount, momentTensors } from '../../src/optimizers/factored-moments.ts';

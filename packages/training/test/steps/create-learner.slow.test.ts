@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { sizeInputs } from '@murmuration/datasets';
-import { readModel } from '@murmuration/onnx';
+import { readModel } from '@murmuration/graph';
 import { settingOf } from '../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { readFixture } from '../../../../test/tiny-checkpoints.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { learningRateAt } from '@murmuration/parameters';
+import { learningRateAt } from '@murmuration/delta';
 import { presets } from '@murmuration/recipe';
 import { exposureOf, peerFactorOf, rateShareOf } from '../../src/steps/exposure.ts';
 

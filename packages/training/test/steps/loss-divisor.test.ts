@@ -1,9 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type LossSettings, prepareTraining, withClassWeights } from '@murmuration/autodiff';
 import { createLayout, createRandom, exampleRun, parseRunConfig } from '@murmuration/base';
 import { type Inputs, sizeInputs } from '@murmuration/datasets';
-import { createGraphBuilder, int, type Model, parametersOf } from '@murmuration/onnx';
+import {
+  createGraphBuilder,
+  int,
+  type LossSettings,
+  type Model,
+  parametersOf,
+  prepareTraining,
+  withClassWeights,
+} from '@murmuration/graph';
 import { openFrozenWeights } from '../../src/graph/frozen-weights.ts';
 import { createOptimizer } from '../../src/optimizers/optimizer.ts';
 import { createLearner } from '../../src/steps/create-learner.ts';

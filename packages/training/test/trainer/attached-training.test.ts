@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { removeTree } from '@murmuration/files';
+import { removeTree } from '@murmuration/system';
 import { jobPollMs } from '../../src/defaults.ts';
 import { AttachedTraining, openJobFolder } from '../../src/trainer/attached-training.ts';
 

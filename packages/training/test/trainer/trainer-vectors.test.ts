@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { copyVector, valuesAt } from '@murmuration/parameters';
+import { copyVector, valuesAt } from '@murmuration/delta';
 import { makeZeros, openSpareFile, readArray, writeArrays } from '@murmuration/trainer';
 import { fileRunner } from '../../../../test/file-runner.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';

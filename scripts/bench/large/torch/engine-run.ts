@@ -13,7 +13,7 @@ import {
   runIdOf,
   vectorBytes,
 } from '@murmuration/base';
-import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
+import { initializeParameters, parametersOf, writeModel } from '@murmuration/graph';
 import { trainerCommand } from '@murmuration/trainer';
 import type { Engine } from '../../../../packages/engine/src/engine.ts';
 import { createEngine } from '../../../../packages/engine/src/index.ts';

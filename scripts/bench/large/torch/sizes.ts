@@ -1,5 +1,5 @@
 /** The models that both sides train. */
-import { type GptConfig, gpt, int, type Model, parametersKey, parametersOf } from '@murmuration/onnx';
+import { type GptConfig, gpt, int, type Model, parametersKey, parametersOf } from '@murmuration/graph';
 
 export interface Size {
   readonly config: GptConfig;

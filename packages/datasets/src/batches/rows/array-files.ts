@@ -2,8 +2,8 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '@murmuration/base';
-import { diskError, readInto } from '@murmuration/files';
-import type { ValueInfo } from '@murmuration/onnx';
+import type { ValueInfo } from '@murmuration/graph';
+import { diskError, readInto } from '@murmuration/system';
 import {
   type ArrayType,
   type NpyHeader,

@@ -1,8 +1,8 @@
 /** Samples that are rows of columns, one column for each input of a model. */
 
 import { EngineError } from '@murmuration/base';
+import type { Patients } from '@murmuration/documents';
 import type { ArrayType } from '../../arrays/npy.ts';
-import type { Patients } from '../../split/patient-names.ts';
 import type { InputArray, Inputs } from '../inputs.ts';
 import type { SamplesReport } from '../reports.ts';
 

@@ -1,6 +1,6 @@
 /** Arrays in a run that names its classes: the integers of `targets.npy` become the indices of those classes. */
 import { EngineError, namesInWords } from '@murmuration/base';
-import type { ValueInfo } from '@murmuration/onnx';
+import type { ValueInfo } from '@murmuration/graph';
 import { engineErrorOf } from '../../errors.ts';
 import { readClassNames } from '../../images/class-numbers.ts';
 import { createLabelMatcher } from '../../images/named-classes.ts';

@@ -1,8 +1,8 @@
 /** Pictures as rows: one column for the input that takes them, one for the input that takes their classes. */
 import { hash } from 'node:crypto';
 import { EngineError, type SettingsOf } from '@murmuration/base';
-import { isHeld } from '@murmuration/files';
-import type { ValueInfo } from '@murmuration/onnx';
+import type { ValueInfo } from '@murmuration/graph';
+import { isHeld } from '@murmuration/system';
 import { pictureSide } from '../../defaults.ts';
 import { engineErrorOf } from '../../errors.ts';
 import type { Frame, Pixels } from '../../images/decode.ts';

@@ -5,11 +5,11 @@
 import { hash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { diskError, writeWholeFile } from '@murmuration/files';
+import { isLongNumber, noUnitInWords, readUnit } from '@murmuration/documents';
+import { diskError, writeWholeFile } from '@murmuration/system';
 import { scanPieceBytes } from '../../defaults.ts';
 import { countUnits, type UnitCount } from '../../split/count-units.ts';
 import { risingOrder } from '../../split/rising-order.ts';
-import { isLongNumber, noUnitInWords, readUnit } from '../../split/unit-value.ts';
 import type { UnitField } from '../unit-samples.ts';
 import type { BadRow, Column } from './column.ts';
 

@@ -1,9 +1,8 @@
 /** What an engine would report of texts, or refuse them for, without starting one. */
 import { tmpdir } from 'node:os';
-import { classesOf } from '@murmuration/autodiff';
 import type { Cid, SettingsOf } from '@murmuration/base';
-import { contextIn } from '@murmuration/checkpoints';
-import { readModel } from '@murmuration/onnx';
+import { classesOf, readModel } from '@murmuration/graph';
+import { contextIn } from '@murmuration/models';
 import { presets } from '@murmuration/recipe';
 import type { Masks } from '@murmuration/recipe/ingredients';
 import type { TextSamplesReport } from '../reports.ts';

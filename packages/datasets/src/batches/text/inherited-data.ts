@@ -1,9 +1,9 @@
 /** Data that a peer used before an upgrade are read as they were then, where today's rules would leave them out. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { writeWholeFile } from '@murmuration/files';
+import { findFiles, pathOfFound } from '@murmuration/documents';
+import { writeWholeFile } from '@murmuration/system';
 import { filesRead } from '../../corpus/files-read.ts';
-import { findFiles, pathOfFound } from '../../documents/selection/find-files.ts';
 import { fittingLength, planSamples } from '../../sampling/sample-plan.ts';
 import type { TokenStream } from '../../sampling/token-stream.ts';
 

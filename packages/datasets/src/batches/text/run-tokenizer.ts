@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { EngineError, nameBlob, type SampleSettings, tokenizerFileOf } from '@murmuration/base';
-import { diskError, sha256 } from '@murmuration/files';
+import { diskError, sha256 } from '@murmuration/system';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 
 function readFile(path: string): Uint8Array {

@@ -1,7 +1,7 @@
 /** Whether two lists of paths stand for some of the same files, by whatever names. */
 import { existsSync, globSync, realpathSync } from 'node:fs';
 import { relative, resolve, sep } from 'node:path';
-import { pathKeys } from '@murmuration/files';
+import { pathKeys } from '@murmuration/system';
 
 /** Where a path leads, links followed; a pattern such as `texts/*.md` leads to all that it matches. */
 function placesOf(path: string): string[] {

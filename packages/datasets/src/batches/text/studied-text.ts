@@ -1,9 +1,9 @@
 /** Puts study material in the place of a peer's text, where it has any. */
 
 import { textSettingsOf } from '@murmuration/base';
+import type { ReadingOptions } from '@murmuration/documents';
 import { type StudyMaterial, unlearned } from '@murmuration/recipe/ingredients';
 import { examplesMax } from '../../defaults.ts';
-import type { ReadingOptions } from '../../documents/formats/reading.ts';
 import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
 import { readStudy } from '../../study/read-study.ts';
 import { createInput, type Inputs } from '../inputs.ts';

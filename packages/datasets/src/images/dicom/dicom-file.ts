@@ -4,7 +4,7 @@
  */
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { inflateRawSync } from 'node:zlib';
-import { isHeld } from '@murmuration/files';
+import { isHeld } from '@murmuration/system';
 import parser, { type DataSet } from 'dicom-parser';
 import { dicomBytes } from '../../defaults.ts';
 

@@ -2,15 +2,16 @@ import assert from 'node:assert/strict';
 import { readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { ValueInfo } from '@murmuration/onnx';
+import type { ValueInfo } from '@murmuration/graph';
 import { bytesOf, npyFile } from '../../../../../test/npy-files.ts';
+import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { createInput, type InputArray, type Inputs, sizeInputs } from '../../../src/batches/inputs.ts';
 import type { SampleFiles } from '../../../src/batches/reader.ts';
 import { arrayFileName, openArrays } from '../../../src/batches/rows/array-files.ts';
 import { arrayReader } from '../../../src/batches/rows/array-samples.ts';
 import type { RunData, SkippedSamples } from '../../../src/batches/samples.ts';
 import type { ValueRules } from '../../../src/batches/value-rules.ts';
-import { temporaryFolder, withoutText } from '../../setting.ts';
+import { withoutText } from '../../setting.ts';
 
 const inputs: readonly ValueInfo[] = [
   { name: 'x', type: 'float32', shape: ['n', 2] },

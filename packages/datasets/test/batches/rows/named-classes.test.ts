@@ -3,9 +3,10 @@ import { type TestContext, test } from 'node:test';
 import type { ClassMap } from '@murmuration/base';
 import { writeFiles } from '../../../../../test/image-files.ts';
 import { bytesOf, npyFile } from '../../../../../test/npy-files.ts';
+import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { arrayReader } from '../../../src/batches/rows/array-samples.ts';
 import type { RunData } from '../../../src/batches/samples.ts';
-import { temporaryFolder, withoutText } from '../../setting.ts';
+import { withoutText } from '../../setting.ts';
 
 type Files = Parameters<typeof writeFiles>[1];
 

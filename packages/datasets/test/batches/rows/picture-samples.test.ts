@@ -2,15 +2,16 @@ import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { ElementType, ValueInfo } from '@murmuration/onnx';
+import type { ElementType, ValueInfo } from '@murmuration/graph';
 import sharp from 'sharp';
 import { bytesOf, npyFile } from '../../../../../test/npy-files.ts';
+import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { createInput, type InputArray } from '../../../src/batches/inputs.ts';
 import type { SampleFiles } from '../../../src/batches/reader.ts';
 import { arrayReader } from '../../../src/batches/rows/array-samples.ts';
 import type { SkippedSamples } from '../../../src/batches/samples.ts';
 import type { ValueRules } from '../../../src/batches/value-rules.ts';
-import { temporaryFolder, withoutText } from '../../setting.ts';
+import { withoutText } from '../../setting.ts';
 
 const targets: ValueInfo = { name: 'targets', type: 'int64', shape: ['n'] };
 const inputsOf = (type: ElementType, shape: ValueInfo['shape']): readonly ValueInfo[] => [

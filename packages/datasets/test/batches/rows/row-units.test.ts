@@ -2,16 +2,17 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { ValueInfo } from '@murmuration/onnx';
+import type { ValueInfo } from '@murmuration/graph';
 import sharp from 'sharp';
 import { bytesOf, npyFile } from '../../../../../test/npy-files.ts';
+import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { createInput } from '../../../src/batches/inputs.ts';
 import type { SampleFiles } from '../../../src/batches/reader.ts';
 import { arrayReader } from '../../../src/batches/rows/array-samples.ts';
 import { countRows } from '../../../src/batches/rows/count-rows.ts';
 import type { RunData, SkippedSamples } from '../../../src/batches/samples.ts';
 import type { UnitData } from '../../../src/batches/unit-samples.ts';
-import { temporaryFolder, withoutText } from '../../setting.ts';
+import { withoutText } from '../../setting.ts';
 
 const inputs: readonly ValueInfo[] = [
   { name: 'x', type: 'float32', shape: ['n', 2] },

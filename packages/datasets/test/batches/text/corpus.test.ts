@@ -3,6 +3,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { byteTokenizer } from '@murmuration/tokenizer';
+import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import {
   readCorpus,
   readCorpusOnce,
@@ -10,7 +11,7 @@ import {
   type TextCorpus,
 } from '../../../src/batches/text/corpus.ts';
 import type { TokenStream } from '../../../src/sampling/token-stream.ts';
-import { french, temporaryFolder } from '../../setting.ts';
+import { french } from '../../setting.ts';
 
 const read = async (t: TestContext, paths: readonly string[], once?: 'all'): Promise<TextCorpus> => {
   const files = { paths, seed: 'seed', tokenizer: byteTokenizer, learnsAll: true };

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { blobChunkBytes, nameBlob, type SampleSettings } from '@murmuration/base';
 import { trainVocabulary } from '@murmuration/tokenizer';
+import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { openRunTokenizer } from '../../../src/batches/text/run-tokenizer.ts';
-import { temporaryFolder } from '../../setting.ts';
 
 const text =
   'one two three four five six seven eight nine ten, and once more from the beginning, quickly, with other words between them. ';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { shareFiles } from '../../../src/batches/text/shared-files.ts';
-import { temporaryFolder } from '../../setting.ts';
 
 test('shareFiles knows a file by its folder, a pattern, a link, and another way to write it', (t) => {
   const folder = temporaryFolder(t);

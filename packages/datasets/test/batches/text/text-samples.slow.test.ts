@@ -5,13 +5,13 @@ import { type TestContext, test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { presets } from '@murmuration/recipe';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
+import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { heldOutInputs } from '../../../src/batches/held-out-inputs.ts';
 import { createInput, type Inputs } from '../../../src/batches/inputs.ts';
 import type { EvaluationRequest, RunData } from '../../../src/batches/samples.ts';
 import { readTextData, type TextDataInit } from '../../../src/batches/text/text-samples.ts';
 import { filesRead } from '../../../src/corpus/files-read.ts';
 import { unlearned } from '../../../src/sampling/token-stream.ts';
-import { temporaryFolder } from '../../setting.ts';
 
 const ignored = -100;
 const context = 24;

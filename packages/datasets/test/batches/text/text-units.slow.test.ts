@@ -6,12 +6,13 @@ import { type TestContext, test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { fc } from '../../../../../test/properties.ts';
+import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { runsOf } from '../../../../../test/thorough.ts';
 import { createInput, type Inputs } from '../../../src/batches/inputs.ts';
 import type { RunData } from '../../../src/batches/samples.ts';
 import { readTextData, type TextDataInit } from '../../../src/batches/text/text-samples.ts';
 import { fillerTarget, type UnitData } from '../../../src/batches/unit-samples.ts';
-import { french, temporaryFolder } from '../../setting.ts';
+import { french } from '../../setting.ts';
 
 const context = 24;
 

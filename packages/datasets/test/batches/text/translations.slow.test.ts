@@ -3,11 +3,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
-import { readCorpus, type TextCorpus, type TextFiles } from '../../../src/batches/text/corpus.ts';
-import { readTextData } from '../../../src/batches/text/text-samples.ts';
-import { eraseRemoved } from '../../../src/corpus/erase-removed.ts';
-import type { TokenStream } from '../../../src/sampling/token-stream.ts';
-import { readFiles } from '../../documents/setting.ts';
+import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
+import { readFiles } from '../../../../documents/test/setting.ts';
 import {
   alignedOf,
   csvOf,
@@ -15,8 +12,11 @@ import {
   licensed,
   pairsOf,
   tmxOf,
-} from '../../documents/translations/samples.ts';
-import { temporaryFolder } from '../../setting.ts';
+} from '../../../../documents/test/translations/samples.ts';
+import { readCorpus, type TextCorpus, type TextFiles } from '../../../src/batches/text/corpus.ts';
+import { readTextData } from '../../../src/batches/text/text-samples.ts';
+import { eraseRemoved } from '../../../src/corpus/erase-removed.ts';
+import type { TokenStream } from '../../../src/sampling/token-stream.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 

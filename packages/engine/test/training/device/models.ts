@@ -9,7 +9,7 @@ import {
   type Model,
   type ParameterDeclaration,
   parametersKey,
-} from '@murmuration/onnx';
+} from '@murmuration/graph';
 
 /** A graph whose parameters are declared as they are used. */
 class Layers {

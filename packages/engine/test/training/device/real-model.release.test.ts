@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { downloadModel } from '@murmuration/hub';
+import { downloadModel } from '@murmuration/models/hub';
 import { childOptions } from '@murmuration/training';
 import { bounded } from '../../../../../test/bounded.ts';
 import { swiftshader, swiftshaderFolder } from '../../../../../test/swiftshader.ts';

@@ -5,10 +5,16 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { frozenOf, prepareTraining, storeWeights } from '@murmuration/autodiff';
 import { createLayout, createRandom, exampleRun, nameBlob, parseRunConfig, runIdOf } from '@murmuration/base';
-import { lazyGraphOf, openCheckpoint } from '@murmuration/checkpoints';
-import { initializeParameters, parametersOf, writeModel } from '@murmuration/onnx';
+import {
+  frozenOf,
+  initializeParameters,
+  parametersOf,
+  prepareTraining,
+  storeWeights,
+  writeModel,
+} from '@murmuration/graph';
+import { lazyGraphOf, openCheckpoint } from '@murmuration/models';
 import { createProfile, openRun, prepareTrainer, readTokenizer } from '@murmuration/training';
 import { InferenceSession } from 'onnxruntime-node';
 import { bytesOf } from '../../../../../test/npy-files.ts';

@@ -1,7 +1,6 @@
 /** Runs in a process of its own, which has a driver for WebGPU: see webgpu.slow.test.ts. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { frozenOf, prepareTraining, storeWeights } from '@murmuration/autodiff';
 import {
   createLayout,
   createRandom,
@@ -10,7 +9,16 @@ import {
   type RunConfigInput,
 } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
-import { createGraphBuilder, gpt, initializeParameters, type Model, parametersOf } from '@murmuration/onnx';
+import {
+  createGraphBuilder,
+  frozenOf,
+  gpt,
+  initializeParameters,
+  type Model,
+  parametersOf,
+  prepareTraining,
+  storeWeights,
+} from '@murmuration/graph';
 import type { Learner } from '@murmuration/training';
 import {
   createLearner,

@@ -4,8 +4,8 @@
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { whenFreeSync, writeWholeFile } from '@murmuration/files';
 import type { MeasuredRound } from '@murmuration/peer';
+import { whenFreeSync, writeWholeFile } from '@murmuration/system';
 
 /** The work of one of the peer's contributions, done alone. */
 export interface TrainedRound {

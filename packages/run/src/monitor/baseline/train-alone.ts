@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { type Cid, type RunConfig, second, unitOf } from '@murmuration/base';
 import type { ReadingProgress } from '@murmuration/datasets';
 import { type FullEngine, forgetLastDelta } from '@murmuration/engine';
-import { type LocalModel, localModelAt, recordLocalModel, removeTree } from '@murmuration/files';
 import {
   allowsTag,
   lastStatus,
@@ -22,6 +21,7 @@ import {
   storedChain,
 } from '@murmuration/peer';
 import { lockFolder, processUsing, readStore, type Store } from '@murmuration/store';
+import { type LocalModel, localModelAt, recordLocalModel, removeTree } from '@murmuration/system';
 import { runOf } from '../../run-of.ts';
 import {
   type AloneLine,

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, renameSync, rmdirSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { flushFile, flushFolder, makeFolder, removeTree, whenFree } from '@murmuration/files';
 import { checkSurvivesUpdate, openStore, readStore } from '@murmuration/store';
+import { flushFile, flushFolder, makeFolder, removeTree, whenFree } from '@murmuration/system';
 import { RunError } from '../../errors.ts';
 import { saveChoices } from '../../save-choices.ts';
 import type { BackupFacts } from './backup-format.ts';

@@ -1,7 +1,7 @@
 /** Where the trunk of a new part comes from: a base model, a run with local parts, or the keepers of a model. */
 
 import { existsSync } from 'node:fs';
-import { modelNameOf, partPrefix } from '@murmuration/checkpoints';
+import { modelNameOf, partPrefix } from '@murmuration/models';
 import { defaultRendezvous } from '@murmuration/network';
 import { consentedNodes } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';

@@ -1,10 +1,11 @@
 /** The settings of a fine-tuning run, chosen from the sizes of model and data and this machine's threads and memory. */
-import { type FrozenBits, frozenBytesOf } from '@murmuration/autodiff';
+
 import { type Role, type RunSizes, roleNeeds, second } from '@murmuration/base';
-import { machineMemory, memoryShareMax } from '@murmuration/machine';
+import { type FrozenBits, frozenBytesOf } from '@murmuration/graph';
 import { shortestRoundSeconds } from '@murmuration/peer';
 import { presets } from '@murmuration/recipe';
 import * as defaults from '@murmuration/recipe/presets';
+import { machineMemory, memoryShareMax } from '@murmuration/system';
 import { estimateTraining, type TrainingEstimate } from '@murmuration/training';
 import type { RunSettings } from '../../create/settings.ts';
 import type { TextMeasure } from '../../prepare/measure-texts.ts';

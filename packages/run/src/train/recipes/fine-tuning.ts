@@ -1,6 +1,7 @@
 /** The recipe of a pretrained language model, for LoRA and for parts. */
 
 import { dataSettingsOf, withHint } from '@murmuration/base';
+import { readStudy } from '@murmuration/datasets';
 import {
   contextOf,
   isCheckpoint,
@@ -9,9 +10,7 @@ import {
   readModelHeader,
   weightRmsOf,
   weightShapes,
-} from '@murmuration/checkpoints';
-import { readStudy } from '@murmuration/datasets';
-import { machineCores } from '@murmuration/machine';
+} from '@murmuration/models';
 import { isMostlyPassages } from '@murmuration/recipe';
 import {
   adamw,
@@ -29,6 +28,7 @@ import {
   warmupRounds,
   whitenedAdapters,
 } from '@murmuration/recipe/presets';
+import { machineCores } from '@murmuration/system';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { withThinking } from '@murmuration/tokenizer';
 import { readTokenizer } from '@murmuration/training';

@@ -7,7 +7,8 @@ import {
   problemOfClassMap,
   type SettingsOf,
 } from '@murmuration/base';
-import { combinationsInWords, type ImageClasses, listImageClasses } from '@murmuration/datasets';
+import { type ImageClasses, listImageClasses } from '@murmuration/datasets';
+import { combinationsInWords } from '@murmuration/documents';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';

@@ -1,5 +1,5 @@
-import type { FrozenBits, Trainable } from '@murmuration/autodiff';
 import type { ClassMap } from '@murmuration/base';
+import type { FrozenBits, Trainable } from '@murmuration/graph';
 import type { ProbeEstimate } from '../../prepare/probe-seconds.ts';
 
 /** What a task has found and chosen, beyond the settings that its run stores. */

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { countOf } from '@murmuration/onnx';
+import { countOf } from '@murmuration/graph';
 import { adamw, learningRate, privateAdapters, whitenedAdapters } from '@murmuration/recipe/presets';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';

@@ -2,7 +2,6 @@
 
 import { dataSettingsOf, type SettingsOf, type TableLabel } from '@murmuration/base';
 import {
-  combinationsInWords,
   declaresSchema,
   encodeTable,
   inferSchema,
@@ -11,6 +10,7 @@ import {
   schemaWarnings,
   type TableSchema,
 } from '@murmuration/datasets';
+import { combinationsInWords } from '@murmuration/documents';
 import { defaultUnit } from '@murmuration/privacy';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, privacyUnitOf, whyExampleIsPrivate, whyPrivate } from '../../create/private-data.ts';

@@ -1,7 +1,7 @@
 /** The model and settings for a table. They were chosen on the tuning tables of `scripts/bench/tables`. */
 
 import { classNamesOf, type SettingsOf } from '@murmuration/base';
-import { piecewiseWidthOf, type TableArchitecture } from '@murmuration/onnx';
+import { piecewiseWidthOf, type TableArchitecture } from '@murmuration/graph';
 import { regularizedTable, tableOptimizers, tablePresets } from '@murmuration/recipe/presets';
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';

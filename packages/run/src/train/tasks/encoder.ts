@@ -1,6 +1,6 @@
 import { dataSettingsOf } from '@murmuration/base';
-import { isGguf } from '@murmuration/checkpoints';
 import { findTextColumn } from '@murmuration/datasets';
+import { isGguf } from '@murmuration/models';
 import { encoderDefaults, encoderPresets } from '@murmuration/recipe/presets';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, isPrivateRun, privacyUnitOf } from '../../create/private-data.ts';

@@ -1,6 +1,6 @@
 import { FactError } from '@murmuration/base';
-import { modelNameOf } from '@murmuration/checkpoints';
 import { findLabelColumn } from '@murmuration/datasets';
+import { modelNameOf } from '@murmuration/models';
 import { rank } from '@murmuration/recipe/presets';
 import { withFrozenA, withPrivateTuning } from '@murmuration/training';
 import { chooseModel } from '../../create/choose-model.ts';

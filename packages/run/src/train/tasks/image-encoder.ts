@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Trainable } from '@murmuration/autodiff';
 import { weightsSeedOf } from '@murmuration/base';
+import { mayHoldImages } from '@murmuration/datasets';
+import type { Trainable } from '@murmuration/graph';
 import {
   classifierGraphOf,
   type ImageClassifier,
@@ -10,8 +11,7 @@ import {
   openCheckpoint,
   preprocessingOf,
   readConfig,
-} from '@murmuration/checkpoints';
-import { mayHoldImages } from '@murmuration/datasets';
+} from '@murmuration/models';
 import { freshNonce, type RunModel } from '@murmuration/peer';
 import { encoderDefaults, imageEncoderPresets, imageFeatureScaleMax } from '@murmuration/recipe/presets';
 import { isPrivateRun } from '../../create/private-data.ts';
@@ -31,7 +31,7 @@ async function matches({ model, label, classes, data = [], signal }: Request): P
   if (model === undefined) return false;
   const file = join(model, 'config.json');
   if (existsSync(model)) return existsSync(file) && isImageModel(readConfig(file, model));
-  const { findConfig } = await import('@murmuration/hub');
+  const { findConfig } = await import('@murmuration/models/hub');
   const mayDownload = (): boolean =>
     label === undefined &&
     (classes !== undefined || data.some((path) => /\.[ct]sv$/i.test(path) || mayHoldImages(path, false)));

@@ -1,6 +1,5 @@
-import { prepareTraining } from '@murmuration/autodiff';
 import { createRandom, weightsSeedOf } from '@murmuration/base';
-import { cnn } from '@murmuration/onnx';
+import { cnn, prepareTraining } from '@murmuration/graph';
 import { freshNonce } from '@murmuration/peer';
 import { imagePresets } from '@murmuration/recipe/presets';
 import type { Request } from '../../create/request.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { modelNameOf } from '@murmuration/checkpoints';
 import { type ImageClasses, readClassNames } from '@murmuration/datasets';
+import { modelNameOf } from '@murmuration/models';
 import { onnxPresets } from '@murmuration/recipe/presets';
 import { nameFlag } from '../../create/choose-model.ts';
 import type { Request } from '../../create/request.ts';

@@ -1,7 +1,6 @@
-import { frozenOf } from '@murmuration/autodiff';
 import { sizesOfRun, tokenizerFileOf } from '@murmuration/base';
-import { contextIn } from '@murmuration/checkpoints';
-import { parametersOf } from '@murmuration/onnx';
+import { frozenOf, parametersOf } from '@murmuration/graph';
+import { contextIn } from '@murmuration/models';
 import type { RunModel } from '@murmuration/peer';
 import { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';

@@ -1,5 +1,5 @@
 import { createLayout, dataSettingsOf, runDefaults } from '@murmuration/base';
-import { parametersOf } from '@murmuration/onnx';
+import { parametersOf } from '@murmuration/graph';
 import {
   density,
   pretraining,

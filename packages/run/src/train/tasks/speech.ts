@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { conflictIn, unpredicted, weightsSeedOf, withHint } from '@murmuration/base';
+import { findClips, holdsClips, noClips, readClips, spreadOver } from '@murmuration/datasets';
+import { countOf } from '@murmuration/graph';
 import {
   type Checkpoint,
   isSpeechModel,
@@ -8,13 +10,11 @@ import {
   readConfig,
   speechGraphOf,
   vocabularyOf,
-} from '@murmuration/checkpoints';
-import { findClips, holdsClips, noClips, readClips, spreadOver } from '@murmuration/datasets';
-import { countOf } from '@murmuration/onnx';
+} from '@murmuration/models';
 import { freshNonce, nameTokenizer } from '@murmuration/peer';
 import { speechDefaults, speechPreset } from '@murmuration/recipe/presets';
 import type { TokenizerSource } from '@murmuration/tokenizer';
-import { detectLanguage } from '@murmuration/writer';
+import { detectLanguage } from '@murmuration/training';
 import { generationThreads } from '../../chat/chosen-model.ts';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { notify } from '../../create/progress.ts';
@@ -31,7 +31,7 @@ async function matches({ model, data = [], signal }: Request): Promise<boolean> 
   if (model === undefined) return false;
   const file = join(model, 'config.json');
   if (existsSync(model)) return existsSync(file) && isSpeechModel(readConfig(file, model));
-  const { findConfig } = await import('@murmuration/hub');
+  const { findConfig } = await import('@murmuration/models/hub');
   const mayDownload = (): boolean => /whisper/i.test(model) || holdsClips(data);
   return isSpeechModel((await findConfig(model, { mayDownload, signal })) ?? {});
 }

@@ -1,8 +1,7 @@
-import { prepareTraining } from '@murmuration/autodiff';
 import { classNamesOf, createRandom, namesInWords, type SettingsOf, weightsSeedOf } from '@murmuration/base';
 import type { TableSchema } from '@murmuration/datasets';
 import { hasClearEvent } from '@murmuration/datasets';
-import { tableHeadOf, tableNetwork } from '@murmuration/onnx';
+import { prepareTraining, tableHeadOf, tableNetwork } from '@murmuration/graph';
 import { freshNonce } from '@murmuration/peer';
 import { exampleTableOf } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';

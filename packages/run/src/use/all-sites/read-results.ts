@@ -1,5 +1,5 @@
 import { type RunConfig, thisRelease } from '@murmuration/base';
-import { summedMetrics } from '@murmuration/evaluator';
+import { summedMetrics } from '@murmuration/engine';
 import { checkWay } from '@murmuration/peer';
 import { type Findings, type SummedSettings, summedDataOf } from '@murmuration/secure';
 import { readStore } from '@murmuration/store';

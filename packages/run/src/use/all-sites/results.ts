@@ -1,4 +1,4 @@
-import type { SummedMetrics } from '@murmuration/evaluator';
+import type { SummedMetrics } from '@murmuration/engine';
 import type {
   Cohort,
   Exclusions,

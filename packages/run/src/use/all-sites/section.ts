@@ -1,5 +1,5 @@
 import type { Interval } from '@murmuration/base/metrics';
-import type { SummedMetrics } from '@murmuration/evaluator';
+import type { SummedMetrics } from '@murmuration/engine';
 import { countsInWords } from '../eval/cohort-table.ts';
 import { shownPatientsMin } from '../eval/defaults.ts';
 import type { Markup } from '../eval/html.ts';

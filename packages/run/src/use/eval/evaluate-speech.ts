@@ -1,8 +1,8 @@
 import { splitSeedOf } from '@murmuration/base';
 import { type Clip, findClips, readClips, splitClips, spreadOver } from '@murmuration/datasets';
-import type { Evaluation } from '@murmuration/evaluator';
+import type { Evaluation } from '@murmuration/engine';
 import { type OfflineRun, savedConfig } from '@murmuration/peer';
-import type { Transcriber } from '@murmuration/writer';
+import type { Transcriber } from '@murmuration/training';
 import { openSpeechModel } from '../speech/speech-model.ts';
 import type { EvaluateOptions, SpeechFigures } from '../use-model.ts';
 import { evaluatedExamples, recitedWordsMin } from './defaults.ts';

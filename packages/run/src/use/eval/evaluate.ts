@@ -1,7 +1,7 @@
 import { type EngineError, fineTunesText, type TextSettings, textSettingsOf } from '@murmuration/base';
-import type { Evaluation, OwnText } from '@murmuration/evaluator';
+import type { Evaluation, OwnText } from '@murmuration/engine';
 import type { OfflineRun } from '@murmuration/peer';
-import type { Writer } from '@murmuration/writer';
+import type { Writer } from '@murmuration/training';
 import { badOption } from '../../errors.ts';
 import { openNewestModel } from '../open-model.ts';
 import {
@@ -67,7 +67,7 @@ export async function evaluate(
   const patterns = { exclude: options.exclude, include: options.include };
   if ('file' in options) {
     const { withFile } = await import('../evaluate-file.ts');
-    const { evaluateFiles, answerFiles } = await import('@murmuration/evaluator');
+    const { evaluateFiles, answerFiles } = await import('@murmuration/engine');
     const openWriter = async (): Promise<Writer> =>
       (await (await openNewestModel({ file: options.file })).newest()).writer;
     return withFile(options.file, (model) =>

@@ -1,7 +1,7 @@
 /** A model card beside an exported file. Its last line is a hash of the rest, which shows whether somebody has edited it. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { sha256 } from '@murmuration/base';
-import { writeWholeFile } from '@murmuration/files';
+import { writeWholeFile } from '@murmuration/system';
 import { fromString as bytesOf } from 'uint8arrays/from-string';
 import { toString as textOf } from 'uint8arrays/to-string';
 

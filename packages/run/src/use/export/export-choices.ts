@@ -22,9 +22,9 @@ export async function exportKindsOf(
     if (!task.generates) return kinds;
     const graph = await store.getBlob(run.model.graph);
     if (!graph) return undefined;
-    const { adaptersOf } = await import('@murmuration/autodiff');
-    const { hasGgufForm, modelTypeOf } = await import('@murmuration/checkpoints');
-    const { readModel } = await import('@murmuration/onnx');
+    const { adaptersOf } = await import('@murmuration/graph');
+    const { hasGgufForm, modelTypeOf } = await import('@murmuration/models');
+    const { readModel } = await import('@murmuration/graph');
     const model = readModel(graph);
     const type = modelTypeOf(model);
     if (type === undefined) return [];
@@ -43,7 +43,7 @@ export async function exportKindsOf(
 
 /** The round of the model that `saveModel` wrote to a folder or GGUF file; `undefined` for anything else. */
 export async function exportedRound(path: string): Promise<number | undefined> {
-  const { ggufDescriptionOf } = await import('@murmuration/checkpoints');
+  const { ggufDescriptionOf } = await import('@murmuration/models');
   try {
     const round = statSync(path).isFile()
       ? Number(/^Round (\d+) of the Murmuration run /.exec(ggufDescriptionOf(path) ?? '')?.[1])

@@ -3,9 +3,9 @@
 import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { taskTraitsOf, textColumnOf, tokenizerFileOf } from '@murmuration/base';
-import type { ExportOptions } from '@murmuration/evaluator';
-import { writeWholeFile } from '@murmuration/files';
+import type { ExportOptions } from '@murmuration/engine';
 import type { OfflineRun } from '@murmuration/peer';
+import { writeWholeFile } from '@murmuration/system';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { noteFile } from '../../audit/note-file.ts';
 import { withOffline } from '../use-model.ts';
@@ -49,10 +49,8 @@ async function tokenizerIn(
   const { file, bytes: _, ...marks } = named;
   const [bytes, graph] = await Promise.all([store.getBlob(file), store.getBlob(model.graph)]);
   if (!bytes || !graph) return [];
-  const { classifierTokenizerFiles, tokenizerFiles, withSpecialTokens } = await import(
-    '@murmuration/checkpoints'
-  );
-  const { readModel } = await import('@murmuration/onnx');
+  const { classifierTokenizerFiles, tokenizerFiles, withSpecialTokens } = await import('@murmuration/models');
+  const { readModel } = await import('@murmuration/graph');
   const source = withSpecialTokens({ file: bytes, ...marks }, readModel(graph));
   const column = textColumnOf(data);
   const files = column ? classifierTokenizerFiles(source, column.context) : tokenizerFiles(source);

@@ -1,7 +1,7 @@
 /** Refuses an export that this machine cannot make, before anything is read or written. */
 import { dirname, resolve } from 'node:path';
 import { processesBytes, type RunConfig, sizesOfRun } from '@murmuration/base';
-import { type Checkpoint, encodedBytesOf } from '@murmuration/checkpoints';
+import { type Checkpoint, encodedBytesOf } from '@murmuration/models';
 import { gigabytes, machineRoom } from '@murmuration/peer';
 import { RunError } from '../../errors.ts';
 

@@ -1,6 +1,6 @@
 /** The page that Hugging Face shows of a model: what it is, and how anybody can check where it comes from. */
 import { imageResizeInWords, pixelRangeInWords } from '@murmuration/base';
-import type { Origin } from '@murmuration/checkpoints';
+import type { Origin } from '@murmuration/models';
 import type { NamedResult } from '@murmuration/protocol';
 import type { PastAmendment } from '../../audit/amendments-of.ts';
 import type { ReleasedRound, StateEvaluation } from '../../audit/evaluations-of.ts';

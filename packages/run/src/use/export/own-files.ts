@@ -1,7 +1,7 @@
 /** An export replaces only files that an export of the same data directory wrote, and that nobody has changed since. */
 import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { writeWholeFile } from '@murmuration/files';
+import { writeWholeFile } from '@murmuration/system';
 import { RunError } from '../../errors.ts';
 
 const listIn = (directory: string): string => join(directory, 'exported');

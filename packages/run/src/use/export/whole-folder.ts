@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { MiB, sha256 } from '@murmuration/base';
-import { diskError, flushFolder, isRunning, makeFolder, removeTree, whenFree } from '@murmuration/files';
+import { diskError, flushFolder, isRunning, makeFolder, removeTree, whenFree } from '@murmuration/system';
 import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../../errors.ts';
 

@@ -7,8 +7,8 @@ import {
   type UnlabeledBatch,
   valueRulesOf,
 } from '@murmuration/datasets';
-import { predictionHeadOf } from '@murmuration/evaluator';
-import { pruneModel } from '@murmuration/onnx';
+import { predictionHeadOf } from '@murmuration/engine';
+import { pruneModel } from '@murmuration/graph';
 import { type OfflineRun, runFiles, savedConfig } from '@murmuration/peer';
 import { type RunModel, readRunModel } from '@murmuration/training';
 import { settledDataPaths } from '../../create/data-paths.ts';

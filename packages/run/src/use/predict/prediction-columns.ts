@@ -6,7 +6,7 @@ import {
   type TaskKind,
   taskKindOf,
 } from '@murmuration/base';
-import { type PredictionHead, risksOf } from '@murmuration/evaluator';
+import { type PredictionHead, risksOf } from '@murmuration/engine';
 
 export interface PredictionColumns {
   readonly names: readonly string[];

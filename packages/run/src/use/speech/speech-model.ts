@@ -2,11 +2,11 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Checkpoint } from '@murmuration/checkpoints';
 import { decodeAudio } from '@murmuration/datasets';
-import { removeTree } from '@murmuration/files';
+import type { Checkpoint } from '@murmuration/models';
 import type { StateChoice } from '@murmuration/peer';
-import { createTranscriber, type Segment, type Transcriber } from '@murmuration/writer';
+import { removeTree } from '@murmuration/system';
+import { createTranscriber, type Segment, type Transcriber } from '@murmuration/training';
 import { generationThreads } from '../../chat/chosen-model.ts';
 import { badOption } from '../../errors.ts';
 import { openCommonModel } from '../open-model.ts';

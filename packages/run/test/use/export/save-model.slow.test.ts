@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { graphOf, openCheckpoint } from '@murmuration/checkpoints';
+import { graphOf, openCheckpoint } from '@murmuration/models';
 import { createPeer, textModel } from '@murmuration/peer';
 import { createTokenizerSource, readTokenizerFiles, trainVocabulary } from '@murmuration/tokenizer';
 import { exportModel, found, generate, modelFromFile, saveModel } from '../../../src/index.ts';

@@ -1,0 +1,27 @@
+import { jsonBytesMax } from '../defaults.ts';
+import { LeftOut } from '../errors.ts';
+import { parseJson } from '../parse-json.ts';
+import type { Format } from './format.ts';
+
+interface Cell {
+  readonly cell_type: string;
+  readonly source: string | readonly string[];
+}
+
+/** What people wrote, as Markdown: text, and code between fences. What the code printed is no part of it. */
+export const notebook: Format = {
+  name: 'Jupyter',
+  matches: ({ text, extension }) => text !== undefined && extension === '.ipynb',
+  async read({ text }) {
+    if (!text) throw new LeftOut('no text');
+    const { cells = [] } = parseJson((await text.whole(jsonBytesMax)).toString()) as {
+      cells?: readonly Cell[];
+    };
+    const written = cells
+      .map(({ cell_type: kind, source }) => ({ kind, source: [source].flat().join('').trim() }))
+      .filter(({ source }) => source !== '')
+      .map(({ kind, source }) => (kind === 'code' ? `\`\`\`\n${source}\n\`\`\`\n` : `${source}\n`));
+    if (written.length === 0) throw new LeftOut('a notebook without text');
+    return written.join('\n');
+  },
+};

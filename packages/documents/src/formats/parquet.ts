@@ -1,0 +1,188 @@
+import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from 'node:zlib';
+import type { Compressors, SchemaTree } from 'hyparquet';
+import { isConversationField, isTaskField } from '../conversations/conversation.ts';
+import { isMarkField } from '../conversations/marks.ts';
+import { isClassField, pairCompanions } from '../conversations/named-pair.ts';
+import { isPreferenceField } from '../conversations/preferences.ts';
+import { isSideField } from '../conversations/side-fields.ts';
+import { documentBytesMax, sampledRecords } from '../defaults.ts';
+import { Ambiguous, LeftOut, WithoutUnit } from '../errors.ts';
+import type { Parts, SourceFile } from '../source/source-file.ts';
+import { mayHaveTranslations, namedColumns } from '../translations/language-columns.ts';
+import { type Format, learnedFields } from './format.ts';
+import type { ParquetFile } from './parquet-rows.ts';
+import { requiredFieldOf } from './reading.ts';
+import { isUnnamedUnit, nameLike } from './record-owners.ts';
+import {
+  type FileRecord,
+  fieldMissing,
+  isTextName,
+  textFieldsOf,
+  textsOfRecords,
+  withoutText,
+} from './records.ts';
+import type { RowCheck } from './row-check.ts';
+import type { Texts } from './texts.ts';
+import { unreadFieldsIn } from './unread-fields.ts';
+
+const limit = (length: number): { readonly maxOutputLength: number } => ({
+  maxOutputLength: Math.max(length, 1),
+});
+
+/** Snappy is the library's own. Pages say how long they are when unpacked. */
+const zlibCompressors: Compressors = {
+  GZIP: (input, length) => gunzipSync(input, limit(length)),
+  BROTLI: (input, length) => brotliDecompressSync(input, limit(length)),
+  ZSTD: (input, length) => zstdDecompressSync(input, limit(length)),
+};
+
+/** The table of contents is at the end, so that a packed file is unpacked first. */
+async function partsOf(file: SourceFile): Promise<Parts> {
+  if (file.parts) return file.parts;
+  const bytes = await file.whole(documentBytesMax);
+  return { size: bytes.length, read: async (start, end) => bytes.subarray(start, end) };
+}
+
+export async function openParquet(file: SourceFile): Promise<ParquetFile> {
+  const { parquetMetadataAsync, parquetSchema } = await import('hyparquet');
+  const { decompressLz4, decompressLz4Raw } = await import('hyparquet-compressors');
+  const parts = await partsOf(file);
+  const metadata = await parquetMetadataAsync({
+    byteLength: parts.size,
+    async slice(start, end = parts.size) {
+      const bytes = await parts.read(start, end);
+      return Uint8Array.from(bytes).buffer;
+    },
+  });
+  const groups = metadata.row_groups;
+  const codecs = new Set(groups.flatMap(({ columns }) => columns.map((column) => column.meta_data?.codec)));
+  if (codecs.has('LZO')) throw new LeftOut('Parquet with LZO compression: rewrite it with Snappy or zstd');
+  const compressors = { ...zlibCompressors, LZ4: decompressLz4, LZ4_RAW: decompressLz4Raw };
+  return { parts, schema: parquetSchema(metadata), groups, compressors };
+}
+
+/** Texts, and lists that may be conversations; numbers and pictures are never unpacked. */
+const mayHaveText = ({ element, children }: SchemaTree): boolean =>
+  children.length > 0 ? isConversationField(element.name) : element.type === 'BYTE_ARRAY';
+
+const hasStrings = ({ element, children }: SchemaTree): boolean =>
+  element.converted_type === 'UTF8' || element.logical_type?.type === 'STRING' || children.some(hasStrings);
+
+/** From here on a float32 skips integers. */
+const float32IntegerMax = 2 ** 24;
+
+/** An identifier that a float32 has rounded is written with the digits that are left, which shows that. */
+export function withShownRounding(record: FileRecord, name: string): FileRecord {
+  const value = record[name];
+  const isRounded = typeof value === 'number' && Math.abs(value) >= float32IntegerMax;
+  return isRounded ? { ...record, [name]: value.toExponential(6) } : record;
+}
+
+/** Tells of each record that it is whole. `owner` is the column of the privacy unit. */
+async function* counted(
+  records: AsyncIterable<readonly FileRecord[]>,
+  rows: RowCheck,
+  owner: SchemaTree | undefined,
+): AsyncGenerator<readonly FileRecord[]> {
+  for await (const some of records) {
+    rows.good(some.length);
+    yield owner?.element.type === 'FLOAT'
+      ? some.map((record) => withShownRounding(record, owner.element.name))
+      : some;
+  }
+}
+
+async function firstOf(records: AsyncIterable<readonly FileRecord[]>): Promise<readonly FileRecord[]> {
+  const first: FileRecord[] = [];
+  for await (const some of records) {
+    first.push(...some.slice(0, sampledRecords - first.length));
+    if (first.length === sampledRecords) break;
+  }
+  return first;
+}
+
+export const isParquet = ({ head }: SourceFile): boolean => head.toString('latin1', 0, 4) === 'PAR1';
+
+/** Whole records; `undefined` for other files. */
+export async function recordsInParquet(source: SourceFile): Promise<readonly FileRecord[] | undefined> {
+  if (!isParquet(source)) return undefined;
+  const { recordsOf } = await import('./parquet-rows.ts');
+  const file = await openParquet(source);
+  return (await Array.fromAsync(recordsOf(file, file.schema.children))).flat();
+}
+
+export const parquet: Format = {
+  name: 'Parquet',
+  matches: isParquet,
+  async *read(source, options) {
+    const { recordsOf } = await import('./parquet-rows.ts');
+    const file = await openParquet(source);
+    const { children } = file.schema;
+    const columnOf = (field: string): SchemaTree | undefined =>
+      children.find(({ element }) => element.name === field || field.startsWith(`${element.name}.`));
+    const names = children.map(({ element }) => element.name);
+    const missing = (field: string): string => fieldMissing(field, names);
+    const { field, units, rows } = options;
+    const owner =
+      units?.field === undefined ? undefined : columnOf(nameLike(names, units.field) ?? units.field);
+    const required = requiredFieldOf(units);
+    if (required !== undefined && !owner) throw new WithoutUnit(missing(required));
+    const marks = children.filter(
+      ({ element: { name } }) => isMarkField(name) || name === 'role' || isUnnamedUnit(name, units),
+    );
+    /** Of the other columns, those that `first` lacks are judged by their type. */
+    function textsIn(
+      columns: readonly SchemaTree[],
+      first: readonly FileRecord[] = [],
+    ): AsyncGenerator<Texts> {
+      const read = new Set([...columns, ...marks, ...(owner ? [owner] : [])]);
+      for (const column of children.filter((each) => !read.has(each))) {
+        const { name } = column.element;
+        const values = first.map((record) => record[name]).filter(Boolean);
+        if (values.length > 0) rows.noteUnread(unreadFieldsIn({ [name]: values }, ''));
+        else if (hasStrings(column)) rows.noteUnread([name]);
+      }
+      return textsOfRecords(counted(recordsOf(file, [...read]), rows, owner), options);
+    }
+    const candidates = children.filter(mayHaveText);
+    const offered = children.filter((each) => mayHaveText(each) || each.element.name === 'translation');
+    if (options.isSurveyed && offered.length > 0) rows.sample = await firstOf(recordsOf(file, offered));
+    const named = learnedFields(options).map((name) => {
+      const column = columnOf(name);
+      if (!column) throw new Ambiguous('columns', missing(name));
+      return column;
+    });
+    if (named.length > 0) {
+      const isRelated = (name: string): boolean =>
+        field === undefined
+          ? pairCompanions.includes(name)
+          : isTaskField(name) || name === 'tools' || (isPreferenceField(field) && isPreferenceField(name));
+      yield* textsIn([...named, ...children.filter(({ element }) => isRelated(element.name))]);
+      return;
+    }
+    const leaves = offered.flatMap(({ element: { name }, children }) => [
+      name,
+      ...children.map(({ element }) => `${name}.${element.name}`),
+    ]);
+    if (!options.isAsReleased && (mayHaveTranslations(leaves) || namedColumns(leaves, options.languages))) {
+      const isSide = ({ element }: SchemaTree): boolean =>
+        isConversationField(element.name) || isSideField(element.name);
+      yield* textsIn([...offered, ...children.filter(isSide)]);
+      return;
+    }
+    if (candidates.length === 0) throw new LeftOut('no text columns');
+    const first = await firstOf(recordsOf(file, candidates));
+    const found = textFieldsOf(first);
+    const columns = children.filter(
+      ({ element: { name } }) =>
+        found.includes(name) ||
+        isConversationField(name) ||
+        (isSideField(name) && names.some(isTaskField)) ||
+        (units && isTextName(name) && candidates.some((each) => each.element.name === name)),
+    );
+    if (columns.length === 0) throw new Ambiguous('columns', withoutText);
+    if (found.some(isTextName))
+      rows.noteUnread(names.filter((name) => isClassField(name) && name !== owner?.element.name));
+    yield* textsIn(columns, first);
+  },
+};

@@ -1,0 +1,15 @@
+import { isPostScript } from '../encodings/unread.ts';
+import { LeftOut } from '../errors.ts';
+import type { Format } from './format.ts';
+import { tidyLines } from './tidy-lines.ts';
+
+/** Every text that no other format takes: notes, source code, Markdown, which is learned with its signs. */
+export const plainText: Format = {
+  name: 'text',
+  matches: ({ text, head }) => text !== undefined && !isPostScript(head),
+  async *read({ text, extension }) {
+    if (!text) throw new LeftOut('no text');
+    for await (const bytes of tidyLines(text.chunks(), /^\.(md|markdown)$/.test(extension)))
+      yield { bytes, isContinued: true };
+  },
+};

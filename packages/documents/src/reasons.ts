@@ -1,0 +1,62 @@
+/** Why files were left out, in a few words for people. */
+import { withHint } from '@murmuration/base';
+import { DocumentsError, heldReason } from './errors.ts';
+import { formats } from './formats/formats.ts';
+import type { LeftFile } from './report.ts';
+
+/** Behind a colon or a full stop stands what differs from file to file, or what people can do. */
+const kindOf = (reason: string): string => reason.replace(/(; there are)?[:.] .*/s, '');
+
+/** How often each reason occurs, the most frequent first: `3 × hidden`, `1 × an archive: unpack it`. */
+export function countReasons(left: readonly LeftFile[]): string[] {
+  const reasons = left.map(({ reason }) =>
+    reason
+      .replace(/^(same (?:file|text) as) .*/s, '$1 another')
+      .replace(/^(excluded by --exclude) (?:[a-z]:)?[\\/].*/is, '$1 PATH'),
+  );
+  return [...Map.groupBy(reasons, kindOf)]
+    .sort(([, one], [, other]) => other.length - one.length)
+    .map(([kind, all]) => `${all.length} × ${new Set(all).size === 1 ? all[0] : kind}`);
+}
+
+/** Whether the system refused to read a file, which may pass without any change of the file. */
+export const isUnread = ({ reason }: LeftFile): boolean =>
+  reason === heldReason || /^not readable: (E[A-Z]+:|permission denied|this user has no)/.test(reason);
+
+const remedies: readonly (readonly [reason: RegExp, remedy: string])[] = [
+  [
+    /^(ignored|not prose|a link that)/,
+    'To read ignored, linked or non-prose files, name them directly, or pass --include GLOB.',
+  ],
+  [/^not readable: locked/, 'Close that program, or download the file.'],
+  [/^a chat whose owner/, 'To train on your side of a chat, pass --speaker with your name.'],
+  [/^(contains only|only its) (received )?mail/, 'To train on mail that others wrote, pass --no-sent-mail.'],
+  [/^excluded by/, '--exclude none removes saved exclusions.'],
+];
+
+/** How to get back the files that were skipped by choice. */
+export const remediesFor = (left: readonly LeftFile[]): string[] =>
+  remedies.filter(([pattern]) => left.some(({ reason }) => pattern.test(reason))).map(([, remedy]) => remedy);
+
+/** What to throw where a report has no text though some is needed. */
+export function noText(paths: readonly string[], left: readonly LeftFile[]): DocumentsError {
+  const [first, ...more] = left;
+  const found =
+    more.length > 0
+      ? `all ${left.length} files were skipped: ${countReasons(left).join('; ')}`
+      : first?.reason;
+  const names = formats.map(({ name }) => name).join(', ');
+  const [problem, remedy] = [
+    `No text found in ${paths.join(', ')} (${found ?? 'no files'}).`,
+    remediesFor(left).join(' '),
+  ];
+  const hasRemedy = more.length === 0 && found?.includes('. ') && !/^(numbers and|no recognized)/.test(found);
+  return new DocumentsError(
+    hasRemedy
+      ? `Cannot use ${paths.join(', ')}: ${found?.replace(/\.$/, '')}.`
+      : remedy
+        ? withHint(problem, remedy)
+        : `${problem} Supported formats: ${names}.`,
+    { code: 'no-documents', paths, skippedFiles: left.length },
+  );
+}

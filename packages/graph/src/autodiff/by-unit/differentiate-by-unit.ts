@@ -1,0 +1,71 @@
+/**
+ * Gradients for differentially private training (Abadi et al. 2016): each sample's gradient is clipped before they are
+ * added up. The model is brought to the sizes of one sample (`one-unit.ts`) and to canonical form, so that its loss is
+ * that of a sample alone. This graph is then stacked for the whole batch (`stack-units.ts`), and one backward pass gives
+ * each unit's gradient (`unit-gradients.ts`). Here they are measured, clipped and summed.
+ */
+import { int, type Model } from '../../onnx/model.ts';
+import { canonicalForm } from '../canonical-form.ts';
+import { outputGradients } from '../output-gradients.ts';
+import type { Gradient } from '../passes/rename-outputs.ts';
+import { checkRequest, gradientName } from '../request.ts';
+import { clipFactors } from './clip-factors.ts';
+import { forUnits } from './not-by-unit.ts';
+import { oneUnit } from './one-unit.ts';
+import type { ByUnitRequest } from './request.ts';
+import { gradientsOfMany, gradientsOfOne } from './unit-gradients.ts';
+import { unitNorms } from './unit-norms.ts';
+
+/** The input that says which units count: 1 for a sample, 0 for filler. */
+const weightsName = 'unit:weights';
+/** The output with the norm of each unit's gradient; 0 for filler. */
+const normsName = 'unit:norms';
+
+const largestFloat32 = 3.4028234e38;
+
+/**
+ * As `differentiate`, but each sample's gradient is clipped before they are added up. Shapes must be fixed; the first
+ * axis of all inputs that are no weights is the batch, and a unit is one sample of it.
+ *
+ * A further input `unit:weights` (float32 [batch]) is 1 for a unit and 0 for filler, which adds nothing, whatever its
+ * values are. Outputs are `loss`, the mean over the units, 0 without any; `gradient:<parameter>`, the sum of the clipped
+ * gradients; and `unit:norms` (float32 [batch]), how long each gradient was. A unit whose norm is not finite adds
+ * nothing.
+ *
+ * Throws `AutodiffError` as `differentiate` does, and `not-by-unit` where a graph or a node of it does not keep the
+ * samples apart, or is not known to.
+ */
+export function differentiateByUnit(model: Model, request: ByUnitRequest): Model {
+  checkRequest(model, request);
+  const { loss, parameters, clipNorm } = request;
+  const { model: one, batch, samples } = oneUnit(model, request);
+  const forward = canonicalForm(one, request);
+  const { backward, losses, parts, finish } =
+    batch === 1
+      ? gradientsOfOne(forward, request)
+      : forUnits(() => gradientsOfMany(forward, request, { batch, samples }));
+  const { graph, op } = backward;
+
+  const weights = graph.input(weightsName, 'float32', [batch]);
+  const counts = op('Greater', [weights, graph.float32(0)]);
+  const zero = graph.float32(0);
+  const norms = op('Where', [counts, unitNorms(backward, parts), zero]);
+  const usable = op('And', [counts, op('LessOrEqual', [norms, graph.float32(largestFloat32)])]);
+  const factors = op('Where', [usable, op('Mul', [weights, clipFactors(backward, norms, clipNorm)]), zero]);
+  const sums = new Map(parts.flatMap((part) => [...part.sum({ factors, usable })]));
+  const gradients = parameters.map((parameter): Gradient => {
+    const [type, shape] = [backward.typeOf(parameter), backward.shapeOf(parameter)];
+    return { value: sums.get(parameter) as string, output: { name: gradientName(parameter), type, shape } };
+  });
+
+  const whole = { keepdims: int(0) } as const;
+  const total = op('ReduceSum', [op('Where', [counts, op('Mul', [weights, losses]), zero])], whole);
+  const weight = op('ReduceSum', [weights], whole);
+  const count = op('Where', [op('Greater', [weight, zero]), weight, graph.float32(1)]);
+  graph.output(graph.node('Div', [total, count], {}, loss), 'float32', []);
+
+  return outputGradients(finish(graph.model()), request, [
+    ...gradients,
+    { value: norms, output: { name: normsName, type: 'float32', shape: [batch] } },
+  ]);
+}

@@ -1,0 +1,57 @@
+/**
+ * From a forward graph to a training graph. The model is first brought into one canonical form (only what the loss
+ * needs, newest operator set, constants folded, lowered), so that each gradient rule sees its operator in one way of
+ * writing; `reverse.ts` then appends the backward graph, and passes fuse what belongs together.
+ */
+import type { Model } from '../onnx/model.ts';
+import { createBackward } from './backward.ts';
+import { canonicalForm } from './canonical-form.ts';
+import { AutodiffError } from './errors.ts';
+import { outputGradients } from './output-gradients.ts';
+import type { Gradient } from './passes/rename-outputs.ts';
+import { checkRequest, type DifferentiateRequest, gradientName } from './request.ts';
+import { appendGradients } from './reverse.ts';
+import { gradientRules, withoutGradient } from './rules/table.ts';
+
+/**
+ * The same graph plus its backward graph: outputs `loss` and, in the order asked for, `gradient:<parameter>` of each
+ * parameter's shape. Values of the forward graph that the gradients do not need are left out, other outputs too.
+ *
+ * Throws `AutodiffError`: `no-rule` names operator, node and the path to the loss; `no-path` a parameter that the
+ * loss does not depend on; `unknown-shape` a value whose rank is needed and not known; `unsupported` a node whose
+ * settings or types have no gradient here; `bad-request`.
+ */
+export function differentiate(model: Model, request: DifferentiateRequest): Model {
+  checkRequest(model, request);
+  const { loss, parameters } = request;
+  const rules = request.rules ? { ...gradientRules, ...request.rules } : gradientRules;
+  const forward = canonicalForm(model, request);
+  const backward = createBackward(forward);
+  const lossShape = backward.knownShape(loss) ?? [];
+  if (lossShape.length !== 0)
+    throw new AutodiffError(
+      `The loss ${loss} must be a scalar, but has shape [${lossShape}]. Reduce it to a mean or a sum.`,
+      {
+        code: 'bad-request',
+        loss,
+      },
+    );
+  const gradients = appendGradients(backward, {
+    nodes: forward.graph.nodes,
+    seeds: new Map([[loss, backward.number(1, loss)]]),
+    sources: parameters,
+    table: { rules, withoutGradient },
+  });
+  const named = parameters.map((parameter): Gradient => {
+    const value = gradients.get(parameter);
+    if (value === undefined)
+      throw new AutodiffError(`Cannot train ${parameter}: the loss ${loss} does not depend on it.`, {
+        code: 'no-path',
+        parameter,
+        loss,
+      });
+    const [type, shape] = [backward.typeOf(parameter), backward.shapeOf(parameter)];
+    return { value, output: { name: gradientName(parameter), type, shape } };
+  });
+  return outputGradients(backward.graph.model(), request, named);
+}
