@@ -1,7 +1,15 @@
 /** What people can do from the page. Each action gets what the page has asked for, as JSON, and answers with JSON. */
 import type { ModelComparison, PersonalProgress } from '@murmuration/run';
-import type { Route } from '@murmuration/system/web';
-import { createEventStream, Refusal, readBytes, readJson, sendJson } from '@murmuration/system/web';
+import {
+  createRoutes,
+  type Exchange,
+  invalidValue,
+  Refusal,
+  type Routes,
+  readBytes,
+  readJson,
+  sendEvents,
+} from '@murmuration/system/web';
 import { recordingBytesMax } from './defaults.ts';
 
 export interface ChatMessage {
@@ -64,8 +72,8 @@ export interface Actions {
 const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-async function fieldsOf(request: Parameters<typeof readJson>[0]): Promise<Readonly<Record<string, unknown>>> {
-  const fields = await readJson(request);
+async function fieldsOf(exchange: Exchange): Promise<Readonly<Record<string, unknown>>> {
+  const fields = await readJson(exchange);
   if (isFields(fields)) return fields;
   throw new Refusal('The request body must be a JSON object.', { status: 400, code: 'bad_json' });
 }
@@ -76,101 +84,71 @@ const isMessage = (value: unknown): value is ChatMessage =>
   typeof value.content === 'string';
 
 function chatRequestOf({ messages, model = 'newest' }: Readonly<Record<string, unknown>>): ChatRequest {
-  const invalid = (param: string, problem: string): Refusal =>
-    new Refusal(`${param}: ${problem}`, { status: 400, code: 'invalid_value', param });
   if (model !== 'newest' && model !== 'base' && model !== 'personal')
-    throw invalid('model', 'expected "newest", "base" or "personal".');
+    throw invalidValue('model', 'expected "newest", "base" or "personal".');
   if (!Array.isArray(messages) || !messages.every(isMessage))
-    throw invalid(
+    throw invalidValue(
       'messages',
       'expected a list such as [{"role": "user", "content": "…"}], with the roles system, user and assistant.',
     );
   if (messages.at(-1)?.role !== 'user')
-    throw invalid('messages', 'the last message must have the role user.');
+    throw invalidValue('messages', 'the last message must have the role user.');
   return { messages: messages.map(({ role, content }) => ({ role, content })), model };
 }
 
 /** An action that fails tells the person who asked, who owns this machine. */
-const toldTo = (error: unknown): Refusal =>
-  error instanceof Refusal
+function tell(error: unknown): never {
+  throw error instanceof Refusal
     ? error
     : new Refusal(error instanceof Error ? error.message : String(error), { status: 409 }, { cause: error });
+}
 
 /** `onDone`: something may have changed. */
-export function actionRoutes(
-  { does, write, chat, transcribe }: Actions,
-  onDone: () => void,
-): readonly Route[] {
-  return [
-    {
-      method: 'POST',
-      path: '/do/',
-      async handle({ request, response, rest }) {
-        if (!Object.hasOwn(does, rest))
-          throw new Refusal(
-            `Unknown action ${JSON.stringify(rest)}. Use one of: ${Object.keys(does).join(', ')}.`,
-            {
-              status: 404,
-              code: 'unknown_action',
-            },
-          );
-        const act = does[rest] as Actions['does'][string];
-        const done = await act(await fieldsOf(request)).catch((error: unknown) => {
-          throw toldTo(error);
-        });
-        onDone();
-        sendJson(response, 200, done);
-      },
-    },
-    {
-      method: 'POST',
-      path: '/write',
-      async handle({ request, response, signal }) {
-        const { prompt } = await fieldsOf(request);
-        if (!write || typeof prompt !== 'string')
-          throw new Refusal(
-            'Cannot generate text: this requires a language model and the request body {"prompt": "…"}.',
-            { status: 400 },
-          );
-        const stream = createEventStream(response);
-        await write(prompt, { signal, onText: (text) => stream.send({ text }) }).catch((error: unknown) => {
-          throw toldTo(error);
-        });
-        stream.finish();
-      },
-    },
-    {
-      method: 'POST',
-      path: '/chat',
-      async handle({ request, response, signal }) {
-        const asked = chatRequestOf(await fieldsOf(request));
-        if (!chat) throw new Refusal('Cannot chat: this requires a language model.', { status: 400 });
-        const stream = createEventStream(response);
-        await chat(asked, { signal, onPiece: stream.send }).catch((error: unknown) => {
-          throw toldTo(error);
-        });
-        stream.finish();
-      },
-    },
-    {
-      method: 'POST',
-      path: '/transcribe/',
-      async handle({ request, response, rest, signal }) {
-        if (!transcribe)
-          throw new Refusal('Cannot transcribe: this requires a speech model.', { status: 400 });
-        const audio = await readBytes(
-          request,
-          recordingBytesMax,
-          'Choose a shorter recording, or use `murmur predict`.',
-        );
-        const stream = createEventStream(response);
-        await transcribe({ audio, isBase: rest === 'base' }, { signal, onPiece: stream.send }).catch(
-          (error: unknown) => {
-            throw toldTo(error);
+export const actionRoutes = ({ does, write, chat, transcribe }: Actions, onDone: () => void): Routes =>
+  createRoutes()
+    .post('/do/:name', async (exchange) => {
+      const name = exchange.req.param('name');
+      if (!Object.hasOwn(does, name))
+        throw new Refusal(
+          `Unknown action ${JSON.stringify(name)}. Use one of: ${Object.keys(does).join(', ')}.`,
+          {
+            status: 404,
+            code: 'unknown_action',
           },
         );
-        stream.finish();
-      },
-    },
-  ];
-}
+      const act = does[name] as Actions['does'][string];
+      const done = await act(await fieldsOf(exchange)).catch(tell);
+      onDone();
+      return exchange.json(done);
+    })
+    .post('/write', async (exchange) => {
+      const { prompt } = await fieldsOf(exchange);
+      if (!write || typeof prompt !== 'string')
+        throw new Refusal(
+          'Cannot generate text: this requires a language model and the request body {"prompt": "…"}.',
+          { status: 400 },
+        );
+      const { signal } = exchange.env;
+      return sendEvents(exchange, (send) =>
+        write(prompt, { signal, onText: (text) => send({ text }) }).catch(tell),
+      );
+    })
+    .post('/chat', async (exchange) => {
+      const asked = chatRequestOf(await fieldsOf(exchange));
+      if (!chat) throw new Refusal('Cannot chat: this requires a language model.', { status: 400 });
+      return sendEvents(exchange, (onPiece) =>
+        chat(asked, { signal: exchange.env.signal, onPiece }).catch(tell),
+      );
+    })
+    .post('/transcribe/:model', async (exchange) => {
+      if (!transcribe) throw new Refusal('Cannot transcribe: this requires a speech model.', { status: 400 });
+      const audio = await readBytes(
+        exchange,
+        recordingBytesMax,
+        'Choose a shorter recording, or use `murmur predict`.',
+      );
+      const asked = { audio, isBase: exchange.req.param('model') === 'base' };
+      return sendEvents(exchange, (onPiece) =>
+        transcribe(asked, { signal: exchange.env.signal, onPiece }).catch(tell),
+      );
+    });

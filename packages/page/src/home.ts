@@ -4,15 +4,14 @@
  */
 import { describeIssues } from '@murmuration/base';
 import {
-  createEventStream,
+  createRoutes,
   createWebServer,
   type Exchange,
   isLoopback,
   makeKey,
   Refusal,
-  type Route,
   readJson,
-  sendJson,
+  sendEvents,
   WebError,
 } from '@murmuration/system/web';
 import { homePortDefault, ticketMs } from './defaults.ts';
@@ -27,51 +26,21 @@ interface HomeInit {
   problemOf(error: unknown): Problem;
 }
 
-async function act(actions: HomeActions, { request, response, rest, signal }: Exchange): Promise<void> {
-  if (!Object.hasOwn(homeFields, rest))
-    throw new Refusal(`Unknown action ${JSON.stringify(rest)}.`, { status: 404, code: 'unknown_action' });
-  const name = rest as keyof HomeActions;
-  const body = await readJson(request);
+async function act(actions: HomeActions, asked: string, exchange: Exchange): Promise<Response> {
+  if (!Object.hasOwn(homeFields, asked))
+    throw new Refusal(`Unknown action ${JSON.stringify(asked)}.`, { status: 404, code: 'unknown_action' });
+  const name = asked as keyof HomeActions;
+  const body = await readJson(exchange);
   const { data, error } = homeFields[name].safeParse(body);
   if (error)
     throw new Refusal(`Invalid request: ${describeIssues(error, body)}`, {
       status: 400,
       code: 'invalid_value',
     });
-  const stream = name === 'review' ? createEventStream(response) : undefined;
-  const answer = await actions[name](data as never, {
-    signal,
-    onNews: (news) => stream?.send(news),
-  });
-  if (!stream) return sendJson(response, 200, answer ?? {});
-  stream.send(answer);
-  stream.finish();
-}
-
-/** Other users of a machine can read a browser's command line, so that gets a single-use ticket in place of the key. */
-function ticketRoutes(key: string): readonly Route[] {
-  const tickets = new Map<string, string>();
-  return [
-    {
-      method: 'POST',
-      path: '/ticket/',
-      handle({ response, rest: link }) {
-        const ticket = makeKey();
-        tickets.set(ticket, `/#${key}${link && `/join/${encodeURIComponent(link)}`}`);
-        setTimeout(() => tickets.delete(ticket), ticketMs).unref();
-        sendJson(response, 200, { path: `/enter/${ticket}` });
-      },
-    },
-    {
-      method: 'GET',
-      path: '/enter/',
-      isOpen: true,
-      handle({ response, rest: ticket }) {
-        response.writeHead(303, { location: tickets.get(ticket) ?? '/', 'cache-control': 'no-store' }).end();
-        tickets.delete(ticket);
-      },
-    },
-  ];
+  const run = (onNews: (news: unknown) => void): Promise<unknown> =>
+    actions[name](data as never, { signal: exchange.env.signal, onNews });
+  if (name === 'review') return sendEvents(exchange, (send) => run(send).then(send));
+  return exchange.json((await run(() => undefined)) ?? {});
 }
 
 /** Throws `WebError`. */
@@ -89,30 +58,33 @@ export async function createHome({
       { code: 'not-listening', host },
     );
   const key = makeKey();
-  const ofRun = (method: Route['method'], path: string): Route => ({
-    method,
-    path,
-    async handle(exchange) {
-      const { routes } = await dashboardOf(
-        new URLSearchParams(exchange.request.url?.split('?')[1]).get('run') ?? '',
-      );
-      await routes.find((route) => route.path === path)?.handle(exchange);
-    },
+  /** Other users of a machine can read a browser's command line, so that gets a single-use ticket in place of the key. */
+  const tickets = new Map<string, string>();
+  function issueTicket(exchange: Exchange, link?: string): Response {
+    const ticket = makeKey();
+    tickets.set(ticket, `/#${key}${link ? `/join/${encodeURIComponent(link)}` : ''}`);
+    setTimeout(() => tickets.delete(ticket), ticketMs).unref();
+    return exchange.json({ path: `/enter/${ticket}` });
+  }
+  const openRoutes = fileRoutes('home').get('/enter/:ticket', (exchange) => {
+    const ticket = exchange.req.param('ticket');
+    const location = tickets.get(ticket) ?? '/';
+    tickets.delete(ticket);
+    return exchange.body(null, 303, { location, 'cache-control': 'no-store' });
   });
-  const routes: readonly Route[] = [
-    ...fileRoutes('home'),
-    ...ticketRoutes(key),
-    { method: 'POST', path: '/home/', handle: (exchange) => act(actions, exchange) },
-    ofRun('GET', '/updates'),
-    ofRun('POST', '/do/'),
-    ofRun('POST', '/chat'),
-    ofRun('POST', '/transcribe/'),
-  ];
+  const ofRun = async ({ req, env }: Exchange): Promise<Response> =>
+    (await dashboardOf(req.query('run') ?? '')).routes.fetch(req.raw, env);
+  const routes = createRoutes()
+    .post('/ticket/', (exchange) => issueTicket(exchange))
+    .post('/ticket/:link', (exchange) => issueTicket(exchange, exchange.req.param('link')))
+    .post('/home/:name', (exchange) => act(actions, exchange.req.param('name'), exchange))
+    .get('/updates', ofRun)
+    .on('POST', ['/do/:name', '/chat', '/transcribe/:model'], ofRun);
   function refusalOf(error: unknown): Refusal {
     const { code, message } = problemOf(error);
     return new Refusal(message, error instanceof Refusal ? error.facts : { status: 409, code });
   }
-  const init = { name: 'home screen', host, key, routes, refusalOf };
+  const init = { name: 'home screen', host, key, openRoutes, routes, refusalOf };
   const { url, close } = await (port === undefined
     ? listenFrom(init, homePortDefault)
     : createWebServer({ ...init, port }));

@@ -1,11 +1,13 @@
+import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type RunLink, watchRun } from '@murmuration/run';
 import {
-  createEventStream,
+  createRoutes,
   createWebServer,
   makeKey,
-  type Route,
+  type Routes,
+  sendEvents,
   WebError,
   type WebServer,
   type WebServerInit,
@@ -69,30 +71,19 @@ const headers = {
 };
 
 /** The script shows the home screen in an element of that id. */
-export function fileRoutes(root: 'page' | 'home' = 'page'): readonly Route[] {
+export function fileRoutes(root: 'page' | 'home' = 'page'): Routes {
   const folder = places.find((place) => existsSync(`${place}page.js`));
   if (folder === undefined)
     throw new Error(`The dashboard is not built: ${places[0]}page.js is missing. Run \`npm run build\`.`);
-  return Object.entries(files).map(([path, { name, type }]) => ({
-    method: 'GET',
-    path,
-    isOpen: true,
-    handle({ response }) {
-      response.writeHead(200, { ...headers, 'content-type': type });
+  const routes = createRoutes();
+  for (const [path, { name, type }] of Object.entries(files))
+    routes.get(path, (exchange) => {
       const text = readFileSync(folder + name, 'utf8');
-      response.end(path === '/' ? text.replace('id="page"', `id="${root}"`) : text);
-    },
-  }));
+      const body = path === '/' ? text.replace('id="page"', `id="${root}"`) : text;
+      return exchange.body(body, 200, { ...headers, 'content-type': type });
+    });
+  return routes;
 }
-
-const metricsRoute = (updates: Updates): Route => ({
-  method: 'GET',
-  path: '/metrics',
-  handle({ response }) {
-    response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' });
-    response.end(metricsText(updates.look()));
-  },
-});
 
 /** At the usual port, or at a later one if somebody has that: a page of another peer, most likely. */
 export async function listenFrom(init: Omit<WebServerInit, 'port'>, usualPort: number): Promise<WebServer> {
@@ -108,7 +99,7 @@ export async function listenFrom(init: Omit<WebServerInit, 'port'>, usualPort: n
 
 /** The routes of one run. */
 export interface Dashboard {
-  readonly routes: readonly Route[];
+  readonly routes: Routes;
   close(): void;
 }
 
@@ -130,22 +121,21 @@ export async function openDashboard({
     about,
     onFault: onFault ?? (() => undefined),
   });
-  return {
-    close: () => updates.close(),
-    routes: [
-      {
-        method: 'GET',
-        path: '/updates',
-        handle({ response, signal }) {
-          updates.add(createEventStream(response), signal);
-          signal.addEventListener('abort', () => response.end(), { once: true });
-        },
-      },
-      ...(isPublic
-        ? []
-        : [metricsRoute(updates), ...(actions ? actionRoutes(actions, () => updates.tellAll()) : [])]),
-    ],
-  };
+  const routes = createRoutes().get('/updates', (exchange) =>
+    sendEvents(exchange, async (send) => {
+      updates.add({ send }, exchange.env.signal);
+      await once(exchange.env.signal, 'abort');
+    }),
+  );
+  const metricsType = { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' };
+  if (!isPublic)
+    routes.get('/metrics', (exchange) => exchange.body(metricsText(updates.look()), 200, metricsType));
+  if (!isPublic && actions)
+    routes.route(
+      '/',
+      actionRoutes(actions, () => updates.tellAll()),
+    );
+  return { routes, close: () => updates.close() };
 }
 
 /** Opens the page. Throws `WebError`, and `RunError` `no-store` for a folder without a run. */
@@ -159,8 +149,9 @@ export async function createPage(init: PageInit): Promise<Page> {
       host,
       key,
       remedies: { key: 'open the full URL that `murmur page` prints' },
-      routes: [...fileRoutes(), ...dashboard.routes],
-      ...(onFault && { onFault }),
+      openRoutes: fileRoutes(),
+      routes: dashboard.routes,
+      onFault,
     };
     const server = await (port === undefined
       ? listenFrom(served, usualPort)

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import type { ExportChoice, ExportFormat } from '@murmuration/page';
 import { exportKindsOf } from '@murmuration/run';
 import { expandHome } from '@murmuration/system';
-import { Refusal } from '@murmuration/system/web';
+import { invalidValue, Refusal } from '@murmuration/system/web';
 import type { ExportRequest } from './save-asked.ts';
 import { createWorker } from './worker.ts';
 
@@ -29,19 +29,17 @@ export interface Exports {
   close(): void;
 }
 
-const invalid = (param: string, problem: string): Refusal =>
-  new Refusal(`${param}: ${problem}`, { status: 400, code: 'invalid_value', param });
-
 function requestOf(stem: string, asked: Asked): ExportRequest {
   const format = formatNames.find((name) => name === (asked.format ?? 'transformers'));
-  if (!format) throw invalid('format', `expected one of ${formatNames.join(', ')}.`);
+  if (!format) throw invalidValue('format', `expected one of ${formatNames.join(', ')}.`);
   const typed = typeof asked.path === 'string' ? asked.path.trim() : '';
   // No shell expands what is typed in a browser.
   const path = resolve(expandHome(typed, homedir()) || stem + formats[format].suffix);
   const isGguf = /\.gguf$/i.test(path);
-  if (format === 'gguf' && !isGguf) throw invalid('path', `a GGUF file must end in .gguf. Use ${path}.gguf`);
+  if (format === 'gguf' && !isGguf)
+    throw invalidValue('path', `a GGUF file must end in .gguf. Use ${path}.gguf`);
   if (isGguf && (asked.format === 'transformers' || format === 'ollama'))
-    throw invalid('path', `the format ${format} is a folder. Choose a name that does not end in .gguf.`);
+    throw invalidValue('path', `the format ${format} is a folder. Choose a name that does not end in .gguf.`);
   return { format, path, replaces: asked.replaces === true };
 }
 

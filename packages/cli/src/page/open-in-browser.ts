@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 
-/** With the program that opens addresses on this system; a machine without a screen has none. */
+/** Not with the package `open`: it needs PowerShell on Windows, and does not ask whether the machine has a screen. */
 export function openInBrowser(address: string): void {
   const { platform, env } = process;
   const [command = '', ...words] =

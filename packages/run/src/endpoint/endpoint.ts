@@ -2,7 +2,7 @@
  * What a request asks of the model becomes an order, and orders wait in the line, from which they join the writer's batch.
  * Other requests are answered meanwhile.
  */
-import { createWebServer, isLoopback, makeKey, type Route } from '@murmuration/system/web';
+import { createWebServer, isLoopback, makeKey, type Routes } from '@murmuration/system/web';
 import { clientNameOf } from './answers/model-name.ts';
 import { portDefault } from './defaults.ts';
 import type { ModelRoutesInit } from './model-routes.ts';
@@ -36,8 +36,8 @@ export interface Endpoint {
 
 type Listening = Omit<EndpointInit, keyof ModelRoutesInit>;
 
-async function listen(init: Listening, model: string, routes: readonly Route[]): Promise<Endpoint> {
-  const { host = '127.0.0.1', port = portDefault, origins = [], onFault } = init;
+async function listen(init: Listening, model: string, routes: Routes): Promise<Endpoint> {
+  const { host = '127.0.0.1', port = portDefault, origins, onFault } = init;
   const key = init.key ?? (isLoopback(host) ? undefined : makeKey());
   const server = await createWebServer({
     name: 'endpoint',
@@ -51,7 +51,7 @@ async function listen(init: Listening, model: string, routes: readonly Route[]):
     },
     routes,
     refusalOf,
-    ...(onFault && { onFault }),
+    onFault,
   });
   return { url: `${server.url}/v1`, model, key, close: () => server.close() };
 }

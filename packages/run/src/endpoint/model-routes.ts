@@ -1,11 +1,19 @@
 /** What the endpoint does with its model, by path. */
 
-import { createEventStream, Refusal, type Route, readJson, sendJson } from '@murmuration/system/web';
+import {
+  createRoutes,
+  type Exchange,
+  Refusal,
+  type Routes,
+  readJson,
+  sendEvents,
+} from '@murmuration/system/web';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { type AnswerForm, chatForm, completionForm } from './answers/answer-form.ts';
 import type { Answered } from './answers/answer-order.ts';
 import { answerOrder } from './answers/answer-order.ts';
 import { checkName, namesOf } from './answers/model-name.ts';
+import type { Reply } from './answers/reply.ts';
 import { createStreamedReply } from './answers/streamed-reply.ts';
 import { createWaitingLine } from './answers/waiting-line.ts';
 import { createWholeReply } from './answers/whole-reply.ts';
@@ -21,35 +29,25 @@ export interface ModelRoutesInit {
   onAnswer?(answer: Answered): void;
 }
 
-export function listingRoutes(names: () => readonly string[]): readonly Route[] {
+export function listingRoutes(names: () => readonly string[]): Routes {
   const entry = {
     object: 'model',
     created: Math.floor(Date.now() / 1_000),
     owned_by: 'murmuration',
   };
-  return [
-    {
-      method: 'GET',
-      path: '/v1/models',
-      handle: ({ response }) =>
-        sendJson(response, 200, { object: 'list', data: names().map((id) => ({ id, ...entry })) }),
-    },
-    {
-      method: 'GET',
-      path: '/v1/models/',
-      handle({ response, rest }) {
-        checkName(rest, names());
-        sendJson(response, 200, { id: rest, ...entry });
-      },
-    },
-  ];
+  return createRoutes()
+    .get('/v1/models', (exchange) =>
+      exchange.json({ object: 'list', data: names().map((id) => ({ id, ...entry })) }),
+    )
+    .get('/v1/models/:id{.+}', (exchange) => {
+      const id = exchange.req.param('id');
+      checkName(id, names());
+      return exchange.json({ id, ...entry });
+    });
 }
 
 /** `name` is what clients call the model. */
-export async function createModelRoutes(
-  { model, onAnswer }: ModelRoutesInit,
-  name: string,
-): Promise<readonly Route[]> {
+export async function createModelRoutes({ model, onAnswer }: ModelRoutesInit, name: string): Promise<Routes> {
   const line = createWaitingLine();
   const { tokenizer, writer } = await model.newest();
   const { context } = writer;
@@ -66,28 +64,28 @@ export async function createModelRoutes(
   }
 
   const answering =
-    (
-      read: (request: unknown, tokenizer: Tokenizer, context: number) => Order,
-      form: AnswerForm,
-    ): Route['handle'] =>
-    async ({ request, response, signal }) => {
-      const order = read(await readJson(request), tokenizer, context);
+    (read: (request: unknown, tokenizer: Tokenizer, context: number) => Order, form: AnswerForm) =>
+    async (exchange: Exchange): Promise<Response> => {
+      const order = read(await readJson(exchange), tokenizer, context);
       checkName(order.model, names());
       checkLength(order);
-      const reply = order.streams
-        ? createStreamedReply(createEventStream(response), form, order)
-        : createWholeReply(response, form, order);
-      const answered = await answerOrder({ model, name, line }, order, {
-        prefix: form.prefix,
-        reply,
-        signal,
-      });
-      onAnswer?.(answered);
+      const { signal } = exchange.env;
+      async function answer(reply: Reply): Promise<void> {
+        const answered = await answerOrder({ model, name, line }, order, {
+          prefix: form.prefix,
+          reply,
+          signal,
+        });
+        onAnswer?.(answered);
+      }
+      if (order.streams)
+        return sendEvents(exchange, (send) => answer(createStreamedReply(send, form, order)));
+      const whole = Promise.withResolvers<object>();
+      await answer(createWholeReply(whole.resolve, form, order));
+      return exchange.json(await whole.promise);
     };
 
-  return [
-    ...listingRoutes(names),
-    { method: 'POST', path: '/v1/chat/completions', handle: answering(readChatRequest, chatForm) },
-    { method: 'POST', path: '/v1/completions', handle: answering(readCompletionRequest, completionForm) },
-  ];
+  return listingRoutes(names)
+    .post('/v1/chat/completions', answering(readChatRequest, chatForm))
+    .post('/v1/completions', answering(readCompletionRequest, completionForm));
 }

@@ -45,11 +45,12 @@ describe('the endpoint lets in', () => {
     const { models } = await start(t);
     for (const host of ['localhost:8080', '127.0.0.1', '[::1]:8080', 'murmur.localhost'])
       assert.equal((await ask(models, { headers: { host } })).status, 200, host);
-    for (const host of ['example.org', '127.0.0.1.example.org:8080', '192.168.1.2', 'a b']) {
+    for (const host of ['example.org', '127.0.0.1.example.org:8080', '192.168.1.2']) {
       const { status, text } = await ask(models, { headers: { host } });
       assert.equal(status, 403, host);
       assert.match(text, /Host .* is not allowed\. Use localhost or 127.0.0.1/);
     }
+    assert.equal((await ask(models, { headers: { host: 'a b' } })).status, 400);
   });
 
   test('web pages that it was told of', async (t) => {
@@ -129,6 +130,16 @@ describe('the endpoint refuses', () => {
       assert.equal(status, 413);
       assert.match(text, /limit of 2097152 bytes/);
     }
+  });
+
+  test('no body for coming in chunks', async (t) => {
+    const { endpoint } = await start(t);
+    const headers = { 'transfer-encoding': 'chunked' };
+    const { status, text } = await ask(`${endpoint.url}/chat/completions`, {
+      body: JSON.stringify(chat),
+      headers,
+    });
+    assert.equal(status, 200, text);
   });
 
   test('more answers than may wait, while other paths are answered', async (t) => {

@@ -1,34 +1,47 @@
-import type { ServerResponse } from 'node:http';
 import { silenceMs, unreadBytesMax } from './defaults.ts';
+import type { Exchange } from './routes.ts';
 
-/** An answer in pieces, as server-sent events. It begins with the first event, or when it was silent for long. */
-export interface EventStream {
-  send(data: unknown): void;
-  /** Says that this was all, as OpenAI's clients expect it. */
-  finish(): void;
-}
+const headers = {
+  'content-type': 'text/event-stream; charset=utf-8',
+  'transfer-encoding': 'chunked',
+  'cache-control': 'no-cache',
+  // nginx would collect the answer before it passes it on.
+  'x-accel-buffering': 'no',
+};
 
-export function createEventStream(response: ServerResponse): EventStream {
+/**
+ * Answers in server-sent events, and ends them as OpenAI's clients expect. The answer begins with the first event, or after
+ * a long silence, so that an earlier refusal keeps its status. Hono's `streamSSE` begins at once, and has no limit of unread bytes.
+ */
+export function sendEvents(
+  exchange: Exchange,
+  produce: (send: (data: unknown) => void) => Promise<unknown>,
+): Promise<Response> {
+  const { outgoing, refusalOf } = exchange.env;
+  const answer = Promise.withResolvers<Response>();
+  const { readable, writable } = new TransformStream(
+    {},
+    new ByteLengthQueuingStrategy({ highWaterMark: unreadBytesMax }),
+  );
+  const writer = writable.getWriter();
+  let hasBegun = false;
   function write(event: string): void {
-    if (response.destroyed || response.writableEnded) return;
-    if (!response.headersSent)
-      response.writeHead(200, {
-        'content-type': 'text/event-stream; charset=utf-8',
-        'cache-control': 'no-cache',
-        // nginx would collect the answer before it passes it on.
-        'x-accel-buffering': 'no',
-      });
-    response.write(`${event}\n\n`);
+    if (outgoing.destroyed) return;
+    if (!hasBegun) answer.resolve(exchange.body(readable, 200, headers));
+    hasBegun = true;
+    writer.write(Buffer.from(`${event}\n\n`)).catch(() => undefined);
     silence.refresh();
-    if (response.writableLength > unreadBytesMax) response.destroy();
+    if ((writer.desiredSize ?? 0) < 0) outgoing.destroy();
   }
+  const send = (data: unknown): void => write(`data: ${JSON.stringify(data)}`);
   const silence = setTimeout(() => write(': more will come'), silenceMs);
-  response.once('close', () => clearTimeout(silence));
-  return {
-    send: (data) => write(`data: ${JSON.stringify(data)}`),
-    finish() {
-      write('data: [DONE]');
-      response.end();
-    },
-  };
+  outgoing.once('close', () => clearTimeout(silence));
+  produce(send)
+    .then(
+      () => write('data: [DONE]'),
+      (error: unknown) => (hasBegun ? send(refusalOf(error)) : answer.reject(error)),
+    )
+    .then(() => writer.close())
+    .catch(() => undefined);
+  return answer.promise;
 }

@@ -10,6 +10,14 @@ const remedies: Readonly<Record<string, string>> = {
   ENOTFOUND: 'unknown host name',
 };
 
+/** Whether a host, as URLs have it, is this machine and reached from nowhere else. */
+export const isLoopback = (host: string): boolean =>
+  host === 'localhost' ||
+  host.endsWith('.localhost') ||
+  host === '::1' ||
+  host === '[::1]' ||
+  /^127(\.\d{1,3}){3}$/.test(host);
+
 /** As URLs have it: IPv6 in brackets. */
 const hostInUrl = (host: string): string => (host.includes(':') ? `[${host}]` : host);
 

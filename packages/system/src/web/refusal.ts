@@ -1,6 +1,5 @@
 export interface RefusalFacts {
-  /** Of HTTP. */
-  readonly status: number;
+  readonly status: 400 | 401 | 403 | 404 | 405 | 409 | 413 | 429 | 500 | 503;
   /** OpenAI's kind of error. */
   readonly type?: 'invalid_request_error' | 'rate_limit_error' | 'server_error';
   /** For programs. */
@@ -26,3 +25,6 @@ export class Refusal extends Error {
     return { error: { message: this.message, type, param, code } };
   }
 }
+
+export const invalidValue = (param: string, problem: string): Refusal =>
+  new Refusal(`${param}: ${problem}`, { status: 400, code: 'invalid_value', param });

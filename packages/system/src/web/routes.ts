@@ -1,61 +1,57 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { HttpBindings } from '@hono/node-server';
+import { type Context, Hono } from 'hono';
+import { bodyBytesMax } from './defaults.ts';
 import { Refusal } from './refusal.ts';
 
-export interface Exchange {
-  readonly request: IncomingMessage;
-  readonly response: ServerResponse;
-  /** What follows the route's path. */
-  readonly rest: string;
-  /** Says that nobody wants the answer any more. */
+interface Bindings extends HttpBindings {
+  /** Aborts when the client has gone, or the server closes. */
   readonly signal: AbortSignal;
+  /** What the client receives for an error. The server's operator hears of faults. */
+  refusalOf(error: unknown): Refusal;
 }
 
-export interface Route {
-  readonly method: 'GET' | 'POST';
-  /** A path that ends in `/` stands for all below it, but for `/` itself. */
-  readonly path: string;
-  /** Whether it is for all that reach the server, also without its key. */
-  readonly isOpen?: boolean;
-  /** Throws `Refusal` for a request that gets no answer. */
-  handle(exchange: Exchange): Promise<void> | void;
-}
+export type Routes = Hono<{ Bindings: Bindings }>;
+export type Exchange = Context<{ Bindings: Bindings }>;
 
-const isFolder = ({ path }: Route): boolean => path !== '/' && path.endsWith('/');
+/** A handler throws `Refusal` for a request that gets no answer. Errors go to the server. */
+export const createRoutes = (): Routes =>
+  new Hono<{ Bindings: Bindings }>().onError((error) => {
+    throw error;
+  });
 
-const pathOf = ({ url = '/' }: IncomingMessage): string => url.split('?')[0] ?? '/';
-
-/** The route of a path, whatever is done there. */
-export function routeAt(routes: readonly Route[], request: IncomingMessage): Route | undefined {
-  const path = pathOf(request);
-  return routes.find((one) => path === one.path || (isFolder(one) && path.startsWith(one.path)));
-}
-
-/** The route of a request, and what its path has more, decoded. Throws `Refusal` that says what there is. */
-export function findRoute(
-  routes: readonly Route[],
-  request: IncomingMessage,
-): { readonly route: Route; readonly rest: string } {
-  const path = pathOf(request);
-  const route = routeAt(routes, request);
-  if (!route) {
-    const known = routes.filter((one) => !isFolder(one)).map((one) => `${one.method} ${one.path}`);
-    throw new Refusal(`Not found: ${path}. Available routes: ${known.join(', ')}`, {
-      status: 404,
-      code: 'unknown_url',
+/**
+ * Throws `Refusal`, with the remedy, above `bytesMax`. Hono's `bodyLimit` fails on a chunked body unless it may replace the
+ * global `Request` and `Response` of the peer's process.
+ */
+export async function readBytes(
+  { env: { incoming } }: Exchange,
+  bytesMax: number,
+  remedy: string,
+): Promise<Buffer<ArrayBuffer>> {
+  const tooLarge = (): Refusal =>
+    new Refusal(`The request body exceeds the limit of ${bytesMax} bytes. ${remedy}`, {
+      status: 413,
+      code: 'request_too_large',
     });
+  if (Number(incoming.headers['content-length']) > bytesMax) throw tooLarge();
+  const chunks: Buffer[] = [];
+  let size = 0;
+  // The connection stays for the answer.
+  for await (const chunk of incoming.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size > bytesMax) throw tooLarge();
+    chunks.push(chunk);
   }
-  if (request.method !== route.method)
-    throw new Refusal(`Method ${request.method} is not allowed. Use ${route.method} ${route.path}`, {
-      status: 405,
-      code: 'method_not_allowed',
-    });
-  return { route, rest: decode(path.slice(route.path.length)) };
+  return Buffer.concat(chunks);
 }
 
-function decode(text: string): string {
+/** The JSON of a request, whatever type its sender says it has. Throws `Refusal`. */
+export async function readJson(exchange: Exchange): Promise<unknown> {
+  const text = (await readBytes(exchange, bodyBytesMax, 'Send less text.')).toString();
   try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
+    return JSON.parse(text);
+  } catch (error) {
+    const problem = text.trim() === '' ? 'it is empty' : (error as Error).message;
+    throw new Refusal(`The request body is not valid JSON: ${problem}`, { status: 400, code: 'bad_json' });
   }
 }

@@ -1,31 +1,34 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { closingMs, connectionsMax, headersTimeoutMs, keyBytes, requestTimeoutMs } from './defaults.ts';
+import { createServer } from 'node:http';
+import { getRequestListener, type HttpBindings } from '@hono/node-server';
+import { cors } from 'hono/cors';
+import { methodNotAllowed } from 'hono/method-not-allowed';
+import {
+  closingMs,
+  connectionsMax,
+  headersTimeoutMs,
+  keyBytes,
+  preflightSeconds,
+  requestTimeoutMs,
+} from './defaults.ts';
 import { WebError } from './errors.ts';
-import { createGate, type Remedies } from './gate.ts';
-import { listen } from './listening.ts';
-import { isLoopback } from './loopback.ts';
+import { checkHost, checkKey, checkOrigin, type GateInit } from './gate.ts';
+import { isLoopback, listen } from './listening.ts';
 import { Refusal } from './refusal.ts';
-import { findRoute, type Route, routeAt } from './routes.ts';
-import { sendJson } from './send-json.ts';
+import { createRoutes, type Exchange, type Routes } from './routes.ts';
 
-export interface WebServerInit {
-  /** What it is, in messages: `endpoint`. */
-  readonly name: string;
+export interface WebServerInit extends GateInit {
   readonly host: string;
   /** 0 takes a free one. */
   readonly port: number;
-  /** What clients must send as `Authorization: Bearer KEY`; absent: nothing. */
-  readonly key?: string | undefined;
-  /** Web pages of others that may use it, such as `https://example.org`; `*` is all of them. */
-  readonly origins?: readonly string[];
-  readonly remedies?: Remedies;
-  readonly routes: readonly Route[];
+  /** For all that reach the server, also without its key. */
+  readonly openRoutes?: Routes;
+  readonly routes: Routes;
   /** What a client hears of an error. Others than `Refusal` may name files of this machine. */
   refusalOf?(error: unknown): Refusal;
   /** Hears why a request got no answer though nothing is wrong with it. */
-  onFault?(error: unknown): void;
+  readonly onFault?: ((error: unknown) => void) | undefined;
 }
 
 export interface WebServer {
@@ -49,79 +52,82 @@ const faultOf = (error: unknown): Refusal =>
         { cause: error },
       );
 
-/** Letters that a header can carry. */
-function checkKey(key: string): void {
-  if (/^[\x21-\x7e]+$/.test(key)) return;
-  throw new WebError('key: must consist of ASCII characters without spaces.', {
-    code: 'bad-option',
-    option: 'key',
-  });
+function refuse(exchange: Exchange, refusal: Refusal): Response {
+  const { status, retryAfter } = refusal.facts;
+  if (retryAfter !== undefined) exchange.header('retry-after', `${retryAfter}`);
+  return exchange.json(refusal, status);
+}
+
+/** Each request passes these in their order. */
+function appOf(init: WebServerInit): Routes {
+  const { host, origins = [], openRoutes = createRoutes(), routes } = init;
+  const app = createRoutes();
+  const known = routes.routes
+    .filter(({ path }) => !path.includes(':'))
+    .map(({ method, path }) => `${method} ${path}`);
+  const origin = (asking: string): string | null =>
+    origins.includes('*') || origins.includes(asking) ? asking : null;
+  const onMethodNotAllowed = ({ req }: Exchange, [method]: string[]): never => {
+    throw new Refusal(`Method ${req.method} is not allowed. Use ${method} ${req.path}`, {
+      status: 405,
+      code: 'method_not_allowed',
+    });
+  };
+  return app
+    .onError((error, exchange) => refuse(exchange, exchange.env.refusalOf(error)))
+    .use(({ env }, next) => {
+      if (isLoopback(host)) checkHost(env.incoming);
+      checkOrigin(env.incoming, init);
+      return next();
+    })
+    .use(cors({ origin, allowMethods: ['GET', 'POST'], maxAge: preflightSeconds }))
+    .route('/', openRoutes)
+    .use(({ env }, next) => {
+      checkKey(env.incoming, init);
+      return next();
+    })
+    .use(methodNotAllowed({ app, onMethodNotAllowed }))
+    .route('/', routes)
+    .notFound((exchange) => {
+      const message = `Not found: ${exchange.req.path}. Available routes: ${known.join(', ')}`;
+      return refuse(exchange, new Refusal(message, { status: 404, code: 'unknown_url' }));
+    });
 }
 
 /** Throws `WebError`. */
 export async function createWebServer(init: WebServerInit): Promise<WebServer> {
-  const { name, host, port, key, origins = [], remedies = {}, routes, refusalOf = faultOf, onFault } = init;
-  if (key !== undefined) checkKey(key);
-  const gate = createGate({ name, isLocal: isLoopback(host), key, origins, remedies });
-  /** Requests that have no whole answer yet. */
-  const open = new Map<AbortController, Promise<void>>();
-  const closing = (): Refusal =>
-    new Refusal(`The ${name} is shutting down. Retry when it is running again.`, {
-      status: 503,
-      type: 'server_error',
+  const { name, host, port, key, onFault } = init;
+  if (key !== undefined && !/^[\x21-\x7e]+$/.test(key))
+    throw new WebError('key: must consist of ASCII characters without spaces.', {
+      code: 'bad-option',
+      option: 'key',
     });
+  const app = appOf(init);
+  /** Requests that have no whole answer yet. */
+  const open = new Map<AbortController, Promise<unknown>>();
 
-  async function answer(
-    request: IncomingMessage,
-    response: ServerResponse,
-    signal: AbortSignal,
-  ): Promise<void> {
-    response.setHeaders(new Map(Object.entries(gate.headersFor(request))));
-    gate.check(request, routeAt(routes, request));
-    if (request.method === 'OPTIONS') response.writeHead(204).end();
-    else {
-      const { route, rest } = findRoute(routes, request);
-      await route.handle({ request, response, rest, signal });
+  function answer(request: Request, bindings: HttpBindings): Response | Promise<Response> {
+    const { incoming, outgoing } = bindings;
+    const controller = new AbortController();
+    const { signal } = controller;
+    open.set(controller, new Promise((resolve) => outgoing.once('close', resolve)));
+    outgoing.once('close', () => {
+      controller.abort(gone);
+      open.delete(controller);
+    });
+    function refusalOf(error: unknown): Refusal {
+      const refusal = (init.refusalOf ?? faultOf)(signal.aborted ? signal.reason : error);
+      if (refusal.facts.status === 500 && !outgoing.destroyed && !incoming.errored) onFault?.(error);
+      return refusal;
     }
-  }
-
-  /** In an answer that has begun the refusal is one of its events. */
-  function refuse(response: ServerResponse, refusal: Refusal): void {
-    if (response.headersSent) response.end(`data: ${JSON.stringify(refusal)}\n\n`);
-    else {
-      if (refusal.facts.retryAfter !== undefined) response.setHeader('retry-after', refusal.facts.retryAfter);
-      sendJson(response, refusal.facts.status, refusal);
-    }
-  }
-
-  async function serve(
-    request: IncomingMessage,
-    response: ServerResponse,
-    signal: AbortSignal,
-  ): Promise<void> {
-    try {
-      await answer(request, response, signal);
-    } catch (error) {
-      if (response.destroyed || request.errored || signal.reason === gone) return;
-      const refusal = refusalOf(signal.aborted ? signal.reason : error);
-      if (refusal.facts.status === 500) onFault?.(error);
-      refuse(response, refusal);
-    }
+    return app.fetch(request, { ...bindings, signal, refusalOf });
   }
 
   const server = createServer(
     { requestTimeout: requestTimeoutMs, headersTimeout: headersTimeoutMs },
-    (request, response) => {
-      const controller = new AbortController();
-      const closed = Promise.withResolvers<void>();
-      open.set(controller, closed.promise);
-      response.once('close', () => {
-        controller.abort(gone);
-        open.delete(controller);
-        closed.resolve();
-      });
-      void serve(request, response, controller.signal);
-    },
+    getRequestListener((request, bindings) => answer(request, bindings as HttpBindings), {
+      overrideGlobalObjects: false,
+    }),
   );
   server.maxConnections = connectionsMax;
   const url = await listen(server, host, port);
@@ -131,7 +137,11 @@ export async function createWebServer(init: WebServerInit): Promise<WebServer> {
     async close() {
       const closed = once(server, 'close');
       server.close();
-      for (const controller of open.keys()) controller.abort(closing());
+      const closing = new Refusal(`The ${name} is shutting down. Retry when it is running again.`, {
+        status: 503,
+        type: 'server_error',
+      });
+      for (const controller of open.keys()) controller.abort(closing);
       const deadline = setTimeout(() => server.closeAllConnections(), closingMs);
       await Promise.all(open.values());
       server.closeIdleConnections();

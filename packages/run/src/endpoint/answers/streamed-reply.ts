@@ -1,14 +1,17 @@
-import type { EventStream } from '@murmuration/system/web';
 import type { Order } from '../requests/order.ts';
 import { type AnswerForm, endingOf } from './answer-form.ts';
 import { Choice } from './choice.ts';
 import type { AnswerHead, Reply, Usage } from './reply.ts';
 
-export function createStreamedReply(stream: EventStream, form: AnswerForm, order: Order): Reply {
+export function createStreamedReply(
+  sendEvent: (data: object) => void,
+  form: AnswerForm,
+  order: Order,
+): Reply {
   const choices = order.echoes.map((echo) => new Choice(order, echo));
   let head: AnswerHead | undefined;
   const send = (parts: readonly object[], usage: Usage | null = null): void =>
-    stream.send({ ...head, object: form.piece, choices: parts, ...(order.countsAtEnd && { usage }) });
+    sendEvent({ ...head, object: form.piece, choices: parts, ...(order.countsAtEnd && { usage }) });
   function sendText(index: number): void {
     const piece = choices[index]?.takeText();
     if (piece) send([{ index, ...form.delta(piece) }]);
@@ -36,7 +39,6 @@ export function createStreamedReply(stream: EventStream, form: AnswerForm, order
         send([{ index, ...form.last(endingOf(each, rest)) }]);
       }
       if (order.countsAtEnd) send([], usage);
-      stream.finish();
     },
   };
 }

@@ -1,11 +1,9 @@
-import type { ServerResponse } from 'node:http';
-import { sendJson } from '@murmuration/system/web';
 import type { Order } from '../requests/order.ts';
 import { type AnswerForm, endingOf } from './answer-form.ts';
 import { Choice } from './choice.ts';
 import type { AnswerHead, Reply } from './reply.ts';
 
-export function createWholeReply(response: ServerResponse, form: AnswerForm, order: Order): Reply {
+export function createWholeReply(send: (body: object) => void, form: AnswerForm, order: Order): Reply {
   const choices = order.echoes.map((echo) => new Choice(order, echo));
   let head: AnswerHead | undefined;
   return {
@@ -22,7 +20,7 @@ export function createWholeReply(response: ServerResponse, form: AnswerForm, ord
         const whole = { ...choice.takeRest(), reasoning: each.reasoning };
         return { index, ...form.choice(whole, endingOf(each, whole)) };
       });
-      sendJson(response, 200, { ...head, object: form.object, choices: finished, usage });
+      send({ ...head, object: form.object, choices: finished, usage });
     },
   };
 }
