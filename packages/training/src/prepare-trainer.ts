@@ -16,7 +16,7 @@ import { createLayerProgram } from './probe/layer-program.ts';
 import { RecordReader } from './probe/records.ts';
 import { deviceFailure } from './runtime/device-error.ts';
 import type { DeviceChoice } from './runtime/devices.ts';
-import type { TrainerParts, TrainingState } from './served-trainer.ts';
+import type { TrainerParts, TrainingState } from './served/trainer-parts.ts';
 import { createCommonMoments } from './steps/common-moments.ts';
 import { createLearner, type LearnerInit } from './steps/create-learner.ts';
 import { createHostLearner } from './steps/learner.ts';

@@ -3,7 +3,7 @@
  * saves. All three are served by one process, in the order of their calls.
  */
 
-import { type Cid, EngineError, genesisHeightOf } from '@murmuration/base';
+import { assert, type Cid, EngineError, genesisHeightOf } from '@murmuration/base';
 import {
   createObserverHead,
   errorFeedbackOf,
@@ -14,7 +14,15 @@ import {
 } from '@murmuration/delta';
 import { reserveFiles, whenFreeSync } from '@murmuration/system';
 import type { GenerativeReplay, PreparedTrainer } from '@murmuration/training';
-import { freshCounters, ServedTrainer, type TrainerParts, type TrainingState } from '@murmuration/training';
+import {
+  freshCounters,
+  ServedProbe,
+  ServedSite,
+  type ServedTrainer,
+  serveTrainer,
+  type TrainerParts,
+  type TrainingState,
+} from '@murmuration/training';
 import { deltasRemembered } from '../defaults.ts';
 import type { Checkpoints } from '../disk/checkpoint.ts';
 import type { SavingProgress } from '../disk/checkpoint-file.ts';
@@ -147,7 +155,7 @@ function open(parts: Parts, genesis: Cid): Opened {
   if (isOutdated) continueAfter(last, state, parts.runModel);
   const disowned = isOutdated ? last.blobs : state.disowned;
   const stepsLeft = parts.protection?.budget.stepsLeft;
-  const trainer = new ServedTrainer(parts, state, (isOutdated ? last : state).samplerPosition);
+  const trainer = serveTrainer(parts, state, (isOutdated ? last : state).samplerPosition);
   const saver = new CheckpointSaver(
     { dailyWrites: init.dailyWrites, isBesideTrainer: parts.trainer !== undefined && !init.privacy },
     {
@@ -205,6 +213,12 @@ export function serveEngine(parts: Parts): ServedEngine {
     return opened;
   }
 
+  function site(): ServedSite {
+    const { trainer } = required();
+    assert(trainer instanceof ServedSite, 'the peer is a site');
+    return trainer;
+  }
+
   function isCheckpointDue(): boolean {
     if (orders > 0) opened?.saver.noteChange();
     // θ_local would have to be copied first. The trainer's next reply brings it up to date.
@@ -243,9 +257,9 @@ export function serveEngine(parts: Parts): ServedEngine {
         saver.noteChange();
       }
     },
-    beginSummedSteps: (block) => required().trainer.beginSummedSteps(block),
-    siteGradient: () => required().trainer.siteGradient(),
-    stepBySum: (sum) => required().trainer.stepBySum(sum),
+    beginSummedSteps: (block) => site().beginSummedSteps(block),
+    siteGradient: () => site().siteGradient(),
+    stepBySum: (sum) => site().stepBySum(sum),
     pause: () => opened?.trainer.pause(),
     encode(from) {
       const engine = required();
@@ -265,7 +279,10 @@ export function serveEngine(parts: Parts): ServedEngine {
       if (saver.isAllowed) void saver.saveInBackground();
       return delta;
     },
-    probeStatus: (order) => required().trainer.probeStatus(order),
+    async probeStatus(order) {
+      const { trainer } = required();
+      return trainer instanceof ServedProbe ? trainer.site.status(order) : undefined;
+    },
     handOver: (blob) => required().trainer.handOver(blob),
     discardUnsent() {
       required().trainer.discardUnsent();
