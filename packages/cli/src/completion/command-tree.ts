@@ -1,4 +1,7 @@
-/** What there is to complete, as commander knows it. */
+/**
+ * What there is to complete, as commander knows it. `@bomb.sh/tab` completes no files or folders, and starts the command at
+ * each key press.
+ */
 import type { Argument, Command, Option } from 'commander';
 
 /** What a value is completed with: one of some words, the names of files or folders, or nothing. */

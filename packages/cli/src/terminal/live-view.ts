@@ -1,7 +1,7 @@
 /**
  * A region of a few lines at the bottom of the terminal that is drawn anew in place, with event lines scrolling above
  * it. Where nothing can be drawn in place (a pipe, a log file, CI, NO_COLOR, TERM=dumb) events are plain lines, and the
- * region is printed now and then.
+ * region is printed now and then. `log-update` leaves stale rows behind once the terminal becomes narrower.
  */
 import { fitWidth, printable, textWidth } from '../words/text-width.ts';
 import { wrapLine } from './wrap-line.ts';
@@ -110,7 +110,7 @@ function redrawnView(output: LiveOutput, now: () => number, indent: number): Liv
       .map((line) => fitWidth(printable(line), columns - 1));
     const back = drawn.length > 0 ? `${controlSequence}${drawnRows(columns)}A` : '';
     output.write(`${back}\r${controlSequence}0J${above}${visible.map((line) => `${line}\n`).join('')}`);
-    drawn = visible.map(textWidth);
+    drawn = visible.map((line) => textWidth(line));
     drawnAt = now();
   };
   return {
