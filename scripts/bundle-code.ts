@@ -12,8 +12,6 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** Packages of ours that programs may import, as `murmuration-peer/<name>`. */
 export const libraries: readonly string[] = ['run', 'peer', 'network'];
-/** Only those who work on the protocol need it, and they have a clone. */
-const leftOut = ['@murmuration/simulator'];
 
 /** Importing `node:http` reads all its getters, and so loads undici: 0.1 s at each start. Requiring it does not. */
 const requiredHttp: Plugin = {
@@ -96,7 +94,7 @@ export async function bundleCode(dist: string): Promise<string[]> {
     platform: 'node',
     target: 'node26',
     conditions: ['murmuration-source'],
-    external: [...nativePackages, ...replaceablePackages, ...leftOut],
+    external: [...nativePackages, ...replaceablePackages],
     // Bundled CommonJS packages require Node's own modules.
     banner: {
       js: "import { createRequire as createBundleRequire } from 'node:module'; const require = createBundleRequire(import.meta.url);",

@@ -4,7 +4,9 @@
  * gets one line of JSON per finished task; what is in it already is not run again, so a long suite may be stopped at
  * any time, and a file of another source is refused. A failing seed is shrunk and printed with the command that replays
  * it. The exit code is 1 when something broke, or a mutant was not caught. `--suite owners` runs whole peers instead.
+ * `npm run -s simulate -- SCENARIO [--seed SEED]` runs one scenario, and draws its timeline; `--list` names them.
  */
+
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
@@ -25,11 +27,14 @@ import { mutants } from '../test/mutants/mutants.ts';
 import { ownerMutants } from '../test/owners/mutants.ts';
 import { replay, runOwners } from './simulate/owners.ts';
 import { hashSource, openResumeFile } from './simulate/resume-file.ts';
+import { runScenario, scenarioList } from './simulate/scenario.ts';
 import { isNamed, runMutant } from './simulate/suite.ts';
 
 const usage =
   'usage: npm run -s simulate -- --suite sample|nightly [--only NAME] [--seeds A..B] [--resume FILE] [--workers N] [--json]\n' +
-  '       npm run -s simulate -- --suite owners [--only MUTANT] [--seeds A..B | --replay SEQUENCE] [--workers N] [--json]';
+  '       npm run -s simulate -- --suite owners [--only MUTANT] [--seeds A..B | --replay SEQUENCE] [--workers N] [--json]\n' +
+  '       npm run -s simulate -- NAME|FILE|JSON [--seed SEED] [--json]\n' +
+  '       npm run -s simulate -- --list [--json]';
 /** Failing seeds that are shrunk: each costs hundreds of simulations. */
 const shrunkMax = 3;
 const progressEveryMs = 2_000;
@@ -43,8 +48,9 @@ interface Settings {
   readonly json: boolean;
 }
 
-function readSettings(): Settings {
-  const { values } = parseArgs({
+const readArguments = () =>
+  parseArgs({
+    allowPositionals: true,
     options: {
       suite: { type: 'string', default: 'sample' },
       only: { type: 'string' },
@@ -52,9 +58,13 @@ function readSettings(): Settings {
       resume: { type: 'string' },
       replay: { type: 'string' },
       workers: { type: 'string', default: String(Math.min(8, availableParallelism())) },
+      seed: { type: 'string' },
+      list: { type: 'boolean' },
       json: { type: 'boolean', default: false },
     },
   });
+
+function settingsOf(values: ReturnType<typeof readArguments>['values']): Settings {
   const { suite, only, resume, json, replay: sequence } = values;
   const isOwners = suite === 'owners';
   const seeds = values.seeds === undefined ? undefined : /^(\d+)(?:\.\.(\d+))?$/.exec(values.seeds);
@@ -63,6 +73,7 @@ function readSettings(): Settings {
     !['sample', 'nightly', 'owners'].includes(suite) ||
     (isOwners ? resume : sequence) !== undefined ||
     seeds === null ||
+    values.seed !== undefined ||
     !(only === undefined || (isOwners ? ownerMutants.some(({ name }) => name === only) : isNamed(only))) ||
     !(workers >= 1)
   )
@@ -119,7 +130,7 @@ function explain(failed: readonly TaskResult[]): void {
     const { scenario, problems, simulations } = shrinkSeed(plan, seed);
     console.error(`\n${name} seed ${seed}, made smaller in ${simulations} simulations:`);
     for (const problem of problems) console.error(`  ${problem}`);
-    console.error(`  the whole:   murmur simulate ${name} --seed ${seed}`);
+    console.error(`  the whole:   npm run -s simulate -- ${name} --seed ${seed}`);
     console.error(`  the smaller: ${commandOf(scenario)}`);
   }
 }
@@ -180,7 +191,15 @@ async function simulateScenarios({ selection, resume, workers, json }: Settings)
 }
 
 async function main(): Promise<void> {
-  const settings = readSettings();
+  const { values, positionals } = readArguments();
+  const [scenario, ...others] = positionals;
+  if (others.length > 0) throw new Error(usage);
+  if (values.list) return console.log(scenarioList(values.json));
+  if (scenario !== undefined) {
+    if (!runScenario(scenario, { seed: values.seed, json: values.json })) process.exitCode = 1;
+    return;
+  }
+  const settings = settingsOf(values);
   if (!(await (settings.isOwners ? simulateOwners : simulateScenarios)(settings))) process.exitCode = 1;
 }
 

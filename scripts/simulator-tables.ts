@@ -16,7 +16,7 @@ const atOnce = 2;
 
 /** The drawing under the command that makes it. */
 function replaceDrawing(text: string): string {
-  const [shown = '', json = ''] = /```\n\$ murmur simulate '(.*)'\n/.exec(text) ?? [];
+  const [shown = '', json = ''] = /```\n\$ npm run -s simulate -- '(.*)'\n/.exec(text) ?? [];
   const from = text.indexOf(shown) + shown.length;
   if (!shown) throw new Error('simulator.md: expected a drawing under its command');
   const drawing = draw(simulate(scenarioOf(JSON.parse(json) as object), { isTraced: true }));

@@ -134,11 +134,11 @@ describe('the installed package', () => {
     await user.type(`npm install --prefix lowest-node ${name}@${version}`);
     const env = { PATH: join(home, 'lowest-node/node_modules', name, 'bin') + delimiter + user.env.PATH };
 
-    // Chunks that only some command loads must find their imports, too. The package omits the simulator.
+    // Chunks that only some command loads must find their imports, too.
     const program = `
       for (const name of ['run', 'peer', 'network']) await import('murmuration-peer/' + name);
       for (const file of fs.globSync('dist/*-${'[A-Z2-7]'.repeat(8)}.js'))
-        await import(url.pathToFileURL(file)).catch(({ message }) => assert.match(message, /murmuration.simulator/));
+        await import(url.pathToFileURL(file));
       console.log(process.versions.node);`;
     const { stdout } = await promisify(execFile)('node', ['--input-type=module', '-e', program], {
       cwd: user.installed,

@@ -64,5 +64,5 @@ const firstSeeds = sampled
 for (const { name, seed, about } of [...regressions, ...firstSeeds])
   test(`simulate keeps G1 to G8: ${about}`, () => {
     const { problems } = runTask({ kind: 'seed', name, seed });
-    assert.deepEqual(problems, [], `murmur simulate ${name} --seed ${seed}`);
+    assert.deepEqual(problems, [], `npm run -s simulate -- ${name} --seed ${seed}`);
   });

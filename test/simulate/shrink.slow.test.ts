@@ -71,9 +71,9 @@ test('shrink stops after the simulations that it may run', () => {
 });
 
 test('commandOf writes what scenarioOf reads', () => {
-  const [, json = ''] = /^murmur simulate '(.*)'$/.exec(commandOf(failing)) ?? [];
+  const [, json = ''] = /^npm run -s simulate -- '(.*)'$/.exec(commandOf(failing)) ?? [];
   assert.deepEqual(scenarioOf(JSON.parse(json) as object), failing);
-  assert.equal(commandOf(calm), "murmur simulate '{}'");
+  assert.equal(commandOf(calm), "npm run -s simulate -- '{}'");
 });
 
 test('scenarioOf names keys that no scenario has', () => {

@@ -7,6 +7,6 @@ for (const { name, about, seeds } of plans.filter(({ seeds: { sample } }) => sam
   test(`simulate keeps G1 to G8 with ${seeds.sample} seeds: ${about}`, () => {
     const results = Array.from({ length: seeds.sample }, (_, seed) => runTask({ kind: 'seed', name, seed }));
     for (const { problems, seed } of results)
-      assert.deepEqual(problems, [], `murmur simulate ${name} --seed ${seed}`);
+      assert.deepEqual(problems, [], `npm run -s simulate -- ${name} --seed ${seed}`);
     assert.deepEqual(findIdle(results), []);
   });

@@ -1,9 +1,7 @@
 import type { Command } from 'commander';
-import { hasSimulator } from './has-simulator.ts';
 
 interface ListedCommand {
   readonly summary: string;
-  readonly isHidden?: boolean;
   /** Resolves to the function that adds the command, with its options and action. */
   load(): Promise<(program: Command) => void>;
 }
@@ -173,11 +171,6 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
     trainer: {
       summary: "print the path of the PyTorch trainer's Python package",
       load: async () => (await import('./commands/trainer.ts')).addTrainer,
-    },
-    simulate: {
-      summary: 'simulate the protocol with many peers',
-      load: async () => (await import('./commands/simulate.ts')).addSimulate,
-      isHidden: !hasSimulator(),
     },
     completion: {
       summary: 'print a shell completion script',

@@ -18,10 +18,6 @@ export class CliError extends FactError<
   | 'process-failed'
   /** An npm package could not be downloaded or verified. */
   | 'not-fetched'
-  /** The command is only available in a clone of the repository. */
-  | 'not-installed'
   /** The proof belongs to a different run. */
   | 'other-run'
-  /** Unused. */
-  | 'bad-ledger'
 > {}

@@ -39,9 +39,9 @@ export async function createProgram(argv?: readonly string[]): Promise<Command> 
     .exitOverride();
   for (const [heading, commands] of Object.entries(commandGroups)) {
     program.commandsGroup(heading);
-    for (const [name, { summary, isHidden = false, load }] of Object.entries(commands)) {
+    for (const [name, { summary, load }] of Object.entries(commands)) {
       if (needsAll || name === named) (await load())(program);
-      else program.command(name, { hidden: isHidden });
+      else program.command(name);
       program.commands.at(-1)?.summary(summary);
     }
   }

@@ -7,7 +7,7 @@ const mainModule = JSON.stringify(new URL('../src/entry.ts', import.meta.url).hr
 /** What becomes of `main` when standard output fails with this code. */
 function endAfter(code: string) {
   const script = `const { main } = await import(${mainModule});
-    void main(['simulate', '--list']);
+    void main(['--help']);
     process.stdout.emit('error', Object.assign(new Error('write ${code}'), { code: '${code}' }));`;
   return spawnSync(
     process.execPath,

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
-/** The command of this clone, as `npm run murmur` starts it. Only this one has the simulator. */
+/** The command of this clone, as `npm run murmur` starts it. */
 export const murmurOfClone: string = fileURLToPath(new URL('../bin/murmur.js', import.meta.url));
 
 /** The file that Node starts. `npm test` passes the bundle that users install, which starts three times as fast. */

@@ -2,7 +2,7 @@
 import type { Scenario } from './scenario.ts';
 
 export interface Plan {
-  /** As `murmur simulate NAME` knows it. */
+  /** As `npm run -s simulate -- NAME` knows it. */
   readonly name: string;
   /** What it is about, in a line. */
   readonly about: string;

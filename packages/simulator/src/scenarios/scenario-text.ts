@@ -28,4 +28,4 @@ export function scenarioOf(changes: object): Scenario {
 
 /** One line for a shell. */
 export const commandOf = (scenario: Scenario): string =>
-  `murmur simulate '${JSON.stringify(changesOf(scenario)).replaceAll("'", "'\\''")}'`;
+  `npm run -s simulate -- '${JSON.stringify(changesOf(scenario)).replaceAll("'", "'\\''")}'`;

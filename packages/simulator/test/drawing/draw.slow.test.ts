@@ -56,6 +56,6 @@ test('draw shortens a long run to a few panels', () => {
 
 test('simulator.md shows what its command draws; npm run simulator-tables draws it anew', () => {
   const page = readFileSync(new URL('../../../../docs/internals/simulator.md', import.meta.url), 'utf8');
-  const [, json = '', shown] = /```\n\$ murmur simulate '(.*)'\n([^`]*)\n```/.exec(page) ?? [];
+  const [, json = '', shown] = /```\n\$ npm run -s simulate -- '(.*)'\n([^`]*)\n```/.exec(page) ?? [];
   assert.equal(shown, draw(simulate(scenarioOf(JSON.parse(json) as object), { isTraced: true })));
 });

@@ -1,3 +1,5 @@
+/** One scenario, with its timeline. */
+
 import { readFileSync } from 'node:fs';
 import {
   draw,
@@ -13,37 +15,29 @@ import {
   seeded,
   simulate,
 } from '@murmuration/simulator';
-import { CliError } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
-import { formatTable } from '../terminal/table.ts';
-import { formatBytes } from '../words/format.ts';
-import { withSentence } from '../words/remedy.ts';
+import { formatTable } from '../../packages/cli/src/terminal/table.ts';
+import { formatBytes } from '../../packages/cli/src/words/format.ts';
 
-export interface SimulateOptions {
-  readonly seed?: string;
+interface ScenarioOptions {
+  readonly seed: string | undefined;
   readonly json: boolean;
-  readonly list: boolean;
 }
 
 const narrowest = 60;
 const widthDefault = 100;
 
-/** Runs a scenario and draws what happened, or names the scenarios. */
-export function runSimulation(name: string | undefined, options: SimulateOptions): void {
-  if (options.list || name === undefined) {
-    console.log(listOf(options.json));
-    return;
-  }
+/** Draws what happened, and returns whether every guarantee held. `name` may also be JSON, or a file of it. */
+export function runScenario(name: string, options: ScenarioOptions): boolean {
   const plan = planOf(name);
   const scenario = plan ? seeded(plan, options.seed ?? 0) : readScenario(name, options.seed);
   const outcome = simulate(scenario, { isTraced: !options.json });
   const problems = plan ? findProblems(plan, outcome) : outcome.problems;
   if (options.json) console.log(JSON.stringify({ ...outcome, problems }));
   else print(plan, outcome, problems);
-  if (problems.length > 0) process.exitCode = exitCodes.failure;
+  return problems.length === 0;
 }
 
-function listOf(json: boolean): string {
+export function scenarioList(json: boolean): string {
   if (json) return plans.map(({ name, about }) => JSON.stringify({ name, about })).join('\n');
   const rows = plans.map(({ name, about }) => [name, about]);
   return formatTable(['scenario', 'description'], rows, ['left', 'left']);
@@ -61,9 +55,11 @@ function readScenario(source: string, seed: string | undefined): Scenario {
     const { message } = cause as Error;
     const remedy = 'Pass a name from --list, a JSON file, or inline JSON.';
     const problem = `Cannot read the scenario: ${message.replace(/^scenario: /, '')}`;
-    throw new CliError(
-      cause instanceof SimulatorError ? problem : withSentence(problem, remedy),
-      { code: 'bad-option', source: source.slice(0, 80) },
+    throw new Error(
+      cause instanceof SimulatorError
+        ? problem
+        : `${problem}
+${remedy}`,
       { cause },
     );
   }
