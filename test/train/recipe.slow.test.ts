@@ -168,6 +168,14 @@ virtualTest("a joiner's plan has the founder's overrides, but its own masks", as
   await assert.rejects(planWith({ 'merge.k': 8 }), /all peers share merge.k.* for a new run\.$/);
 });
 
+test("a plan's estimate counts a key as it counts its flag", async (t) => {
+  await writeInputs(t, 1);
+  const estimateWith = async (more) => (await planTraining({ ...job, rounds: 9, ...more })).estimate;
+  const byKey = await estimateWith({ steps: 2, set: { 'optimizer.accumulate': 64 } });
+  assert.deepEqual(byKey, await estimateWith({ steps: 2, accumulate: 64 }));
+  assert.ok(byKey.seconds > (await estimateWith({ steps: 2 })).seconds);
+});
+
 test('a plan warns of overrides that defeat the run', async (t) => {
   await writeInputs(t, 1);
   for (const [request, warning] of [

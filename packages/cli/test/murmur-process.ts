@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
 /** The command of this clone, as `npm run murmur` starts it. */
-export const murmurOfClone: string = fileURLToPath(new URL('../bin/murmur.js', import.meta.url));
+const murmurOfClone: string = fileURLToPath(new URL('../bin/murmur.js', import.meta.url));
 
 /** The file that Node starts. `npm test` passes the bundle that users install, which starts three times as fast. */
 export const murmur: string = process.env.MURMURATION_TEST_COMMAND ?? murmurOfClone;

@@ -21,4 +21,4 @@ export {
   type RecipeValue,
   recipeOf,
 } from './recipe-of.ts';
-export { type Overrides, type Recipe, rows } from './record.ts';
+export { type Key as RecipeKey, type Overrides, type Recipe, rows, type ValueAt } from './record.ts';

@@ -134,6 +134,13 @@ export type Recipe = {
   readonly [Group in keyof Groups]: { readonly [Name in keyof Groups[Group]]: ValueOf<Groups[Group][Name]> };
 };
 
+/** A key of `--set`. */
+export type Key = { [Group in keyof Groups]: `${Group}.${keyof Groups[Group] & string}` }[keyof Groups];
+
+export type ValueAt<Named extends Key> = Named extends `${infer Group extends keyof Recipe}.${infer Name}`
+  ? NonNullable<Recipe[Group][Name & keyof Recipe[Group]]>
+  : never;
+
 export type Preset = { readonly [Group in keyof Recipe]?: Partial<Recipe[Group]> };
 
 /** By key. */

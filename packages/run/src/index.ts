@@ -220,7 +220,7 @@ export {
   settingGroups,
   settingTable,
 } from './create/setting-table.ts';
-export { flagOf, type NamedWeights, type RunSettings } from './create/settings.ts';
+export { flagOf, type NamedWeights, type RunSettings, settingsIn } from './create/settings.ts';
 export { knownOf, type TrainingOptions, trainingRequest } from './create/training-request.ts';
 export { baseModelIn } from './monitor/open-watch.ts';
 export { bagOfWordsWarnings, outcomeWarnings } from './monitor/outcome-warnings.ts';

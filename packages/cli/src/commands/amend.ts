@@ -1,3 +1,4 @@
+import type { Overrides } from '@murmuration/recipe';
 import {
   type AmendmentPlan,
   type AmendOptions,
@@ -6,15 +7,16 @@ import {
   type Setting,
   type SettingName,
   type SignedAmendment,
+  settingsIn,
   settingTable,
 } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
 import { commandLine } from '../words/command-line.ts';
 import { consequencesOf, reviewInWords } from '../words/review-in-words.ts';
-import { collect, wholeNumber, withJson, withStore } from './options.ts';
+import { addOverride, collect, wholeNumber, withJson, withStore } from './options.ts';
 import { settingOption } from './setting-options.ts';
 
 interface AmendCommandOptions extends Omit<AmendOptions, 'directory' | 'statement' | 'spares' | 'confirm'> {
@@ -22,6 +24,7 @@ interface AmendCommandOptions extends Omit<AmendOptions, 'directory' | 'statemen
   readonly json: boolean;
   readonly yes: boolean;
   readonly accept?: boolean;
+  readonly set?: Overrides;
   readonly spare?: readonly string[];
 }
 
@@ -47,7 +50,7 @@ function tellSigned(
 
 async function amendOrAccept(
   statement: string | undefined,
-  { store, json, yes, accept, spare = [], ...wish }: AmendCommandOptions,
+  { store, json, yes, accept, spare = [], set, ...wish }: AmendCommandOptions,
 ): Promise<void> {
   const isRunning = processUsing(store) !== undefined;
   const review = async (plan: AmendmentPlan): Promise<boolean> => {
@@ -62,6 +65,7 @@ async function amendOrAccept(
   }
   const done = await amend({
     ...wish,
+    ...settingsIn(set),
     directory: store,
     ...(statement !== undefined && { statement }),
     spares: spare,
@@ -83,6 +87,13 @@ const unlikeInit: Readonly<Record<string, object>> = {
   },
 };
 
+function addAmendedKey(text: string, before?: Overrides): Overrides {
+  const keys = Object.values<Setting>(settingTable).flatMap(({ key, amendable }) => (amendable && key) ?? []);
+  const given = addOverride(text);
+  if (keys.some((key) => (given[key] ?? 'default') !== 'default')) return { ...before, ...given };
+  throw new InvalidArgumentError(`An amendment can give a value only to ${keys.join(', ')}.`);
+}
+
 export function addAmend(program: Command): void {
   const command = program
     .command('amend')
@@ -103,6 +114,11 @@ export function addAmend(program: Command): void {
       command.addOption(
         Object.assign(settingOption(name as SettingName).default(undefined), unlikeInit[name]),
       );
+  command.option(
+    '--set <key=value>',
+    'change one of these by its key in the recipe, such as merge.k=64; repeatable',
+    addAmendedKey,
+  );
   const foundersOptions = command.options.map((option) => option.attributeName());
   withJson(withStore(command))
     .addOption(

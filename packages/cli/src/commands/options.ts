@@ -343,7 +343,7 @@ const withDataAndPrivacyOptions = (command: Command): Command =>
       spentEpsilon,
     );
 
-function addOverride(text: string, before?: Overrides): Overrides {
+export function addOverride(text: string, before?: Overrides): Overrides {
   try {
     return { ...before, ...parseOverride(text) };
   } catch (error) {

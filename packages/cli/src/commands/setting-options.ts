@@ -15,18 +15,20 @@ import { settingParsers } from './setting-parsers.ts';
 /** What zod shows of a number, an enum and a literal. */
 interface ValueType {
   readonly isInt?: boolean;
+  readonly minValue?: number;
+  readonly maxValue?: number;
   readonly enum?: Readonly<Record<string, string>>;
   readonly values?: ReadonlySet<number>;
 }
 
 export function settingOption(name: SettingName): Option {
-  const { schema, argument, help }: Setting = settingTable[name];
+  const { schema, key, argument, help }: Setting = settingTable[name];
   const usual = schema.parse(undefined);
   if (!argument)
     return usual ? new Option(flagOf(`no-${name}`), help) : new Option(flagOf(name), help).default(false);
-  const [placeholder, min, max] = argument;
-  const option = new Option(`${flagOf(name)} ${placeholder}`, help);
   const type = schema.unwrap() as ValueType;
+  const [placeholder, min = key && type.minValue, max = key && type.maxValue] = argument;
+  const option = new Option(`${flagOf(name)} ${placeholder}`, help);
   const choices = type.enum ? Object.keys(type.enum) : type.values;
   if (choices) return option.choices([...choices].map(String)).default(usual?.toString());
   const number = type.isInt ? wholeNumber : decimalNumber;

@@ -11,6 +11,7 @@ import {
   second,
 } from '@murmuration/base';
 import type { LossSettings, Trainable } from '@murmuration/graph';
+import { type RecipeKey, rows, type ValueAt } from '@murmuration/recipe';
 import * as z from 'zod';
 import { contextDefault } from '../prepare/model-from-file.ts';
 import type { ChosenSet } from '../use/named-sets.ts';
@@ -21,7 +22,9 @@ type Path = { [Key in keyof Run]: Key | `${Key}.${keyof Run[Key] & string}` }[ke
 export interface Setting {
   /** With the default of `init`. `parseRunConfig` checks upper limits. */
   readonly schema: z.ZodDefault | z.ZodOptional;
-  /** Of the flag, with the range of a number. A switch has none. */
+  /** The key of `--set` for the same value. */
+  readonly key?: RecipeKey;
+  /** Of the flag, with the range of a number unless that is the schema's. A switch has none. */
   readonly argument?: readonly [name: string, min?: number, max?: number];
   readonly help: string;
   /** Its place in `RunConfig`, unless it shapes the model or depends on other settings. */
@@ -52,6 +55,22 @@ const objectWith = <Value>(key: keyof Value & string): z.ZodCustom<Value, Value>
 
 const inMs = (seconds: number): number => Math.round(seconds * second);
 
+/** A setting that repeats a key of `--set` has that key's range. It has its place in the run, too, unless other values move with it. */
+function ofRecipe<Key extends RecipeKey>(key: Key) {
+  const { schema, path } = rows.get(key) as { readonly schema: z.ZodType; readonly path?: string };
+  const isPlain = path !== undefined && path.split('.').length <= 2;
+  return {
+    key,
+    schema: (schema as z.ZodType<ValueAt<Key>, ValueAt<Key>>).optional(),
+    ...(isPlain && { stored: [path as Path] as const }),
+  };
+}
+
+function withDefault<Key extends RecipeKey>(key: Key, usual: ValueAt<Key>) {
+  const row = ofRecipe(key);
+  return { ...row, schema: row.schema.unwrap().default(usual as z.util.NoUndefined<ValueAt<Key>>) };
+}
+
 const common = {
   model: {
     schema: text.optional(),
@@ -79,10 +98,9 @@ const common = {
     stored: ['name'],
   },
   rounds: {
-    schema: count.default(runDefaults.rounds),
-    argument: ['<count>', 1, 2 ** 31],
+    ...withDefault('stopping.rounds', runDefaults.rounds),
+    argument: ['<count>'],
     help: 'length of the run, in rounds',
-    stored: ['rounds'],
     amendable: true,
   },
   address: {
@@ -194,23 +212,20 @@ const modelFile = {
 
 const localTraining = {
   steps: {
-    schema: count.default(runDefaults.steps),
-    argument: ['<count>', 1, 100_000],
+    ...withDefault('merge.steps', runDefaults.steps),
+    argument: ['<count>'],
     help: 'inner (local) optimizer steps per peer and round',
-    stored: ['round.steps'],
     amendable: true,
   },
   overlap: {
-    schema: z.int().default(runDefaults.overlapSteps),
-    argument: ['<count>', 0, 100_000],
+    ...withDefault('merge.overlap', runDefaults.overlapSteps),
+    argument: ['<count>'],
     help: 'maximum inner steps while a contribution awaits certification',
-    stored: ['round.overlapSteps'],
   },
   batch: {
-    schema: count.default(runDefaults.batch),
-    argument: ['<count>', 1, 65_536],
+    ...withDefault('optimizer.batch', runDefaults.batch),
+    argument: ['<count>'],
     help: 'samples per micro-batch',
-    stored: ['batch'],
   },
   context: {
     schema: count.default(contextDefault),
@@ -218,46 +233,42 @@ const localTraining = {
     help: 'context length: tokens per text sample',
   },
   accumulate: {
-    schema: count.default(runDefaults.inner.accumulate),
-    argument: ['<count>', 1, 1_024],
+    ...withDefault('optimizer.accumulate', runDefaults.inner.accumulate),
+    argument: ['<count>'],
     help: 'gradient accumulation: micro-batches per inner step',
-    stored: ['inner.accumulate'],
     amendable: true,
   },
   optimizer: {
-    schema: z.enum(['adamw', 'sgd', 'muon']).default('adamw'),
+    ...withDefault('optimizer.kind', 'adamw'),
     argument: ['<name>'],
     help: 'inner optimizer; sgd has Nesterov momentum, muon applies to matrices',
   },
   learningRate: {
-    schema: z.number().positive().default(runDefaults.inner.learningRate),
+    ...withDefault('optimizer.learningRate', runDefaults.inner.learningRate),
     argument: ['<value>', 1e-9, 10],
     help: 'peak learning rate',
-    stored: ['inner.learningRate'],
     amendable: true,
   },
   weightDecay: {
-    schema: z.number().default(runDefaults.inner.weightDecay),
-    argument: ['<value>', 0, 10],
+    ...withDefault('optimizer.weightDecay', runDefaults.inner.weightDecay),
+    argument: ['<value>'],
     help: 'decoupled weight decay',
-    stored: ['inner.weightDecay'],
     amendable: true,
   },
   clip: {
-    schema: z.number().default(runDefaults.inner.clipNorm),
+    ...withDefault('optimizer.clipNorm', runDefaults.inner.clipNorm),
     argument: ['<norm>', 1e-9, 1e9],
     help: 'gradient clipping: maximum norm per step',
-    stored: ['inner.clipNorm'],
   },
   schedule: {
-    schema: z.enum(['constant', 'cosine', 'wsd']).default('cosine'),
+    ...withDefault('schedule.kind', 'cosine'),
     argument: ['<name>'],
     help: 'learning-rate schedule after the warmup; wsd is warmup-stable-decay',
     amendable: true,
   },
   decayRounds: {
-    schema: count.optional(),
-    argument: ['<count>', 1, 2 ** 31],
+    ...ofRecipe('schedule.decayRounds'),
+    argument: ['<count>'],
     help: 'length of the final decay of --schedule wsd (default: a fifth of --rounds)',
     amendable: true,
   },
@@ -271,10 +282,9 @@ const localTraining = {
 
 const compression = {
   k: {
-    schema: count.default(runDefaults.k),
-    argument: ['<count>', 1, 4_096],
+    ...withDefault('merge.k', runDefaults.k),
+    argument: ['<count>'],
     help: 'top-k sparsification: values sent per chunk of 4,096',
-    stored: ['delta.k'],
     amendable: true,
   },
   kMin: {
@@ -284,10 +294,9 @@ const compression = {
     stored: ['delta.kMin'],
   },
   bits: {
-    schema: z.literal([1, 2, 4, 8]).default(runDefaults.bits),
+    ...withDefault('merge.bits', runDefaults.bits),
     argument: ['<count>'],
     help: 'quantization: bits per sent value',
-    stored: ['delta.bits'],
     amendable: true,
   },
   aggregation: {
@@ -305,6 +314,7 @@ const compression = {
     stored: ['delta.fragments'],
   },
   shift: {
+    key: 'merge.shift',
     schema: z.number().optional(),
     argument: ['<gain>', 1e-6, 0.25],
     help: 'client-drift correction, gain per round; 0.005 lowers the loss and uses more memory (default: off)',
@@ -521,8 +531,8 @@ const taskSettings = {
       '--observer (default: 1)',
   },
   replay: {
-    schema: z.number().min(0).max(100).optional(),
-    argument: ['<weight>', 0, 100],
+    ...ofRecipe('replay.weight'),
+    argument: ['<weight>'],
     help:
       "weight of the KL regularization that keeps a language model's abilities; lower it for a new voice or language" +
       ' everywhere; 0 also turns study material off',
@@ -531,3 +541,7 @@ const taskSettings = {
 
 export const settingTable = { ...initSettings, ...taskSettings };
 export type SettingName = keyof typeof settingTable;
+
+/** The setting that repeats a key of `--set`. */
+export const settingOfKey = (key: string): SettingName | undefined =>
+  Object.entries<Setting>(settingTable).find(([, row]) => row.key === key)?.[0] as SettingName | undefined;

@@ -1,9 +1,10 @@
 /** What follows from the table of settings: their type, their defaults, and how a run stores them. */
+
 import { type RunConfigInput, type RunSizes, runDefaults, second, sizeDefaults } from '@murmuration/base';
-import type { Overrides } from '@murmuration/recipe';
+import { type Overrides, withoutUnset } from '@murmuration/recipe';
 import { adapterOptions, type InnerSettings } from '@murmuration/recipe/presets';
 import * as z from 'zod';
-import { initSettings, type Setting } from './setting-table.ts';
+import { initSettings, type Setting, settingOfKey } from './setting-table.ts';
 
 type Shape<Table extends Record<string, Setting>> = { [Key in keyof Table]: Table[Key]['schema'] };
 
@@ -49,6 +50,15 @@ export interface TaskSettings extends Partial<RunSettings> {
 const settingDefaults = settingsSchema.parse({}) as RunSettings;
 
 export const flagOf = (key: string): string => `--${key.replace(/[A-Z]/g, '-$&').toLowerCase()}`;
+
+/** Those values of `set` that a flag repeats, as its setting. */
+export const settingsIn = (set: Overrides = {}): Partial<RunSettings> =>
+  Object.fromEntries(
+    Object.entries(withoutUnset(set)).flatMap(([key, value]) => {
+      const name = settingOfKey(key);
+      return name ? [[name, value]] : [];
+    }),
+  );
 
 /** Fills in the defaults that suit what was chosen: LoRA, untrusted peers, a large model. */
 export function withDefaults<Chosen extends TaskSettings>(

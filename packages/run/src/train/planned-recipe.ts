@@ -1,4 +1,5 @@
 /** The founder's recipe in a new run, and where each value comes from. */
+
 import type { RunConfig } from '@murmuration/base';
 import {
   explainRecipe,
@@ -9,16 +10,8 @@ import {
   withoutUnset,
 } from '@murmuration/recipe';
 import type { Request } from '../create/request.ts';
+import { settingOfKey } from '../create/setting-table.ts';
 import { badOption } from '../errors.ts';
-
-/** The settings that are not named as the end of their key. */
-const settingOf: Readonly<Record<string, keyof Request>> = {
-  'adapter.rank': 'train',
-  'optimizer.kind': 'optimizer',
-  'optimizer.clipNorm': 'clip',
-  'schedule.kind': 'schedule',
-  'replay.weight': 'replay',
-};
 
 export function plannedRecipe(
   run: RunConfig,
@@ -29,8 +22,11 @@ export function plannedRecipe(
   function originOf(key: string, origin: string): string {
     if (key in set) return 'set';
     if (origin !== 'run') return origin;
-    const flags = key.startsWith('adapter.') ? { ...request.train, train: request.train } : request;
-    return Object(flags)[settingOf[key] ?? key.replace(/.*\./, '')] === undefined ? 'planner' : 'flag';
+    if (key === 'adapter.rank') return request.train ? 'flag' : 'planner';
+    const [group, name = ''] = key.split('.');
+    const setting = settingOfKey(key);
+    const given = group === 'adapter' ? Object(request.train)[name] : setting && request[setting];
+    return given === undefined ? 'planner' : 'flag';
   }
   return Object.fromEntries(
     Object.entries(explainRecipe(run, request, facts)).map(([key, { value, origin }]) => [

@@ -29,8 +29,7 @@ import {
   whitenedAdapters,
 } from '@murmuration/recipe/presets';
 import { machineCores } from '@murmuration/system';
-import type { Tokenizer } from '@murmuration/tokenizer';
-import { withThinking } from '@murmuration/tokenizer';
+import { type Tokenizer, withThinking } from '@murmuration/tokenizer';
 import { readTokenizer } from '@murmuration/training';
 import { nameFlag } from '../../create/choose-model.ts';
 import { settledDataPaths } from '../../create/data-paths.ts';
@@ -38,11 +37,11 @@ import { roleIn } from '../../create/machine-check.ts';
 import { isPrivateRun, privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
-import { type TaskSettings, withDefaults } from '../../create/settings.ts';
+import { settingsIn, type TaskSettings, withDefaults } from '../../create/settings.ts';
 import { badOption } from '../../errors.ts';
 import { measureByUnit } from '../../prepare/measure-texts.ts';
 import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
-import { type ModelSize, type Plan, planRun } from './fine-tuning-plan.ts';
+import { type ModelSize, type Plan, type PlanInit, planRun } from './fine-tuning-plan.ts';
 import { paceOf, rulesOf } from './generalizing.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { privateAdaptersOf } from './private-adapters.ts';
@@ -123,7 +122,7 @@ export async function fineTuningRecipe(
   const hasLongRounds = isUsual && !decays;
   const planned = data && followsData ? (studied ?? data) : unknownData;
   const pace = isUsual && request.memorize === false ? paceOf(planned) : undefined;
-  const plan = planRun({
+  const init: PlanInit = {
     model,
     role: roleIn(request),
     data: { ...planned, expectsChats },
@@ -136,11 +135,13 @@ export async function fineTuningRecipe(
       ...(isPrivateRun(request) && (privateAdapters ?? privateLot)),
       ...request,
     },
-  });
+  };
+  const plan = planRun(init);
+  // `set` changes no other setting, but it does change time and memory.
+  const final = planRun({ ...init, given: { ...init.given, ...plan.settings, ...settingsIn(request.set) } });
   const { roundsMin, epochs } = hasPassages ? passages : study ? studiedConversations : usualLength;
-  const usualRounds = Math.ceil(
-    Math.max(roundsMin / (pace ? plan.settings.steps : 1), (pace?.epochs ?? epochs) * plan.roundsPerEpoch),
-  );
+  const roundsOf = ({ settings, roundsPerEpoch }: Plan): number =>
+    Math.ceil(Math.max(roundsMin / (pace ? settings.steps : 1), (pace?.epochs ?? epochs) * roundsPerEpoch));
   // Without early stopping, the default length would be thousands of epochs of a small text.
   const learnedBy = Math.max(passages.roundsMin, Math.ceil(passages.epochs * plan.roundsPerEpoch));
   const isShortened = !trusted && followsData && !isPrivateRun(request) && learnedBy < roundsMax;
@@ -186,7 +187,11 @@ export async function fineTuningRecipe(
       warmupRounds,
       rounds,
       ...((decays || request.schedule) && {
-        openEnded: { kind: 'cosine', floor: (pace ? generalizing : passages).floor, floorRound: usualRounds },
+        openEnded: {
+          kind: 'cosine',
+          floor: (pace ? generalizing : passages).floor,
+          floorRound: roundsOf(plan),
+        },
       }),
       ...(replays && { fineTuning: { replay } }),
     },
@@ -207,12 +212,12 @@ export async function fineTuningRecipe(
       estimate: {
         seconds:
           computedShare *
-          plan.jobSeconds(
-            trusted?.earlyStopping ? usualRounds : rounds,
+          final.jobSeconds(
+            trusted?.earlyStopping ? roundsOf(final) : (settingsIn(request.set).rounds ?? rounds),
             replays ? 1 / (pace?.replayEvery ?? period) : 0,
             followsData ? undefined : data,
           ),
-        memoryBytes: plan.memoryBytes,
+        memoryBytes: final.memoryBytes,
       },
     },
   };
