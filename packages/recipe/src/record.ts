@@ -138,7 +138,7 @@ export type Recipe = {
 export type Key = { [Group in keyof Groups]: `${Group}.${keyof Groups[Group] & string}` }[keyof Groups];
 
 export type ValueAt<Named extends Key> = Named extends `${infer Group extends keyof Recipe}.${infer Name}`
-  ? NonNullable<Recipe[Group][Name & keyof Recipe[Group]]>
+  ? Exclude<Recipe[Group][Name & keyof Recipe[Group]], undefined>
   : never;
 
 export type Preset = { readonly [Group in keyof Recipe]?: Partial<Recipe[Group]> };
