@@ -5,7 +5,8 @@ import { environmentVariables, exitCodeSection, signals } from './process-sectio
 
 const introduction = `# Command-line reference
 
-\`murmur help COMMAND\` prints a command's options and examples. For \`train\` and \`join\`, \`--help\` has only the common ones. \`murmur --version\` prints the version.
+\`murmur help COMMAND\` prints a command's options and examples. For \`train\` and \`join\`, \`--help\` has only the common ones.
+\`murmur help train\` has about 25 options, and \`murmur help train --all\` has all. \`murmur --version\` prints the version.
 \`murmur\` alone prints the state of the run and suggests what to do next.
 
 An option that several commands share is described once; the other commands link to it. \`murmur train\` also accepts

@@ -3,7 +3,7 @@ import { Command } from 'commander';
 import { commandGroups } from './command-groups.ts';
 import { helpFormat } from './help-format.ts';
 import { printError } from './print-error.ts';
-import { shortenHelp } from './short-help.ts';
+import { hideRareOptions, shortenHelp } from './short-help.ts';
 
 /**
  * Commander suggests what is spelled alike, such as `start` for `stat`. Whoever types a beginning means what begins so.
@@ -15,13 +15,15 @@ export function refuseBeginning(program: Command, [typed = '']: readonly string[
   program.error(`error: unknown command '${typed}'\n(Did you mean ${meant}?)`);
 }
 
-/** Commander's `help` reads only the first name of `murmur help data show`. */
-function nestHelp(program: Command, [first, ...others]: readonly string[]): void {
+/** For `murmur help COMMAND… [--all]`, of which commander reads only the first name. */
+function chooseHelp(program: Command, words: readonly string[]): void {
   const below = (command: Command, name = ''): Command =>
     command.commands.find((each) => each.name() === name) ?? command;
-  const outer = below(program, first);
-  const inner = others.reduce(below, outer);
+  const outer = below(program, words[0]);
+  const inner = words.slice(1).reduce(below, outer);
   if (outer !== program && inner !== outer) outer.help = (): never => inner.help();
+  if (words.includes('--all')) for (const option of inner.options) option.hideHelp(false);
+  else if (inner.name() === 'train') hideRareOptions(inner);
 }
 
 /** The command line. With `argv`, only the command that it names is loaded, and the others are merely listed. */
@@ -45,7 +47,7 @@ export async function createProgram(argv?: readonly string[]): Promise<Command> 
       program.commands.at(-1)?.summary(summary);
     }
   }
-  if (argv?.[0] === 'help') nestHelp(program, argv.slice(1));
+  if (argv?.[0] === 'help') chooseHelp(program, argv.slice(1));
   else if (argv?.some((word) => word === '--help' || word === '-h')) shortenHelp(program);
   if (named) (await import('./typed-paths.ts')).readTypedPaths(program);
   return program.helpCommand('help [command]', 'show the options and examples of a command');

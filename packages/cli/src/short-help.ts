@@ -1,4 +1,4 @@
-/** What `--help` prints where the whole help is long: examples, then what most people need. `murmur help` has the rest. */
+/** What `--help` prints where the whole help is long: examples, then what most people need. `murmur help` has more. */
 import type { Command } from 'commander';
 
 const examples = {
@@ -53,7 +53,7 @@ const shortHelps: Readonly<Record<string, ShortHelp>> = {
       'Check on it:': ['page', 'status', 'data', 'doctor'],
     },
     notes: [
-      'All commands: murmur help\nAll options of one: murmur help COMMAND\nThe version: murmur --version',
+      'All commands: murmur help\nThe options of one: murmur help COMMAND\nThe version: murmur --version',
     ],
   },
   train: {
@@ -75,7 +75,7 @@ const shortHelps: Readonly<Record<string, ShortHelp>> = {
     },
     notes: [
       `Anyone with the link can read and change the model. ${disclosure}`,
-      'All options and more examples: murmur help train',
+      'More options and examples: murmur help train',
     ],
   },
   join: {
@@ -126,4 +126,21 @@ export function shortenHelp(program: Command): void {
     const short = shortHelps[command.name()];
     if (short) command.outputHelp = (): void => command.configureOutput().writeOut?.(textOf(command, short));
   }
+}
+
+/** The options that `murmur help train` has without `--all`. */
+const usualOfTrain = new Set([
+  ...[ofData, ofDisclosure, ofPeer].flatMap(Object.keys),
+  ...['--label', '--schema', '--classes', '--duration', '--horizon'],
+  ...['--name', '--min-peers', '--rounds', '--train', '--replay', '--parts'],
+  ...['--device', '--observer', '--sites', '--pool', '--set'],
+]);
+
+export function hideRareOptions(train: Command): void {
+  const rare = train.options.filter(({ long = '' }) => !usualOfTrain.has(long));
+  for (const option of rare) option.hideHelp();
+  train.addHelpText(
+    'after',
+    '\nAll options, also for network, limits and optimizer: murmur help train --all',
+  );
 }

@@ -122,8 +122,21 @@ for (const words of [[], ['train'], ['join']])
     assert.ok(short.includes(['murmur help', ...words].join(' ')));
     assert.equal(await printedBy(...words, '-h'), short);
     const command = program.commands.find((each) => each.name() === words[0]) ?? program;
-    assert.equal(await printedBy('help', ...words), helpOf(command));
+    if (words[0] !== 'train') assert.equal(await printedBy('help', ...words), helpOf(command));
   });
+
+test('murmur help train has the usual options and those of its examples, and --all has every one', async () => {
+  const train = program.commands.find((command) => command.name() === 'train') as Command;
+  const flagsIn = (help: string) => [...help.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)/gm)].map(([, flag]) => flag);
+  const [usual, all] = [await printedBy('help', 'train'), await printedBy('help', 'train', '--all')];
+  assert.ok(flagsIn(usual).length <= 28, usual);
+  assert.match(usual, /murmur help train --all$/m);
+  for (const example of usual.match(/^ {2}murmur train .*/gm) ?? [])
+    for (const flag of example.match(/--[\w-]+/g) ?? []) assert.ok(flagsIn(usual).includes(flag), flag);
+  assert.deepEqual(new Set(flagsIn(all)), new Set([...train.options.map(({ long }) => long), '--help']));
+  assert.ok(`${usual}${all}`.split('\n').every((line) => textWidth(line) <= columns));
+  assert.doesNotMatch(all, /undefined/);
+});
 
 test('murmur help shows each nested command', async () => {
   const wordsOf = (command: Command): string[] =>

@@ -75,7 +75,7 @@ Examples:
   murmur part found --from trunk-run --name hindi --data lekh/ --store hindi
 
 The part stays among its peers until you run \`murmur part offer\`. Most options
-of \`murmur train\` also work here.
+of \`murmur train\` also work here: see \`murmur help part found --all\`.
 
 ${savedOptionsNote}`,
     );

@@ -91,8 +91,7 @@ Examples:
 Anyone with the link can train and read the model. Without --pool, share it only
 with people you trust; early stopping then ends training when no peer's
 validation loss improves, and training resumes when a friend joins. Run the
-command again to resume after Ctrl-C. Most other options of \`murmur init\` also
-work here.
+command again to resume after Ctrl-C.
 
 ${savedOptionsNote}`,
     );

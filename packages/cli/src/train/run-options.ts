@@ -5,6 +5,9 @@ import { initOptions, settingOption } from '../commands/setting-options.ts';
 
 export const runGroup = 'Settings of a new run (default: chosen from model and data):';
 
+/** Help has them only with `--all`. */
+const furtherGroup = 'Further settings of a new run (a stated default is that of `murmur init`):';
+
 export interface RunOptionsInit {
   /** Those that help lists, with what the command does without them. */
   readonly listed: Readonly<Record<string, string>>;
@@ -27,9 +30,9 @@ export function addRunOptions(command: Command, { listed, without }: RunOptionsI
   const options = initOptions().filter((option) => !taken.has(option.attributeName()));
   for (const option of options) {
     const description = listed[option.attributeName()];
-    option.helpGroup(runGroup).hideHelp(!description);
+    option.helpGroup(description ? runGroup : furtherGroup).hideHelp(!description);
     command.addOption(option);
     // Commander has taken the value, which is `init`'s, and would show it.
-    Object.assign(option, { description, defaultValue: undefined });
+    Object.assign(option, { description: description ?? option.description, defaultValue: undefined });
   }
 }
