@@ -59,7 +59,7 @@ const rules: Readonly<Record<string, Rule>> = {
     ],
   },
   store: { layer: 2, doors: ['node:sqlite', 'node:fs', 'node:crypto'] },
-  models: { layer: 3, doors: ['node:fs', 'node:crypto', 'node:os'] },
+  models: { layer: 3, doors: ['node:fs', 'node:crypto', 'node:os', 'node:timers'] },
   datasets: {
     layer: 4,
     pureFolders: ['arrays', 'split', 'sampling'],

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { pausesMaxMs, retryMs, triesMax } from './defaults.ts';
 import type { HubError } from './errors.ts';
 
@@ -6,19 +7,10 @@ export type OnRetry = (reason: string, pauseMs: number) => void;
 
 const resets: readonly unknown[] = ['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET'];
 
-function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(end, ms);
-    function end(): void {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', end);
-      resolve();
-    }
-    signal.addEventListener('abort', end);
-  });
-}
-
-/** Which failed requests of one download are repeated, and when. */
+/**
+ * Which failed requests of one download are repeated, and when. Not `p-retry`: it has no pause that the server chooses, and
+ * counts tries for one promise, where a stream resumes and counts anew after each byte.
+ */
 export class Retries {
   /** Until the hub has responded, a failure to connect means no network or a wrong setting, and waiting does not help. */
   isReached = false;
@@ -40,7 +32,6 @@ export class Retries {
     const isSpent = pausesMs.length >= triesMax || pausesMs.reduce((sum, ms) => sum + ms) > pausesMaxMs;
     if (!mayPass || isSpent || this.#signal.aborted) throw error;
     this.#onRetry?.(String(reason), pauseMs);
-    await pause(pauseMs, this.#signal);
-    if (this.#signal.aborted) throw error;
+    await setTimeout(pauseMs, undefined, { signal: this.#signal }).catch(() => Promise.reject(error));
   }
 }

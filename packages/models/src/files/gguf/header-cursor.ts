@@ -1,7 +1,10 @@
 import { headerBytesMax, stretchBytes } from '../../defaults.ts';
 import { cutError, damagedError, type FileBytes } from '../storage/file-bytes.ts';
 
-/** Reads a header from its start to its end, never beyond the file. */
+/**
+ * Reads a header from its start to its end, never beyond the file. Not `@huggingface/gguf`: it drops the byte order mark of
+ * a token, which then equals another one, and reads zeros beyond the end of a truncated file.
+ */
 export class HeaderCursor {
   /** Bytes that are read. */
   position = 0;
