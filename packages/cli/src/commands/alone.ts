@@ -1,10 +1,10 @@
 import { type AloneNews, type AloneResult, trainAlone } from '@murmuration/run';
 import type { Command } from 'commander';
-import { readingLine } from '../terminal/reading-view.ts';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { comparisonInWords } from '../words/comparison-in-words.ts';
+import { readingLine } from '../words/download-in-words.ts';
 import { wholeNumber, withJson, withStore } from './options.ts';
 
 interface AloneOptions {

@@ -1,6 +1,9 @@
 import { openChat } from '@murmuration/run';
 import { type Command, InvalidArgumentError } from 'commander';
-import { wrapLine } from '../terminal/wrap-line.ts';
+import { chat, modelInWords } from '../chat/chat.ts';
+import { createGivenTurns, createPipedTurns } from '../chat/turns.ts';
+import { createTypedTurns } from '../chat/typed-turns.ts';
+import { printError } from '../print-error.ts';
 import { printable } from '../words/text-width.ts';
 import { type NewestModelOptions, openWith, withNewestModel } from './newest-model.ts';
 import { decimalNumber } from './options.ts';
@@ -12,16 +15,9 @@ interface ChatOptions extends NewestModelOptions {
 }
 
 /** Beside the answers, so that a pipe gets these alone. */
-function note(line: string): void {
-  const { isTTY, columns = 80 } = process.stderr;
-  const text = printable(`— ${line}`);
-  console.error(isTTY ? wrapLine(text, columns, 2).join('\n') : text);
-}
+const note = (line: string): void => printError(printable(`— ${line}`));
 
 async function talk({ system, temperature, once, ...options }: ChatOptions): Promise<void> {
-  const { chat, modelInWords } = await import('../chat/chat.ts');
-  const { createGivenTurns, createPipedTurns } = await import('../chat/turns.ts');
-  const { createTypedTurns } = await import('../chat/typed-turns.ts');
   const conversation = await openWith(options, (choice) => openChat({ ...choice, system, temperature }));
   const isTyped = once === undefined && process.stdin.isTTY && process.stdout.isTTY;
   const [{ model }, parts] = [conversation, conversation.parts().join(', ')];

@@ -1,6 +1,6 @@
 import { compareModels, type ModelComparison } from '@murmuration/run';
 import type { Command } from 'commander';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { counted } from '../words/format.ts';
 import { collect, wholeNumber, withJson, withStore } from './options.ts';
 import { type PersonalChoice, withProgress } from './personal-option.ts';

@@ -1,20 +1,20 @@
 import type { CountedRows, DescribedClips } from '@murmuration/datasets';
 import type { DocumentsReport } from '@murmuration/documents';
 import type { Guarantee } from '@murmuration/privacy';
-import type { DescribedTexts } from '@murmuration/run';
-import { describeRecordings } from '@murmuration/run';
+import { type DescribedTexts, describeRecordings } from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { defaultStore } from '../default-store.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { createReadingView } from '../terminal/reading-view.ts';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { createProgressLine } from '../terminal/live-view.ts';
+import { downloadModels } from '../terminal/preparation-view.ts';
 import { formatTable } from '../terminal/table.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
+import { readingLine } from '../words/download-in-words.ts';
 import { findingsInWords } from '../words/findings-in-words.ts';
 import { counted, formatBytes, formatCount } from '../words/format.ts';
 import { clipsInWords } from '../words/speech-in-words.ts';
 import { printable } from '../words/text-width.ts';
 import { unitsInWords } from '../words/units-in-words.ts';
-import { downloadModels } from './download-models.ts';
 import { type DataOptions, dataSettingsIn, guaranteeOf, withDataOptions, withJson } from './options.ts';
 import { printPassages, printTurns } from './print-passages.ts';
 import { classNames } from './setting-parsers.ts';
@@ -146,7 +146,7 @@ async function showData(
     return;
   }
   const resolved = await downloadModels(how);
-  const view = createReadingView();
+  const view = createProgressLine(readingLine, !process.stderr.isTTY);
   const report = await describeTexts({
     ...source,
     ...resolved,

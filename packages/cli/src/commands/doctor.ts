@@ -2,8 +2,8 @@ import { type Diagnosis, diagnose, parseRunLink, type Stall, stallIn, type Verdi
 import { isTorch } from '@murmuration/trainer';
 import type { Command } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { untilInterrupted } from '../terminal/signals.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { diagnosisInWords } from '../words/diagnosis-in-words.ts';
 import { formatDuration } from '../words/format.ts';
 import { programFromWords } from '../words/program-from-words.ts';

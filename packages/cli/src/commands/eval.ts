@@ -18,6 +18,7 @@ import { type Command, Option } from 'commander';
 import { CliError } from '../errors.ts';
 import { allSitesView } from '../terminal/all-sites-view.ts';
 import { metricsParagraphs } from '../terminal/metrics-view.ts';
+import { downloadModels } from '../terminal/preparation-view.ts';
 import { formatTable } from '../terminal/table.ts';
 import { createTimedLine, type TimedLine } from '../terminal/timed-line.ts';
 import { wrapLine } from '../terminal/wrap-line.ts';
@@ -28,7 +29,6 @@ import { remarksInWords } from '../words/samples-in-words.ts';
 import { speechParagraphs } from '../words/speech-in-words.ts';
 import { printable } from '../words/text-width.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
-import { downloadModels } from './download-models.ts';
 import {
   collect,
   type DataOptions,

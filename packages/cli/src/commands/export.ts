@@ -12,10 +12,10 @@ import {
 } from '@murmuration/run';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { CliError } from '../errors.ts';
-import { withDownloads } from '../terminal/download-bars.ts';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { withDownloads } from '../terminal/preparation-view.ts';
 import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { nextStepsInWords, nextStepsOf } from '../words/next-steps.ts';
 import { withBest, withJson, withStore } from './options.ts';
 import { partOption } from './part-option.ts';

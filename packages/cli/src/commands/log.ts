@@ -86,7 +86,7 @@ async function printLog(options: LogOptions): Promise<void> {
       to,
       last,
       peer,
-      onProgress: (height, newest) => view.show(height, newest),
+      onProgress: view.show,
       onAmendment(amendment) {
         if (summary) return;
         view.close();

@@ -1,12 +1,13 @@
 import { FactError, second } from '@murmuration/base';
+import type { InspectionProgress } from '@murmuration/engine';
 import { knownOf, settledDataPaths, trainingRequest } from '@murmuration/run';
 import { exitCodes } from '../exit-codes.ts';
-import { createCheckView } from '../terminal/check-progress.ts';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { downloadModels } from '../terminal/preparation-view.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
+import { createTimedLine } from '../terminal/timed-line.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { formatBytes, formatDuration } from '../words/format.ts';
 import { gradientReport } from '../words/gradient-report.ts';
-import { downloadModels } from './download-models.ts';
 import { operatorRows } from './model-operators.ts';
 import type { ShowOptions } from './model-show.ts';
 
@@ -27,13 +28,24 @@ const checkMs = 50 * second;
 /** Where a time limit ends the check earlier, this share of it is for the gradients. */
 const limitShare = 0.8;
 
+function progressInWords(progress: InspectionProgress): string {
+  switch (progress.stage) {
+    case 'preparing':
+      return 'loading the model';
+    case 'stepping':
+      return 'running first training steps';
+    case 'checking':
+      return `checking gradients: ${progress.checked === 0 ? 'in groups' : `${progress.checked} of ${progress.parameters}`}`;
+  }
+}
+
 async function inspect(file: string, options: CheckOptions) {
   const { inspectFile } = await import('@murmuration/engine');
   const { batch, context, threads, size = {}, data, samples, tokenizer, thorough, timeLimit } = options;
   const limitMs = timeLimit === undefined ? Number.POSITIVE_INFINITY : timeLimit * second;
   // Usage errors are no findings about the model.
   const [request, paths] = [trainingRequest(options), data && settledDataPaths(data)];
-  const view = createCheckView(options.json);
+  const view = createTimedLine(progressInWords({ stage: 'preparing' }), { quiet: options.json });
   const stopped = new AbortController();
   const watch = stopOnSignals(() => stopped.abort(), view.tell);
   try {
@@ -50,7 +62,7 @@ async function inspect(file: string, options: CheckOptions) {
       {
         ...(timeLimit !== undefined && { timeoutMs: limitMs }),
         signal: stopped.signal,
-        onProgress: view.show,
+        onProgress: (progress) => view.show(progressInWords(progress)),
       },
     );
   } catch (error) {

@@ -1,11 +1,11 @@
 import { FactError } from '@murmuration/base';
 import type { Constant, ConstantKind, Dimension, Model, ValueInfo } from '@murmuration/graph';
 import { knownOf, type TrainingOptions, trainingRequest } from '@murmuration/run';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { downloadModels } from '../terminal/preparation-view.ts';
 import { formatTable } from '../terminal/table.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { formatCount } from '../words/format.ts';
 import { printable, printableLines } from '../words/text-width.ts';
-import { downloadModels } from './download-models.ts';
 import { operatorRows } from './model-operators.ts';
 import { tieText } from './training-options.ts';
 

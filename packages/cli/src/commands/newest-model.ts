@@ -1,8 +1,7 @@
-import type { ChatOptions, NewestModel, Progress } from '@murmuration/run';
-import { type Command, Option } from 'commander';
-import { createDownloadBars } from '../terminal/download-bars.ts';
+import { type ChatOptions, type NewestModel, openChosenModel } from '@murmuration/run';
+import type { Command } from 'commander';
+import { createPreparationView, downloadModels } from '../terminal/preparation-view.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
-import { downloadModels } from './download-models.ts';
 import { wholeNumber, withBest, withStore } from './options.ts';
 import { partOption } from './part-option.ts';
 import { havePersonal, type PersonalChoice, personalOption } from './personal-option.ts';
@@ -24,10 +23,10 @@ export const withModel = (command: Command): Command =>
 
 /** Options of commands that let a model write while it may still learn. */
 export const withNewestModel = (command: Command): Command =>
-  withModel(command).addOption(
-    new Option('--threads <count>', 'CPU threads (default: half of the cores)').argParser(
-      wholeNumber(1, 256),
-    ),
+  withModel(command).option(
+    '--threads <count>',
+    'CPU threads (default: half of the cores)',
+    wholeNumber(1, 256),
   );
 
 export interface ModelOptions extends PersonalChoice {
@@ -49,16 +48,11 @@ export async function openWith<Opened>(
 ): Promise<Opened> {
   await havePersonal(options);
   const { store: directory, ...choice } = await downloadModels(options, { kind: 'generation' });
-  const bars = createDownloadBars();
-  function onProgress(progress: Progress): void {
-    if (progress.kind === 'downloading') bars.show(progress.name, progress.share);
-  }
+  const { onProgress } = createPreparationView().following;
   return whileSaying('loading the model', () =>
     open({ ...choice, directory, staysOnline: true, onProgress }),
   );
 }
 
-export async function openModel(options: NewestModelOptions): Promise<NewestModel> {
-  const { openChosenModel } = await import('@murmuration/run');
-  return openWith(options, openChosenModel);
-}
+export const openModel = (options: NewestModelOptions): Promise<NewestModel> =>
+  openWith(options, openChosenModel);

@@ -1,10 +1,11 @@
 /** `--personal`, for the commands that use a model. */
+
 import { type PersonalProgress, trainPersonal } from '@murmuration/run';
 import { type Command, Option } from 'commander';
-import { readingLine } from '../terminal/reading-view.ts';
+import { printError } from '../print-error.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
-import { wrapLine } from '../terminal/wrap-line.ts';
+import { readingLine } from '../words/download-in-words.ts';
 
 export interface PersonalChoice {
   readonly store: string;
@@ -67,14 +68,9 @@ export async function withProgress<Result>(
 export async function havePersonal(choice: PersonalChoice): Promise<void> {
   if (!choice.personal) return;
   const { round, steps, caveat } = await withProgress(choice, trainPersonal);
-  const notes = [
-    ...(steps > 0
-      ? []
-      : [
-          `Note: your personal model equals the shared model of round ${round}, since no local checkpoint was better.`,
-        ]),
-    ...(caveat ? [`Warning: ${caveat}`] : []),
-  ];
-  const { isTTY, columns = 80 } = process.stderr;
-  for (const note of notes) console.error(isTTY ? wrapLine(note, columns, 2).join('\n') : note);
+  if (steps === 0)
+    printError(
+      `Note: your personal model equals the shared model of round ${round}, since no local checkpoint was better.`,
+    );
+  if (caveat) printError(`Warning: ${caveat}`);
 }

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { withJson, withStore } from './options.ts';
 
 interface PolicyOptions {

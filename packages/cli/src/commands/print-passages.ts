@@ -1,6 +1,6 @@
 import type { DescribedTexts } from '@murmuration/run';
 import type { Turn } from '@murmuration/tokenizer';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { printable } from '../words/text-width.ts';
 
 const sayIndented = (text: string): void => sayWrapped(`  ${printable(text.replace(/\s+/g, ' '))}`);

@@ -2,7 +2,7 @@ import { evaluationsIn, type Release, type RunEvaluations, release, statusOf } f
 import { processUsing } from '@murmuration/store';
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { resultsInWords, signersInWords } from '../words/evaluations-in-words.ts';
 import { wholeNumber, withJson, withStore } from './options.ts';
 

@@ -1,6 +1,5 @@
 import type { Page } from '@murmuration/page';
-import type { Peer, PeerEvent, PeerStatus } from '@murmuration/peer';
-import { savePeer } from '@murmuration/peer';
+import { type Peer, type PeerEvent, type PeerStatus, savePeer } from '@murmuration/peer';
 import {
   currentLink,
   formatRunWord,
@@ -15,13 +14,12 @@ import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
 import { logToTensorboard } from '../tensorboard/log-peer.ts';
 import { askForSpeaker, askToMemorize, canAsk } from '../terminal/data-review.ts';
-import { type HeldView, withHold } from '../terminal/held-view.ts';
 import { canRedraw } from '../terminal/live-view.ts';
 import { logStalls } from '../terminal/log-stalls.ts';
-import { tellNextSteps, tellStopped } from '../terminal/next-steps.ts';
+import { nextEvent, tellNextSteps, tellStopped } from '../terminal/next-steps.ts';
 import { createPeerLog } from '../terminal/peer-log.ts';
 import { createPeerScreen } from '../terminal/peer-screen.ts';
-import type { PeerView } from '../terminal/peer-view.ts';
+import { type HeldView, type PeerView, withHold } from '../terminal/peer-view.ts';
 import { createPreparationView, withPreparation } from '../terminal/preparation-view.ts';
 import { type SignalWatch, stopOnSignals } from '../terminal/signals.ts';
 import { endedWarning } from '../words/absence-in-words.ts';
@@ -52,7 +50,7 @@ const linkCommand = (store: string): string => commandLine(['link', '--store', s
 export async function runPeer(options: PeerOptions, start: PeerStart): Promise<void> {
   if (options.tensorboard) checkTensorboardFolder(options.tensorboard);
   const request = peerRequestOf(options);
-  const createView = canRedraw(process.stdout, process.env) ? createPeerScreen : createPeerLog;
+  const createView = canRedraw(process.stdout) ? createPeerScreen : createPeerLog;
   let view: HeldView | undefined;
   let status: PeerStatus | undefined;
   const onEvent = (told: PeerEvent): void => {
@@ -186,15 +184,6 @@ function offerOwnLink(peer: Peer, store: string, view: PeerView): void {
     view.give(formatRunWord(link));
   });
 }
-
-const nextEvent = (peer: Peer, matches: (event: PeerEvent) => boolean): Promise<void> =>
-  new Promise((resolve) => {
-    const stopListening = peer.on((event) => {
-      if (!matches(event)) return;
-      stopListening();
-      resolve();
-    });
-  });
 
 /** A run that was founded a moment ago has a link at once. Any other may lead nowhere before the peer has entered the run. */
 async function tellLink(

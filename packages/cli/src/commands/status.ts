@@ -15,7 +15,7 @@ import {
 } from '@murmuration/run';
 import type { Command } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { absenceParts } from '../words/absence-in-words.ts';
 import { advise } from '../words/advice.ts';
 import { planInWords } from '../words/amendment-in-words.ts';

@@ -74,7 +74,7 @@ async function verifyChain(options: VerifyOptions): Promise<void> {
       ...(from === undefined ? { directory } : { link: parseRunLink(from) }),
       parameters,
       mdns,
-      onProgress: (height, newest) => view.show(height, newest),
+      onProgress: view.show,
     });
     view.close();
     tell(verification, options);

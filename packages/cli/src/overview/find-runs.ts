@@ -1,8 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { defaultStore } from '../default-store.ts';
 
-/** As `--store` has it by default. */
-export const defaultStore = 'murmuration-peer';
 /** Of more folders than this it is enough to know that they are there. */
 const runsMax = 20;
 

@@ -1,11 +1,11 @@
 import { second } from '@murmuration/base';
 import type { PeerStatus } from '@murmuration/peer';
+import { defaultStore } from '../default-store.ts';
 import { absenceParts, lacksQuorum } from '../words/absence-in-words.ts';
 import { formatDuration } from '../words/format.ts';
 import { restInBrief } from '../words/limits-in-words.ts';
 import { isQueued, poolParts } from '../words/pool-in-words.ts';
 import { lacksMembers } from '../words/status-rows.ts';
-import { defaultStore } from './find-runs.ts';
 import type { RunGlance } from './read-run.ts';
 
 /** A running peer notes every five seconds how it is; what is older is from before its start. */

@@ -1,7 +1,7 @@
 /** What `murmur` says without arguments: where things stand, and what one can do next. */
 import { relative } from 'node:path';
-import { layRows } from '../terminal/lay-rows.ts';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { printRows } from '../terminal/lay-rows.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { commandLine } from '../words/command-line.ts';
 import { statusRows } from '../words/status-rows.ts';
 import { printable } from '../words/text-width.ts';
@@ -32,9 +32,7 @@ function sayRun(run: RunGlance, nowMs: number): void {
   const { headline, problem, steps } = runInWords(run, nowMs);
   const status = statusNow(run, nowMs);
   sayWrapped(printable(`${run.store}: ${headline}`), 2);
-  const { columns = 80 } = process.stdout;
-  const rows = status ? statusRows(status).slice(1) : [];
-  for (const line of layRows(rows, columns - 1)) console.log(printable(line));
+  if (status) printRows(statusRows(status).slice(1));
   if (problem) sayWrapped(`\nProblem: ${problem}.`, 2);
   saySteps([...steps, help]);
 }

@@ -4,7 +4,7 @@ import { type Command, Option } from 'commander';
 import { collect, collectAddresses, collectListening, nicknameOf } from '../commands/options.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
-import { withDownloads } from '../terminal/download-bars.ts';
+import { withDownloads } from '../terminal/preparation-view.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { type LimitOptions, limitReaders, limitsChangeOf } from '../words/limits-from-words.ts';
 import { printable } from '../words/text-width.ts';

@@ -4,10 +4,10 @@ import { type TextSettings, textSettingsOf } from '@murmuration/base';
 import { type ListedEdition, partOperations, settledDataPaths } from '@murmuration/run';
 import type { Command } from 'commander';
 import { collect, withTextOptions } from '../commands/options.ts';
-import { layRows } from '../terminal/lay-rows.ts';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { printRows } from '../terminal/lay-rows.ts';
 import { formatTable } from '../terminal/table.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { copiesInWords, editionRows } from '../words/edition-in-words.ts';
 import { formatCount } from '../words/format.ts';
 import { printable } from '../words/text-width.ts';
@@ -48,11 +48,8 @@ function partsTable({ parts, losses }: ListedEdition, data: readonly string[]): 
 }
 
 function print(listed: ListedEdition, { data = [], edition: file }: ListOptions): void {
-  console.log(
-    `${layRows(editionRows(listed), (process.stdout.columns ?? 80) - 1)
-      .map(printable)
-      .join('\n')}\n`,
-  );
+  printRows(editionRows(listed));
+  console.log();
   if (listed.parts.length > 0 || listed.losses) console.log(partsTable(listed, data));
   if (listed.losses) console.log('Loss in bits per byte on a sample of your text; * marks the lowest.');
   if (listed.parts.length === 0)

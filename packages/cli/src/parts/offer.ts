@@ -1,8 +1,8 @@
 import { type Offered, partOperations } from '@murmuration/run';
 import type { Command } from 'commander';
 import { warnOfMissedBest } from '../commands/missed-best.ts';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { commandLine } from '../words/command-line.ts';
 import { counted } from '../words/format.ts';
 import { type PartsOptions, placeOf, withPartsOptions } from './part-options.ts';

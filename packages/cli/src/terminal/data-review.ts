@@ -10,7 +10,7 @@ import { findingsInWords } from '../words/findings-in-words.ts';
 import { counted, formatDuration } from '../words/format.ts';
 import { guaranteeInBrief } from '../words/privacy-in-words.ts';
 import { fitWidth, printable } from '../words/text-width.ts';
-import { sayWrapped } from './say-wrapped.ts';
+import { sayWrapped } from './wrap-line.ts';
 
 const filesShown = 4;
 const speakersShown = 20;

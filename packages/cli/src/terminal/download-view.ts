@@ -22,7 +22,7 @@ export function createDownloadView(
   output: LiveOutput = process.stderr,
   now: () => number = () => performance.now(),
 ): DownloadView {
-  const view = canRedraw(output, process.env) ? createLiveView({ output }) : undefined;
+  const view = canRedraw(output) ? createLiveView({ output }) : undefined;
   const tell = (line: string): void => void (view ? view.tell(line) : output.write(`${line}\n`));
   let first: { readonly bytes: number; readonly timeMs: number } | undefined;
   let shownMs = Number.NEGATIVE_INFINITY;

@@ -1,5 +1,5 @@
 import type { StatusRow } from '../words/status-rows.ts';
-import { textWidth } from '../words/text-width.ts';
+import { printable, textWidth } from '../words/text-width.ts';
 
 const separator = ' · ';
 const nameWidth = 10;
@@ -21,3 +21,7 @@ export const layRows = (rows: readonly StatusRow[], columns: number): readonly s
     }
     return [...lines, line];
   });
+
+export function printRows(rows: readonly StatusRow[]): void {
+  for (const line of layRows(rows, (process.stdout.columns ?? 80) - 1)) console.log(printable(line));
+}

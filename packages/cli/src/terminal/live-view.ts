@@ -28,8 +28,6 @@ export interface LiveViewInit {
   readonly environment?: Environment;
   /** Milliseconds, rising. */
   now?(): number;
-  /** Whether the lines of a log come between, on the same terminal. By default where `DEBUG` asks for one. */
-  readonly hasLog?: boolean;
   /** How far the further lines of a long event are indented. */
   readonly indent?: number;
 }
@@ -43,16 +41,12 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 const controlSequence = '\u001b[';
 
-/** The lines of a log that come between, on the same terminal, by default where `DEBUG` asks for one. */
-const hasLogOf = ({ DEBUG }: Environment): boolean => Boolean(DEBUG) && process.stderr.isTTY;
-
-/** Whether lines can be drawn anew in place. */
+/** Whether lines can be drawn anew in place. Those of the `DEBUG` log would come between. */
 export function canRedraw(
   output: LiveOutput,
-  environment: Environment,
-  hasLog: boolean = hasLogOf(environment),
+  { NO_COLOR, CI, TERM, DEBUG }: Environment = process.env,
 ): boolean {
-  const { NO_COLOR, CI, TERM } = environment;
+  const hasLog = Boolean(DEBUG) && process.stderr.isTTY;
   return output.isTTY === true && !NO_COLOR && !CI && TERM !== 'dumb' && !hasLog;
 }
 
@@ -60,10 +54,9 @@ export function createLiveView({
   output = process.stdout,
   environment = process.env,
   now = () => performance.now(),
-  hasLog,
   indent = 4,
 }: LiveViewInit = {}): LiveView {
-  return canRedraw(output, environment, hasLog) ? redrawnView(output, now, indent) : plainView(output, now);
+  return canRedraw(output, environment) ? redrawnView(output, now, indent) : plainView(output, now);
 }
 
 function plainView(output: LiveOutput, now: () => number): LiveView {
@@ -130,6 +123,26 @@ function redrawnView(output: LiveOutput, now: () => number, indent: number): Liv
       if (isOpen) draw('');
       isOpen = false;
       drawn = [];
+    },
+  };
+}
+
+/** One line of progress on standard error, which is erased in the end. It needs no timer, so work may block the event loop. */
+export interface ProgressLine<Progress extends unknown[]> {
+  show(...progress: Progress): void;
+  close(): void;
+}
+
+export function createProgressLine<Progress extends unknown[]>(
+  inWords: (...progress: Progress) => string,
+  quiet = false,
+): ProgressLine<Progress> {
+  const view = quiet ? undefined : createLiveView({ output: process.stderr });
+  return {
+    show: (...progress) => view?.show([inWords(...progress)]),
+    close() {
+      view?.show([]);
+      view?.close();
     },
   };
 }

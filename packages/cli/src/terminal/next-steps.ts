@@ -1,8 +1,7 @@
 /** What a peer's owner can type next: as a guest, and when training is done. */
 
 import { isStatisticsOnly, type RunConfig, taskTraitsOf, tokenizerFileOf } from '@murmuration/base';
-import type { Peer, PeerStatus } from '@murmuration/peer';
-import { notableRise } from '@murmuration/peer';
+import { notableRise, type Peer, type PeerEvent, type PeerStatus } from '@murmuration/peer';
 import { bagOfWordsWarnings, bestRound, outcomeWarnings, settingsOf } from '@murmuration/run';
 import { defaultStore } from '../default-store.ts';
 import { absenceParts } from '../words/absence-in-words.ts';
@@ -80,10 +79,10 @@ export function betterRoundInWords({ outcome, heldOut, privacy }: PeerStatus): s
 const hasBaseline = ({ delta }: RunConfig, { trains, volunteer, heldOut }: PeerStatus): boolean =>
   trains === true && heldOut !== undefined && !volunteer && delta.localFrom === undefined;
 
-const untilSummed = (peer: Peer): Promise<void> =>
+export const nextEvent = (peer: Peer, matches: (event: PeerEvent) => boolean): Promise<void> =>
   new Promise((resolve) => {
-    const stopListening = peer.on(() => {
-      if (!peer.status().secure?.complete) return;
+    const stopListening = peer.on((event) => {
+      if (!matches(event)) return;
       stopListening();
       resolve();
     });
@@ -122,7 +121,7 @@ export function tellNextSteps(
       if (awaitsSums) return;
       awaitsSums = true;
       view.tell('keep this peer running: the results are not summed over all sites yet');
-      await untilSummed(peer);
+      await nextEvent(peer, () => peer.status().secure?.complete === true);
     }
     const commands = modelCommands(run, store, peer.status());
     if (serves)

@@ -3,7 +3,13 @@
  * which grow in place, and where the peer is.
  */
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
-import { type DownloadEvent, downloadName, downloadParts, percentOf } from '../words/download-in-words.ts';
+import {
+  type DownloadEvent,
+  downloadName,
+  downloadParts,
+  percentOf,
+  readingParts,
+} from '../words/download-in-words.ts';
 import { EventWords } from '../words/event-words.ts';
 import { shortName } from '../words/peer-names.ts';
 import { runPartInWords } from '../words/run-part-in-words.ts';
@@ -12,7 +18,6 @@ import { type StatusRow, statusRows } from '../words/status-rows.ts';
 import { layRows } from './lay-rows.ts';
 import { createLiveView, type LiveViewInit } from './live-view.ts';
 import type { PeerView } from './peer-view.ts';
-import { readingParts } from './reading-view.ts';
 import { wrapLine } from './wrap-line.ts';
 
 /** Events that only change the lines below. */

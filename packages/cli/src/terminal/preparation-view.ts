@@ -1,7 +1,7 @@
 /** Shows what the library does before a peer starts: downloads, progress bars and notices, on stderr. */
 import type { PeerEvent } from '@murmuration/peer';
 import { fewPrivacyUnits } from '@murmuration/recipe/presets';
-import type { Progress } from '@murmuration/run';
+import { type ModelUse, type Progress, resolveModelOptions } from '@murmuration/run';
 import { printError } from '../print-error.ts';
 import { createDownloadView, type DownloadView } from './download-view.ts';
 import { createProgressBar, type ProgressBar } from './progress-bar.ts';
@@ -41,7 +41,8 @@ export function createPreparationView(stopping: AbortController = new AbortContr
       const title = `${progress.kind} ${progress.name}`;
       begin(title);
       shown.bar ??= createProgressBar(title);
-      shown.bar.show(progress.share);
+      if (progress.share < 1) shown.bar.show(progress.share);
+      else begin('');
     } else {
       begin(progress.name);
       shown.download ??= createDownloadView(progress.name);
@@ -91,3 +92,17 @@ export function withPreparation<Result>(
       throw error;
     });
 }
+
+/** The same for the downloads of a trunk and its parts. */
+export const withDownloads = <Result>(
+  work: (onDownload: (name: string, share: number) => void) => Promise<Result>,
+): Promise<Result> =>
+  withPreparation(({ onProgress }) =>
+    work((name, share) => onProgress({ kind: 'downloading', name, share })),
+  );
+
+/** The options with paths for the Hugging Face names in `--model` and `--tokenizer`. Shows the downloads. */
+export const downloadModels = <Options extends { readonly model?: string; readonly tokenizer?: string }>(
+  options: Options,
+  use: ModelUse = { kind: 'evaluation' },
+): Promise<Options> => withPreparation((following) => resolveModelOptions(options, use, following));

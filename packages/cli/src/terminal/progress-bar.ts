@@ -1,6 +1,6 @@
 import { second } from '@murmuration/base';
 import { formatDuration } from '../words/format.ts';
-import { canRedraw, createLiveView } from './live-view.ts';
+import { canRedraw, createProgressLine, type ProgressLine } from './live-view.ts';
 
 /** Time between two lines in a terminal, and in a log. Work that ends sooner shows nothing. */
 const redrawMs = 0.5 * second;
@@ -15,8 +15,8 @@ export interface ProgressBar {
 
 export function createProgressBar(title: string): ProgressBar {
   const output = process.stderr;
-  const isLive = canRedraw(output, process.env);
-  let view: ReturnType<typeof createLiveView> | undefined;
+  const isLive = canRedraw(output);
+  let line: ProgressLine<[string]> | undefined;
   const startedMs = performance.now();
   let shownMs = startedMs;
   return {
@@ -27,12 +27,9 @@ export function createProgressBar(title: string): ProgressBar {
       const leftMs = Math.max(second, ((timeMs - startedMs) * (1 - share)) / share);
       const numbers = `${Math.floor(100 * share)} %, ${formatDuration(leftMs)} left`;
       if (!isLive) return void output.write(`${title}: ${numbers}\n`);
-      view ??= createLiveView({ output });
-      view.show([`${title} [${'#'.repeat(Math.round(share * barWidth)).padEnd(barWidth, '-')}] ${numbers}`]);
+      line ??= createProgressLine((text) => text);
+      line.show(`${title} [${'#'.repeat(Math.round(share * barWidth)).padEnd(barWidth, '-')}] ${numbers}`);
     },
-    close() {
-      view?.show([]);
-      view?.close();
-    },
+    close: () => line?.close(),
   };
 }

@@ -4,7 +4,7 @@ import { replayOf, withdrawClassSums, withdrawFromReplay } from '@murmuration/ru
 import { printError } from '../print-error.ts';
 import { advise } from '../words/advice.ts';
 import { confirm } from './confirm.ts';
-import { sayWrapped } from './say-wrapped.ts';
+import { sayWrapped } from './wrap-line.ts';
 
 export interface LeaveOptions {
   readonly store: string;

@@ -1,4 +1,4 @@
-import { textWidth } from '../words/text-width.ts';
+import { printableLines, textWidth } from '../words/text-width.ts';
 
 /**
  * A line as several of at most so many columns, cut between words; all but the first are indented. `wrap-ansi` has no
@@ -16,4 +16,16 @@ export function wrapLine(line: string, columns: number, indent: number): readonl
     }
   }
   return [...lines, current];
+}
+
+/**
+ * Prints text from anybody's file: cut between words in a terminal; what reads a pipe gets whole lines. What a line has
+ * too much is indented, also below one that begins with blanks.
+ */
+export function sayWrapped(text: string, indent = 12, belowIndented = 4): void {
+  const { isTTY, columns = 80 } = process.stdout;
+  for (const line of printableLines(text).split('\n'))
+    console.log(
+      isTTY ? wrapLine(line, columns, line.startsWith(' ') ? belowIndented : indent).join('\n') : line,
+    );
 }

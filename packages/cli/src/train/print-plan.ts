@@ -1,7 +1,7 @@
 import { classNamesOf, isMultiLabel, second } from '@murmuration/base';
 import type { TrainingPlan } from '@murmuration/run';
 import type { PeerOptions } from '../commands/options.ts';
-import { layRows } from '../terminal/lay-rows.ts';
+import { printRows } from '../terminal/lay-rows.ts';
 import { guaranteeInBrief } from '../words/privacy-in-words.ts';
 import { printable } from '../words/text-width.ts';
 import { planRows } from './plan-rows.ts';
@@ -66,8 +66,8 @@ export function printPlan(
   const changed = Object.entries(set ?? {}).map(([key, value]) => printable(`${key}=${value}`));
   if (changed.length > 0) own.push({ name: 'set', parts: changed });
   if (json) printPlanEvent(plan);
-  else
-    console.log(
-      `${layRows([...planRows(plan, Boolean(privacy)), ...own], (process.stdout.columns ?? 80) - 1).join('\n')}\n`,
-    );
+  else {
+    printRows([...planRows(plan, Boolean(privacy)), ...own]);
+    console.log();
+  }
 }

@@ -8,7 +8,7 @@ import { runPeer } from '../commands/run-peer.ts';
 import { typedSettings } from '../commands/setting-options.ts';
 import { canAsk, printReview, printSurvey } from '../terminal/data-review.ts';
 import { withPreparation } from '../terminal/preparation-view.ts';
-import { sayWrapped } from '../terminal/say-wrapped.ts';
+import { sayWrapped } from '../terminal/wrap-line.ts';
 import { whoMustBeOnline } from '../words/absence-in-words.ts';
 import { advise } from '../words/advice.ts';
 import { printPlan } from './print-plan.ts';

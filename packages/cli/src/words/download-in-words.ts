@@ -1,4 +1,5 @@
 import { second } from '@murmuration/base';
+import type { ReadingProgress } from '@murmuration/datasets';
 import type { PeerEvent } from '@murmuration/peer';
 import { formatBytes, formatDuration } from './format.ts';
 import { peersInWords } from './peer-names.ts';
@@ -32,3 +33,15 @@ export function downloadLine(event: DownloadEvent): string {
   const [bytes, ...others] = downloadParts(event);
   return `fetching the ${downloadName(event)}: ${[bytes, percentOf(event), ...others].join(', ')}`;
 }
+
+export function readingParts({ doneBytes, totalBytes, secondsLeft }: ReadingProgress): readonly string[] {
+  const share = Math.floor((100 * doneBytes) / Math.max(1, totalBytes));
+  return [
+    `${formatBytes(doneBytes)} of ${formatBytes(totalBytes)}`,
+    `${share} %`,
+    ...(secondsLeft === undefined ? [] : [`${formatDuration(1_000 * secondsLeft)} left`]),
+  ];
+}
+
+export const readingLine = (progress: ReadingProgress): string =>
+  `reading data: ${readingParts(progress).join(', ')}`;

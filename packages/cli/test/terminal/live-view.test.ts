@@ -101,9 +101,12 @@ class Pipe implements LiveOutput {
   }
 }
 
-test('LiveView writes plain lines where a log comes between', () => {
+test('LiveView writes plain lines where a log comes between', (t) => {
+  const { isTTY } = process.stderr;
+  process.stderr.isTTY = true;
+  t.after(() => Object.assign(process.stderr, { isTTY }));
   const pipe = new Pipe(true);
-  const view = createLiveView({ output: pipe, environment: {}, hasLog: true });
+  const view = createLiveView({ output: pipe, environment: { DEBUG: 'murmuration:*' } });
   view.tell('joined');
   view.show(['round 1']);
   view.close();
