@@ -11,7 +11,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, w
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { readTar } from '../packages/cli/src/demo/tar.ts';
+import { readTar } from '../packages/cli/src/demo/published-files.ts';
 
 interface ListedFile {
   readonly package: string;

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { textPackage } from '../../packages/cli/src/demo/text-package.ts';
+import { textPackage } from '../../packages/cli/src/demo/corpus.ts';
 import { fromCondaForWindows, fromNpm, run } from './downloads.ts';
 import { writeLicenses } from './licenses.ts';
 import { archiveNameOf, homeLaunchers, type System, systems } from './systems.ts';

@@ -73,7 +73,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
     },
     alone: {
       summary: 'train a local-only baseline to compare with the shared model',
-      load: async () => (await import('./commands/alone.ts')).addAlone,
+      load: async () => (await import('./commands/compare.ts')).addAlone,
     },
   },
   'Monitor and audit:': {
@@ -107,10 +107,10 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
     },
   },
   'Manage this peer, or a run that you founded:': {
-    pause: { summary: 'pause training', load: async () => (await import('./commands/pause.ts')).addPause },
+    pause: { summary: 'pause training', load: async () => (await import('./commands/limits.ts')).addPause },
     resume: {
       summary: 'resume training after a pause',
-      load: async () => (await import('./commands/resume.ts')).addResume,
+      load: async () => (await import('./commands/limits.ts')).addResume,
     },
     limits: {
       summary: 'show or set limits on memory, disk, bandwidth and hours',
@@ -126,7 +126,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
     },
     restore: {
       summary: 'restore a peer from a backup',
-      load: async () => (await import('./commands/restore.ts')).addRestore,
+      load: async () => (await import('./commands/backup.ts')).addRestore,
     },
     policy: {
       summary: "show what the peer's policy.toml allows",

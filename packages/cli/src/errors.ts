@@ -21,3 +21,5 @@ export class CliError extends FactError<
   /** The proof belongs to a different run. */
   | 'other-run'
 > {}
+
+export const badOption = (message: string): CliError => new CliError(message, { code: 'bad-option' });

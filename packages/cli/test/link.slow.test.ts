@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { formatRunLink, formatRunWord, parseRunLink, RunError } from '@murmuration/run';
-import { readLinkArguments } from '../src/commands/link-arguments.ts';
+import { readLinkArguments } from '../src/commands/join.ts';
 import { CliError } from '../src/errors.ts';
 import { runMurmur } from './simulated-murmur.ts';
 

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Cid } from '@murmuration/base';
-import { exitInWords, launch } from '../../../packages/cli/src/demo/launch.ts';
+import { exitInWords, launch } from '../../../packages/cli/src/demo/peer-process.ts';
 import { CliError } from '../../../packages/cli/src/errors.ts';
 
 export interface ListenerInit {

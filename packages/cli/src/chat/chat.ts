@@ -3,7 +3,7 @@ import { FactError } from '@murmuration/base';
 import type { Chat, ChatEvent } from '@murmuration/run';
 import { createFlowingText } from '../terminal/flowing-text.ts';
 import type { LiveOutput } from '../terminal/live-view.ts';
-import { partInWords } from '../words/part-in-words.ts';
+import { partInWords } from '../words/edition-in-words.ts';
 import type { Turns } from './turns.ts';
 
 export interface ChatInit {

@@ -16,12 +16,12 @@ import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
 import { commandLine } from '../words/command-line.ts';
 import { consequencesOf, reviewInWords } from '../words/review-in-words.ts';
-import { addOverride, collect, wholeNumber, withJson, withStore } from './options.ts';
+import { addOverride, collect, type StoreOptions, wholeNumber, withJson, withStore } from './options.ts';
 import { settingOption } from './setting-options.ts';
 
-interface AmendCommandOptions extends Omit<AmendOptions, 'directory' | 'statement' | 'spares' | 'confirm'> {
-  readonly store: string;
-  readonly json: boolean;
+interface AmendCommandOptions
+  extends StoreOptions,
+    Omit<AmendOptions, 'directory' | 'statement' | 'spares' | 'confirm'> {
   readonly yes: boolean;
   readonly accept?: boolean;
   readonly set?: Overrides;

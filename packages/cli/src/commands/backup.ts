@@ -1,15 +1,13 @@
-import { type Backup, backUp } from '@murmuration/run';
+import { type Backup, backUp, restore } from '@murmuration/run';
 import type { Command } from 'commander';
 import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { advise } from '../words/advice.ts';
-import { peerInWords } from '../words/backup-in-words.ts';
+import { peerInWords, restoredInWords } from '../words/backup-in-words.ts';
 import { formatBytes } from '../words/format.ts';
-import { withJson, withStore } from './options.ts';
+import { type StoreOptions, withJson, withStore } from './options.ts';
 
-interface BackupCommandOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface BackupCommandOptions extends StoreOptions {
   readonly keyOnly: boolean;
   readonly replace: boolean;
 }
@@ -59,3 +57,24 @@ This peer is the run's only member, so the key alone cannot restore the model.
 Also make a full backup, without --key-only.`
       : ''
   }`;
+
+export function addRestore(program: Command): void {
+  withJson(withStore(program.command('restore')))
+    .argument('<file>', 'backup file written by `murmur backup`')
+    .description('Restore a peer from a backup. --store must name a new or empty directory.')
+    .addHelpText(
+      'after',
+      `
+Example:
+  murmur restore peer.murmur --store my-run
+
+The restored peer is a copy: never run it alongside the original. A truncated or
+modified backup is rejected, and nothing is left behind.`,
+    )
+    .action(async (file: string, { store: directory, json }: StoreOptions) => {
+      await untilInterrupted(async (signal) => {
+        const facts = await whileSaying(`reading ${file}`, () => restore({ file, directory, signal }));
+        console.log(json ? JSON.stringify({ directory, ...facts }) : restoredInWords(directory, facts));
+      });
+    });
+}

@@ -1,9 +1,9 @@
 import { type BestRound, bestRound } from '@murmuration/run';
 import type { Command } from 'commander';
 import { formatTable } from '../terminal/table.ts';
-import { lossInWords } from '../words/loss-in-words.ts';
+import { lossInWords } from '../words/format.ts';
 import { missedBestInWords } from './missed-best.ts';
-import { withJson, withStore } from './options.ts';
+import { type StoreOptions, withJson, withStore } from './options.ts';
 
 /** Lines of the table: of more rounds some are left out, evenly. */
 const linesMax = 20;
@@ -47,7 +47,7 @@ A training peer periodically evaluates the shared model on its validation split,
 which takes about 1 % of its time. The parameters of the best round are kept on
 disk, or recomputed. The results stay on this machine.`,
     )
-    .action(async ({ store, json }: { readonly store: string; readonly json: boolean }) => {
+    .action(async ({ store, json }: StoreOptions) => {
       const found = await bestRound(store);
       const { run: _, ...facts } = found;
       if (json) console.log(JSON.stringify({ ...facts, state: found.state ?? null }));

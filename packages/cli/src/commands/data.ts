@@ -1,7 +1,14 @@
 import type { CountedRows, DescribedClips } from '@murmuration/datasets';
 import type { DocumentsReport } from '@murmuration/documents';
 import type { Guarantee } from '@murmuration/privacy';
-import { type DescribedTexts, describeRecordings } from '@murmuration/run';
+import {
+  type DescribedTexts,
+  describeRecordings,
+  describeRows,
+  describeTable,
+  describeTexts,
+  savedData,
+} from '@murmuration/run';
 import { type Command, Option } from 'commander';
 import { defaultStore } from '../default-store.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -9,12 +16,13 @@ import { createProgressLine } from '../terminal/live-view.ts';
 import { downloadModels } from '../terminal/preparation-view.ts';
 import { formatTable } from '../terminal/table.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
-import { readingLine } from '../words/download-in-words.ts';
 import { findingsInWords } from '../words/findings-in-words.ts';
 import { counted, formatBytes, formatCount } from '../words/format.ts';
+import { readingLine } from '../words/progress-in-words.ts';
+import { unitsInWords } from '../words/samples-in-words.ts';
 import { clipsInWords } from '../words/speech-in-words.ts';
+import { quotingParts, studyParts } from '../words/study-in-words.ts';
 import { printable } from '../words/text-width.ts';
-import { unitsInWords } from '../words/units-in-words.ts';
 import { type DataOptions, dataSettingsIn, guaranteeOf, withDataOptions, withJson } from './options.ts';
 import { printPassages, printTurns } from './print-passages.ts';
 import { classNames } from './setting-parsers.ts';
@@ -110,7 +118,6 @@ the data.`,
     .action(async (paths: string[], options: ShowOptions) => {
       if (paths.length > 0) return showData(paths, options);
       const { store = defaultStore, tokenizer, label, duration, classes, schema } = options;
-      const { savedData } = await import('@murmuration/run');
       const saved = await savedData(store, dataSettingsIn(options));
       if (saved.paths.length === 0 || (tokenizer ?? label ?? duration ?? classes ?? schema))
         show.error(
@@ -124,7 +131,6 @@ async function showData(
   paths: readonly string[],
   { json, store, privacy, label, duration, classes, schema, ...how }: ShowOptions,
 ): Promise<void> {
-  const { describeRows, describeTable, describeTexts } = await import('@murmuration/run');
   const source = { paths, directory: store, unit: privacy?.unit };
   const isText = (label ?? schema ?? how.tokenizer ?? how.passages ?? privacy) !== undefined;
   const recordings = isText
@@ -190,8 +196,7 @@ async function printFiles(title: string, files: DocumentsReport['left']): Promis
   sayWrapped(`  and ${rest.length} more, listed by --json: ${printable(countReasons(rest).join(', '))}`);
 }
 
-async function printStudy(study: NonNullable<DescribedTexts['study']>): Promise<void> {
-  const { quotingParts, studyParts } = await import('../words/study-in-words.ts');
+function printStudy(study: NonNullable<DescribedTexts['study']>): void {
   sayWrapped(`\nWith --memorize, ${quotingParts.join('; ')}.`, 0);
   sayWrapped(
     `\nStudy material: ${studyParts(study).join('; ')}. All are trained on, and validation uses new prompts. Samples:`,
@@ -232,7 +237,7 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
   printPassages(total);
   if (beginning !== '')
     sayWrapped(`\nThe first document begins:\n${beginning.trimEnd().replace(/^/gm, '  ')}`, 2, 2);
-  if (total.study) await printStudy(total.study);
+  if (total.study) printStudy(total.study);
   if (total.memorize === false)
     sayWrapped('\nWith --no-memorize, these files do not become study material.', 0);
   printTraining(total);
@@ -240,7 +245,7 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
     'Encoding was guessed (if characters are wrong, save the file as UTF-8)',
     guesses.map(({ path, guess }) => ({ path, reason: guess })),
   );
-  const { speakersInWords } = await import('@murmuration/documents');
+  const { remediesFor, speakersInWords } = await import('@murmuration/documents');
   await printFiles(
     'Chat exports (--speaker chooses whose replies to train on)',
     (total.speakers ?? []).map((chat) => ({
@@ -253,7 +258,6 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
     (total.translations ?? []).map(({ path, languages }) => ({ path, reason: languages.join(', ') })),
   );
   await printFiles('Skipped', left);
-  const { remediesFor } = await import('@murmuration/documents');
   const notes = [...remediesFor(left), ...findingsInWords(total, Number.POSITIVE_INFINITY)];
   for (const note of notes) sayWrapped(`\n${note}`, 0);
   const unreadable = left.filter(

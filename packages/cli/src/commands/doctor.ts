@@ -9,13 +9,11 @@ import { formatDuration } from '../words/format.ts';
 import { programFromWords } from '../words/program-from-words.ts';
 import { stallInWords } from '../words/stall-in-words.ts';
 import { trainerTestInWords } from '../words/trainer-test-in-words.ts';
-import { withJson, withStore } from './options.ts';
+import { type StoreOptions, withJson, withStore } from './options.ts';
 import { tellRendezvous } from './tell-rendezvous.ts';
 
-interface DoctorOptions {
-  readonly store: string;
+interface DoctorOptions extends StoreOptions {
   readonly link?: string;
-  readonly json: boolean;
   readonly mdns: boolean;
   readonly trainer?: string[];
   readonly launch?: string[];

@@ -15,16 +15,16 @@ import {
   valueInWords,
 } from '@murmuration/run';
 import { type Command, Option } from 'commander';
-import { CliError } from '../errors.ts';
+import { badOption } from '../errors.ts';
 import { allSitesView } from '../terminal/all-sites-view.ts';
 import { metricsParagraphs } from '../terminal/metrics-view.ts';
 import { downloadModels } from '../terminal/preparation-view.ts';
 import { formatTable } from '../terminal/table.ts';
 import { createTimedLine, type TimedLine } from '../terminal/timed-line.ts';
 import { wrapLine } from '../terminal/wrap-line.ts';
+import { partInWords } from '../words/edition-in-words.ts';
 import { counted } from '../words/format.ts';
 import { type Figures, ownOutcomeRows } from '../words/own-outcome-in-words.ts';
-import { partInWords } from '../words/part-in-words.ts';
 import { remarksInWords } from '../words/samples-in-words.ts';
 import { speechParagraphs } from '../words/speech-in-words.ts';
 import { printable } from '../words/text-width.ts';
@@ -33,6 +33,8 @@ import {
   collect,
   type DataOptions,
   dataSettingsIn,
+  partOption,
+  type StoreOptions,
   wholeNumber,
   withBest,
   withClassMapOptions,
@@ -41,13 +43,10 @@ import {
   withStore,
   withTextOptions,
 } from './options.ts';
-import { partOption } from './part-option.ts';
 import { havePersonal, personalOption } from './personal-option.ts';
 import { warnOfStatistics } from './warn-of-statistics.ts';
 
-interface EvalOptions extends TextSettings, FileSettings, Pick<DataOptions, 'mapClass'> {
-  readonly store: string;
-  readonly json: boolean;
+interface EvalOptions extends StoreOptions, TextSettings, FileSettings, Pick<DataOptions, 'mapClass'> {
   readonly model?: string;
   readonly best: boolean;
   readonly round?: number;
@@ -166,9 +165,7 @@ async function showAllSites({ store: directory, report, json }: EvalOptions): Pr
 async function checkPatterns({ data, evaluation, exclude, include }: EvalOptions): Promise<void> {
   if (!(exclude ?? include)) return;
   if (!data || evaluation)
-    throw new CliError('--exclude and --include apply only to --data. Pass that, and omit --evaluation.', {
-      code: 'bad-option',
-    });
+    throw badOption('--exclude and --include apply only to --data. Pass that, and omit --evaluation.');
   const { findTexts } = await import('@murmuration/documents');
   for (const warning of findTexts(data, { exclude, include, isEvaluationSet: true }).warnings)
     console.error(`Warning: ${printable(warning)}`);
@@ -191,10 +188,8 @@ async function runEval(options: EvalOptions): Promise<void> {
     part: modelPart,
     ...how
   } = options;
-  if (model && !data && !evaluation)
-    throw new CliError('--model requires --data or --evaluation.', { code: 'bad-option' });
-  if (report !== undefined && !data)
-    throw new CliError('--report requires --data or --all-sites.', { code: 'bad-option' });
+  if (model && !data && !evaluation) throw badOption('--model requires --data or --evaluation.');
+  if (report !== undefined && !data) throw badOption('--report requires --data or --all-sites.');
   await checkPatterns(options);
   const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
   const place = model

@@ -1,12 +1,11 @@
 import { type ExclusionState, exclude } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
 import type { Command } from 'commander';
+import { sendingInWords } from '../words/amendment-in-words.ts';
 import { commandLine } from '../words/command-line.ts';
-import { withJson, withStore } from './options.ts';
+import { type StoreOptions, withJson, withStore } from './options.ts';
 
-interface ExcludeCommandOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface ExcludeCommandOptions extends StoreOptions {
   readonly readmit: boolean;
 }
 
@@ -50,12 +49,7 @@ founder (--without).`,
       console.log(inWords(state, readmit));
       if (state.wasEvicted)
         console.log('it asks for a place within 32 rounds, and scores will not evict it again');
-      else
-        console.log(
-          isRunning
-            ? 'the running peer sends the change to the other peers'
-            : 'the change is sent to the other peers when you run `murmur start`',
-        );
+      else console.log(sendingInWords(isRunning));
       if (!readmit)
         console.log(
           'Its past work stays in the model, and the link still admits a new peer id. To change both:\n  ' +

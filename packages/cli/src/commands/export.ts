@@ -11,14 +11,13 @@ import {
   settingsOf,
 } from '@murmuration/run';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { CliError } from '../errors.ts';
+import { badOption } from '../errors.ts';
 import { withDownloads } from '../terminal/preparation-view.ts';
 import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
 import { nextStepsInWords, nextStepsOf } from '../words/next-steps.ts';
-import { withBest, withJson, withStore } from './options.ts';
-import { partOption } from './part-option.ts';
+import { partOption, withBest, withJson, withStore } from './options.ts';
 import { havePersonal, type PersonalChoice, personalOption, withConsent } from './personal-option.ts';
 import { warnOfStatistics } from './warn-of-statistics.ts';
 
@@ -101,17 +100,14 @@ async function havePart({ store: directory, part }: ExportCommandOptions): Promi
   const { downloadPart, hasParts } = await partOperations();
   if (part !== undefined) await withDownloads((onDownload) => downloadPart({ directory, onDownload }, part));
   else if (await hasParts(directory))
-    throw new CliError(
+    throw badOption(
       'An export contains the trunk and one part. Pass --part with a name from `murmur part list`.',
-      {
-        code: 'bad-option',
-      },
     );
 }
 
 async function runExport(path: string, options: ExportCommandOptions): Promise<void> {
   if (options.best && options.release)
-    throw new CliError('Cannot combine --best and --release. Pass only one of them.', { code: 'bad-option' });
+    throw badOption('Cannot combine --best and --release. Pass only one of them.');
   await havePart(options);
   if (options.personal) {
     // A refusal comes before minutes of training.
@@ -163,10 +159,7 @@ function kindOf(
     ...(adapter && !isFile ? ['--adapter'] : []),
     ...(onnx && dtype !== undefined ? ['--dtype'] : []),
   ];
-  if (chosen.length > 1)
-    throw new CliError(`Cannot combine ${chosen.join(' and ')}. Pass only one of them.`, {
-      code: 'bad-option',
-    });
+  if (chosen.length > 1) throw badOption(`Cannot combine ${chosen.join(' and ')}. Pass only one of them.`);
   if (isFile) return adapter ? 'gguf-adapter' : 'gguf';
   if (ollama) return 'ollama';
   if (onnx) return 'onnx';
@@ -204,9 +197,7 @@ async function exportFile(
 ): Promise<void> {
   const stray = (['adapter', 'onnx', 'ollama', 'dtype'] as const).find((name) => options[name]);
   if (stray)
-    throw new CliError(`Cannot use --${stray} with the ONNX file ${file}. Name an output folder instead.`, {
-      code: 'bad-option',
-    });
+    throw badOption(`Cannot use --${stray} with the ONNX file ${file}. Name an output folder instead.`);
   const { round, evaluation, keptCard, ...others } = await whileSaying(`writing ${file}`, () =>
     exportModel({
       directory: store,

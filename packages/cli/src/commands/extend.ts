@@ -1,13 +1,32 @@
 import { type Extension, extend } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
 import type { Command } from 'commander';
-import { extensionInWords } from '../words/extension-in-words.ts';
-import { wholeNumber, withJson, withStore } from './options.ts';
+import { sendingInWords } from '../words/amendment-in-words.ts';
+import { formatShare } from '../words/format.ts';
+import { type StoreOptions, wholeNumber, withJson, withStore } from './options.ts';
 
-interface ExtendCommandOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface ExtendCommandOptions extends StoreOptions {
   readonly rounds: number;
+}
+
+/** What comes of a founder's wish, and what is still to be done for it. */
+function extensionInWords(
+  { rounds, before, round, founders, needed, floor }: Extension,
+  isRunning: boolean,
+): string[] {
+  const missing = needed - founders.length;
+  const isOver = round >= before;
+  return [
+    missing > 0
+      ? `${founders.length} of ${needed} founders have agreed to end the run at round ${rounds}: ${missing} more must run \`murmur extend --rounds ${rounds}\``
+      : `the run ${isOver ? 'resumes and ends' : 'ends'} at round ${rounds} instead of ${before}, as soon as a block includes the change`,
+    sendingInWords(isRunning),
+    ...(floor
+      ? [
+          `from round ${floor.fromRound} on the learning rate stays at its floor, ${formatShare(floor.share)} of its peak`,
+        ]
+      : []),
+  ];
 }
 
 export function addExtend(program: Command): void {

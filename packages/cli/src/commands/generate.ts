@@ -1,7 +1,7 @@
 import { generateWith } from '@murmuration/run';
 import type { Command } from 'commander';
 import { whileSaying } from '../terminal/timed-line.ts';
-import { partInWords } from '../words/part-in-words.ts';
+import { partInWords } from '../words/edition-in-words.ts';
 import { type ModelOptions, openModel, withModel } from './newest-model.ts';
 import { decimalNumber, wholeNumber, withJson } from './options.ts';
 

@@ -1,11 +1,9 @@
 import { peerOf, spareIn } from '@murmuration/run';
 import type { Command } from 'commander';
 import { printError } from '../print-error.ts';
-import { withJson, withStore } from './options.ts';
+import { type StoreOptions, withJson, withStore } from './options.ts';
 
-interface IdOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface IdOptions extends StoreOptions {
   readonly spare?: string;
 }
 

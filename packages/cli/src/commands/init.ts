@@ -20,13 +20,11 @@ import { formatBytes } from '../words/format.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { classesInWords } from '../words/samples-in-words.ts';
 import { printable } from '../words/text-width.ts';
-import { wholeNumber, withFileOptions, withJson, withStore } from './options.ts';
+import { type StoreOptions, wholeNumber, withFileOptions, withJson, withStore } from './options.ts';
 import { initOptions, typedSettings } from './setting-options.ts';
 import { tieText } from './training-options.ts';
 
-interface InitOptions extends FileSettings, Pick<RunSettings, 'name' | 'address'> {
-  readonly store: string;
-  readonly json: boolean;
+interface InitOptions extends StoreOptions, FileSettings, Pick<RunSettings, 'name' | 'address'> {
   readonly pool?: number;
 }
 

@@ -2,11 +2,9 @@ import { formatRunWord, type InvitedRole, invite, parseRunLink } from '@murmurat
 import { type Command, Option } from 'commander';
 import { printError } from '../print-error.ts';
 import { printInvitationNotes } from './invitation-notes.ts';
-import { wholeNumber, withJson, withStore } from './options.ts';
+import { type StoreOptions, wholeNumber, withJson, withStore } from './options.ts';
 
-interface InviteCommandOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface InviteCommandOptions extends StoreOptions {
   readonly link?: string;
   readonly expires?: number;
   readonly role: InvitedRole;

@@ -1,12 +1,34 @@
-import { join, planJoin, type RunLink } from '@murmuration/run';
+import { join, parseRunLink, planJoin, RunError, type RunLink } from '@murmuration/run';
 import type { Command } from 'commander';
-import { readLinkArguments } from './link-arguments.ts';
+import { badOption } from '../errors.ts';
+import { printJoinPlan } from '../terminal/data-review.ts';
+import { untilInterrupted } from '../terminal/signals.ts';
 import { type PeerOptions, savedOptionsNote, withPeerOptions } from './options.ts';
+
+/**
+ * Reads a run link of which the shell may have made several words, because it was pasted with blanks or line breaks.
+ */
+export function readLinkArguments(words: readonly string[]): RunLink {
+  const [link = '', ...more] = words;
+  if (more.length > 0 && isLink(link))
+    throw badOption(
+      `Unexpected ${JSON.stringify(more.join(' '))} after the link. Pass training data with --data <path>, and quote a murmuration:// link that contains spaces.`,
+    );
+  return parseRunLink(words.join(' '));
+}
+
+function isLink(text: string): boolean {
+  try {
+    parseRunLink(text);
+    return true;
+  } catch (error) {
+    if (error instanceof RunError) return false;
+    throw error;
+  }
+}
 
 async function showPlan(link: RunLink, options: PeerOptions): Promise<void> {
   const { peerRequestOf } = await import('./peer-request.ts');
-  const { printJoinPlan } = await import('../terminal/data-review.ts');
-  const { untilInterrupted } = await import('../terminal/signals.ts');
   await untilInterrupted(async (signal) => {
     const plan = await planJoin(link, { ...peerRequestOf(options), signal });
     const warnings = [...new Set([...(plan.review.warnings ?? []), ...(plan.warnings ?? [])])];

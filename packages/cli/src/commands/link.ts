@@ -2,13 +2,10 @@ import { currentLink, formatRunLink, formatRunWord, statusOf } from '@murmuratio
 import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
-import { reachInWords } from '../words/reach-in-words.ts';
-import { printInvitationNotes } from './invitation-notes.ts';
-import { withJson, withStore } from './options.ts';
+import { printInvitationNotes, reachInWords } from './invitation-notes.ts';
+import { type StoreOptions, withJson, withStore } from './options.ts';
 
-interface LinkOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface LinkOptions extends StoreOptions {
   readonly lan: boolean;
 }
 

@@ -1,28 +1,29 @@
 import { unitOf } from '@murmuration/base';
 import type { ChangeKind } from '@murmuration/protocol';
-import { type ContributionLine, type LogRound, type PeerSummary, readLog } from '@murmuration/run';
+import {
+  type ContributionLine,
+  type LogRound,
+  type PeerSummary,
+  readLog,
+  readVolunteers,
+} from '@murmuration/run';
 import { type Command, Option } from 'commander';
-import { CliError } from '../errors.ts';
+import { badOption } from '../errors.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
 import { formatTable } from '../terminal/table.ts';
-import { planInWords } from '../words/amendment-in-words.ts';
+import { openingInWords, planInWords } from '../words/amendment-in-words.ts';
 import { releaseInWords, resultsInWords } from '../words/evaluations-in-words.ts';
-import { formatBytes, formatCount } from '../words/format.ts';
-import { lossInWords } from '../words/loss-in-words.ts';
-import { openingInWords } from '../words/opening-in-words.ts';
+import { formatBytes, formatCount, formatShare, lossInWords } from '../words/format.ts';
 import { shortName } from '../words/peer-names.ts';
 import { guaranteeInBrief } from '../words/privacy-in-words.ts';
 import { printable } from '../words/text-width.ts';
-import { printVolunteers } from './log-volunteers.ts';
-import { wholeNumber, withJson, withStore } from './options.ts';
+import { type StoreOptions, wholeNumber, withJson, withStore } from './options.ts';
 
 const lastShown = 20;
 /** A factor that rounds to 1.000 is not shown. */
 const clipShown = 0.9995;
 
-interface LogOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface LogOptions extends StoreOptions {
   readonly summary: boolean;
   readonly volunteers?: boolean;
   readonly peer?: string;
@@ -76,7 +77,7 @@ async function printLog(options: LogOptions): Promise<void> {
   const { store: directory, json, summary, peer, from, to } = options;
   if (options.volunteers) return printVolunteers(directory, json, peer);
   if (from !== undefined && to !== undefined && to < from)
-    throw new CliError(`--to must not be less than --from (${from}), got ${to}.`, { code: 'bad-option' });
+    throw badOption(`--to must not be less than --from (${from}), got ${to}.`);
   const last = lastOf(options);
   const view = createAuditView(json);
   try {
@@ -119,8 +120,6 @@ async function printLog(options: LogOptions): Promise<void> {
     view.close();
   }
 }
-
-const percent = (part: number): string => `${(100 * part).toFixed(1)} %`;
 
 const changesInWords: Readonly<Record<ChangeKind, string>> = {
   admit: 'was invited',
@@ -168,7 +167,7 @@ function claimInWords({ claim }: ContributionLine): string {
 
 const contributionInWords = (line: ContributionLine, unit: string): string =>
   `    ${shortName(line.author)}  ${formatCount(line.tokens)} ${unit} in ${line.steps} steps from round ${line.baseHeight}, ` +
-  `weight ${percent(line.share)}${line.clip < clipShown ? `, clip ${line.clip.toFixed(3)}` : ''}, ` +
+  `weight ${formatShare(line.share)}${line.clip < clipShown ? `, clip ${line.clip.toFixed(3)}` : ''}, ` +
   `${lossInWords(line.loss ?? undefined, unit)}, ${formatBytes(line.blobBytes)}${line.isMember ? '' : ', guest'}${claimInWords(line)}`;
 
 function printSummary(peers: readonly PeerSummary[], unit: string): void {
@@ -180,8 +179,8 @@ function printSummary(peers: readonly PeerSummary[], unit: string): void {
       String(rounds),
       `${first}–${last}`,
       formatCount(tokens),
-      percent(tokensShare),
-      percent(weight),
+      formatShare(tokensShare),
+      formatShare(weight),
       String(clipped),
       formatBytes(bytes),
       ...(isScored ? [judged ? `${Math.round(100 * judged.left)} %` : 'none'] : []),
@@ -190,4 +189,31 @@ function printSummary(peers: readonly PeerSummary[], unit: string): void {
   const columns = ['peer', 'rounds', 'from–to', unit, 'share', 'weight', 'clipped', 'sent'];
   const header = [...columns, ...(isScored ? ['scores'] : [])];
   console.log(`\n${formatTable(header, rows)}`);
+}
+
+/** `murmur log --volunteers`. It prints whole ids, which a founder needs to exclude another host's volunteer. */
+
+async function printVolunteers(directory: string, json: boolean, name = ''): Promise<void> {
+  const { unit, volunteers: all } = await readVolunteers(directory);
+  const volunteers = all.filter(({ peer }) => peer.endsWith(name.replace(/^\W+/, '')));
+  if (json) {
+    for (const volunteer of volunteers) console.log(JSON.stringify(volunteer));
+    return;
+  }
+  const work = volunteers.flatMap(({ peer, merged }) =>
+    merged
+      ? [[peer, `${merged.hasEarlier ? '<' : ''}${merged.first}–${merged.last}`, formatCount(merged.tokens)]]
+      : [],
+  );
+  const evictions = volunteers.flatMap(({ peer, evicted }) =>
+    evicted
+      ? [[peer, `${evicted.round}–${evicted.isReadmitted ? 'lifted' : evicted.until}`, evicted.reason]]
+      : [],
+  );
+  console.log(
+    work.length > 0
+      ? formatTable(['volunteer', 'from–to', unit], work)
+      : `no merged work of ${name || 'a volunteer'} is recorded here; each host lists its own`,
+  );
+  if (evictions.length > 0) console.log(`\n${formatTable(['evicted', 'from–to', 'its deltas'], evictions)}`);
 }

@@ -8,8 +8,7 @@ import { createTimedLine } from '../terminal/timed-line.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
 import { formatBytes, formatDuration } from '../words/format.ts';
 import { gradientReport } from '../words/gradient-report.ts';
-import { operatorRows } from './model-operators.ts';
-import type { ShowOptions } from './model-show.ts';
+import { operatorRows, type ShowOptions } from './model-show.ts';
 
 /** Options of `model check`. */
 export interface CheckOptions extends ShowOptions {
@@ -82,7 +81,7 @@ export async function checkModel(name: string, typed: CheckOptions): Promise<voi
   const found = await inspect(file, options);
   // Whoever stops the check does not wait for a large file to be read once more.
   const isStopped = 'reason' in found && found.code === 'closed';
-  const operators = isStopped ? [] : await operatorRows(readModelFile(file));
+  const operators = isStopped ? [] : operatorRows(readModelFile(file));
   const without = operators.filter(({ support }) => support === 'unsupported' || support === 'foreign');
   if ('reason' in found) {
     process.exitCode ??= exitCodes.failure;

@@ -1,12 +1,24 @@
 import { FactError } from '@murmuration/base';
-import type { Constant, ConstantKind, Dimension, Model, ValueInfo } from '@murmuration/graph';
+import {
+  allNodes,
+  type Constant,
+  type ConstantKind,
+  checkModel as checkValidity,
+  countOf,
+  type Dimension,
+  type Model,
+  operatorSupport,
+  parametersOf,
+  prepareTraining,
+  usedValues,
+  type ValueInfo,
+} from '@murmuration/graph';
 import { knownOf, type TrainingOptions, trainingRequest } from '@murmuration/run';
 import { downloadModels } from '../terminal/preparation-view.ts';
 import { formatTable } from '../terminal/table.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
 import { formatCount } from '../words/format.ts';
 import { printable, printableLines } from '../words/text-width.ts';
-import { operatorRows } from './model-operators.ts';
 import { tieText } from './training-options.ts';
 
 /** Options of `model show`, which `model check` has too. */
@@ -46,29 +58,33 @@ const constantsText = (constants: readonly Constant[]): string =>
     .map(({ name, kind }) => printable(`${name}, ${constantWords[kind]}`))
     .join('; ')}`;
 
+/** A file's operators with their counts and what gradients they have, the most frequent first. */
+export function operatorRows(model: Model) {
+  return [...Map.groupBy(allNodes(model), ({ operator, domain }) => `${domain}:${operator}`).values()]
+    .map((nodes) => {
+      const { operator, domain } = nodes[0] as (typeof nodes)[number];
+      return { operator, domain, count: nodes.length, support: operatorSupport({ operator, domain }) };
+    })
+    .toSorted((left, right) => right.count - left.count || (left.operator < right.operator ? -1 : 1));
+}
+
 async function prepare(file: string, options: ShowOptions) {
-  const { prepareTraining } = await import('@murmuration/graph');
   const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/training');
-  const { checkModel: checkValidity, parametersOf } = await import('@murmuration/graph');
   const request = trainingRequest(options);
   const { model, tokenizer } = readModelWithTokenizer(file, request.text ? options.tokenizer : undefined);
   checkValidity(model);
-  const attempt = (): { prepared: ReturnType<typeof prepareTraining> } | { reason: string } => {
-    try {
-      const prepared = prepareTraining(model, request);
-      if (request.text) checkTokenizer(prepared.model, file, options.tokenizer, tokenizer);
-      return { prepared };
-    } catch (error) {
-      if (!(error instanceof FactError)) throw error;
-      return { reason: error.message };
-    }
-  };
-  return { model, parametersOf, ...attempt() };
+  try {
+    const prepared = prepareTraining(model, request);
+    if (request.text) checkTokenizer(prepared.model, file, options.tokenizer, tokenizer);
+    return { model, prepared };
+  } catch (error) {
+    if (!(error instanceof FactError)) throw error;
+    return { model, reason: error.message };
+  }
 }
 
 /** How many nodes read each weight: several where the file shares it. */
-async function readersOf(model: Model): Promise<ReadonlyMap<string, number>> {
-  const { usedValues } = await import('@murmuration/graph');
+function readersOf(model: Model): ReadonlyMap<string, number> {
   const readers = new Map<string, number>();
   for (const node of model.graph.nodes)
     for (const name of usedValues(node)) readers.set(name, (readers.get(name) ?? 0) + 1);
@@ -78,7 +94,7 @@ async function readersOf(model: Model): Promise<ReadonlyMap<string, number>> {
 /** Names come from the file, which may be anybody's. */
 const say = (text: string): void => console.log(printableLines(text));
 
-const operatorTable = (operators: Awaited<ReturnType<typeof operatorRows>>): string =>
+const operatorTable = (operators: ReturnType<typeof operatorRows>): string =>
   formatTable(
     ['operator', 'nodes', 'gradient'],
     operators.map(({ operator, domain, count, support }) => [
@@ -93,14 +109,12 @@ const operatorTable = (operators: Awaited<ReturnType<typeof operatorRows>>): str
 export async function showModel(name: string, typed: ShowOptions): Promise<void> {
   const { model: file, ...given } = await downloadModels({ ...typed, model: name }, { kind: 'evaluation' });
   const options = await knownOf(file, given);
-  const { model, parametersOf, ...attempt } = await prepare(file, options);
-  const operators = await operatorRows(model);
-  const trains = 'prepared' in attempt ? parametersOf(attempt.prepared.model) : [];
-  const tied = 'prepared' in attempt ? attempt.prepared.tied : [];
-  const constants = 'prepared' in attempt ? attempt.prepared.constants : [];
-  const readers = 'prepared' in attempt ? await readersOf(attempt.prepared.model) : new Map<string, number>();
-  const sizeOf = (shape: readonly number[]): number => shape.reduce((product, size) => product * size, 1);
-  const trained = trains.reduce((sum, { shape }) => sum + sizeOf(shape), 0);
+  const { model, prepared, reason } = await prepare(file, options);
+  const operators = operatorRows(model);
+  const { tied = [], constants = [] } = prepared ?? {};
+  const trains = prepared ? parametersOf(prepared.model) : [];
+  const readers = readersOf(prepared?.model ?? model);
+  const trained = trains.reduce((sum, { shape }) => sum + countOf(shape), 0);
   const { inputs, outputs, initializers } = model.graph;
   const weights = initializers.filter(({ type }) => type === 'float32');
   const values = weights.reduce((sum, { data }) => sum + data.length, 0);
@@ -112,7 +126,6 @@ export async function showModel(name: string, typed: ShowOptions): Promise<void>
       readers: readers.get(name) ?? 0,
       ...(update && { update: update.kind }),
     }));
-    const reason = 'reason' in attempt ? { reason: attempt.reason } : {};
     console.log(
       JSON.stringify({
         producer: model.producer,
@@ -126,7 +139,7 @@ export async function showModel(name: string, typed: ShowOptions): Promise<void>
         tied,
         constants,
         operators,
-        ...reason,
+        reason,
       }),
     );
     return;
@@ -136,8 +149,8 @@ export async function showModel(name: string, typed: ShowOptions): Promise<void>
   say(listed('outputs', outputs));
   say(`weights   ${weights.length} tensors, ${formatCount(values)} values\n`);
   say(operatorTable(operators));
-  if ('reason' in attempt) {
-    sayWrapped(`\nCannot train this model: ${attempt.reason}`, 2);
+  if (reason !== undefined) {
+    sayWrapped(`\nCannot train this model: ${reason}`, 2);
     return;
   }
   say(`\n${formatCount(trained)} trainable parameters in ${trains.length} tensors:`);
@@ -147,11 +160,11 @@ export async function showModel(name: string, typed: ShowOptions): Promise<void>
       trains.map(({ name, shape, update }) => [
         update ? `${name} (running statistic)` : name,
         shapeText(shape),
-        formatCount(sizeOf(shape)),
+        formatCount(countOf(shape)),
         (readers.get(name) ?? 0) > 1 ? `read by ${readers.get(name)} nodes` : '',
       ]),
       ['left', 'right', 'right', 'left'],
-    ).replaceAll(/ +$/gm, ''),
+    ),
   );
   for (const tie of tied) sayWrapped(tieText(tie), 2);
   if (constants.length > 0) sayWrapped(constantsText(constants), 2);

@@ -2,8 +2,7 @@ import { type ChatOptions, type NewestModel, openChosenModel } from '@murmuratio
 import type { Command } from 'commander';
 import { createPreparationView, downloadModels } from '../terminal/preparation-view.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
-import { wholeNumber, withBest, withStore } from './options.ts';
-import { partOption } from './part-option.ts';
+import { partOption, wholeNumber, withBest, withStore } from './options.ts';
 import { havePersonal, type PersonalChoice, personalOption } from './personal-option.ts';
 
 /** Which model writes: that of a folder, or of a file. */

@@ -127,6 +127,12 @@ export const withStore = (command: Command): Command =>
 export const withJson = (command: Command): Command =>
   command.option('--json', 'print JSON, one object per line', false);
 
+/** What `withStore` and `withJson` parse. */
+export interface StoreOptions {
+  readonly store: string;
+  readonly json: boolean;
+}
+
 function parseLanguages(text: string): Record<string, string> {
   const columns = text.split(',').map((each) => each.split('=').map((word) => word.trim()));
   if (columns.length < 2 || columns.some((words) => words.length !== 2 || words.includes('')))
@@ -496,11 +502,9 @@ export const savedOptionsNote = `The peer's options are saved in the data direct
 except for --json, --[no-]page, --[no-]until-end, --checkpoint-activations,
 --tensorboard, --confirm-data, --privacy-new-cohort and --privacy-spent.`;
 
-export interface PeerOptions extends LimitOptions, DataOptions, ComputeSettings {
-  readonly store: string;
+export interface PeerOptions extends StoreOptions, LimitOptions, DataOptions, ComputeSettings {
   /** `false`: none; absent: at the usual address. */
   readonly page?: Listening | false;
-  readonly json: boolean;
   readonly tensorboard?: string;
   readonly set?: Overrides;
   /** `false`: none; absent: that of the last time. */
@@ -555,3 +559,10 @@ export const withBest = (command: Command): Command =>
         .argParser(wholeNumber(0, Number.MAX_SAFE_INTEGER))
         .conflicts(['best', 'release', 'model', 'part', 'allSites']),
     );
+
+/** For the commands that use a model. */
+export const partOption = (otherwise: string): Option =>
+  new Option(
+    '--part <name>',
+    `of a model with parts: the part to use, or trunk for none (default: ${otherwise})`,
+  ).conflicts(['model', 'best', 'release']);

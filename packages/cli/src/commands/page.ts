@@ -10,7 +10,7 @@ import { openInBrowser } from '../page/open-in-browser.ts';
 import { printError } from '../print-error.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
-import { readLinkArguments } from './link-arguments.ts';
+import { readLinkArguments } from './join.ts';
 import { type Listening, parseListening } from './listening.ts';
 import { collectListening, withStore } from './options.ts';
 import { tellRendezvous } from './tell-rendezvous.ts';

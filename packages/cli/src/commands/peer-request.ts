@@ -1,18 +1,16 @@
+import { resolve } from 'node:path';
 import { computeSettingsOf, type TextSettings } from '@murmuration/base';
-import { readSites } from '@murmuration/peer';
+import { type PeerConfigInput, readSites } from '@murmuration/peer';
 import type { PeerRequest } from '@murmuration/run';
-import { limitsChangeOf } from '../words/limits-from-words.ts';
+import { badOption } from '../errors.ts';
+import { limitsChangeOf, orNone } from '../words/limits-from-words.ts';
 import { dataSettingsIn, type PeerOptions } from './options.ts';
-import { tlsOf } from './tls-options.ts';
 
 /** Programs and scripts wait for the end of the command; people see that it keeps running. */
 function servingOf({ untilEnd, json }: PeerOptions): Pick<PeerRequest, 'serves'> {
   if (untilEnd !== undefined) return { serves: !untilEnd };
   return !json && process.stdout.isTTY ? { serves: true } : {};
 }
-
-/** `--no-…` removes a saved value. */
-const orNone = <Value>(value: Value | false): Value | null => (value === false ? null : value);
 
 const removedColumnsOf = (
   options: { readonly [Key in keyof TextSettings]?: unknown },
@@ -36,6 +34,15 @@ function rendezvousOf({
     rendezvousNodes,
     rendezvousServe,
   };
+}
+
+/** Throws `CliError` `bad-option` for a certificate that would not be used. */
+function tlsOf({ tlsCert, tlsKey, listen }: PeerOptions): PeerConfigInput['tls'] {
+  if (tlsCert === undefined && tlsKey === undefined) return undefined;
+  if (tlsCert === undefined) throw badOption('--tls-key needs its certificate. Pass --tls-cert, too.');
+  if (!listen?.some((address) => /\/(tls\/ws|wss)\b/.test(address)))
+    throw badOption('--tls-cert is for secure WebSockets. Pass --listen /ip4/0.0.0.0/tcp/443/tls/ws, too.');
+  return { cert: resolve(tlsCert), ...(tlsKey !== undefined && { key: resolve(tlsKey) }) };
 }
 
 /** What the command line omits stays as it was saved. */

@@ -5,7 +5,7 @@ import { type Command, Option } from 'commander';
 import { printError } from '../print-error.ts';
 import { stopOnSignals } from '../terminal/signals.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
-import { readingLine } from '../words/download-in-words.ts';
+import { readingLine } from '../words/progress-in-words.ts';
 
 export interface PersonalChoice {
   readonly store: string;

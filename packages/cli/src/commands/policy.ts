@@ -1,10 +1,9 @@
+import { policyOf } from '@murmuration/run';
 import type { Command } from 'commander';
 import { sayWrapped } from '../terminal/wrap-line.ts';
-import { withJson, withStore } from './options.ts';
+import { type StoreOptions, withJson, withStore } from './options.ts';
 
-interface PolicyOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface PolicyOptions extends StoreOptions {
   readonly example: boolean;
 }
 
@@ -14,7 +13,6 @@ async function showPolicy({ store, json, example }: PolicyOptions): Promise<void
     process.stdout.write(examplePolicy);
     return;
   }
-  const { policyOf } = await import('@murmuration/run');
   const report = await policyOf(store);
   if (json) {
     console.log(JSON.stringify(report));

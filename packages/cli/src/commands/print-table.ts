@@ -3,9 +3,8 @@ import type { DescribedTable } from '@murmuration/run';
 import { printError } from '../print-error.ts';
 import { formatTable } from '../terminal/table.ts';
 import { counted } from '../words/format.ts';
-import { remarksInWords } from '../words/samples-in-words.ts';
+import { remarksInWords, unitsInWords } from '../words/samples-in-words.ts';
 import { printable } from '../words/text-width.ts';
-import { unitsInWords } from '../words/units-in-words.ts';
 
 const short = (value: number): string => String(Number(value.toPrecision(6)));
 const percent = (share: number): string =>

@@ -12,11 +12,9 @@ import type { Command } from 'commander';
 import { printError } from '../print-error.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
 import { counted, formatBytes } from '../words/format.ts';
-import { withJson, withStore } from './options.ts';
+import { type StoreOptions, withJson, withStore } from './options.ts';
 
-interface ProveOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface ProveOptions extends StoreOptions {
   readonly peer?: string;
   readonly out?: string;
 }

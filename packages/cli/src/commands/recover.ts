@@ -4,11 +4,9 @@ import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
 import { commandLine } from '../words/command-line.ts';
 import { exposedInWords } from './id.ts';
-import { collect, withJson, withStore } from './options.ts';
+import { collect, type StoreOptions, withJson, withStore } from './options.ts';
 
-interface RecoverCommandOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface RecoverCommandOptions extends StoreOptions {
   readonly yes: boolean;
   readonly keep?: readonly string[];
   readonly spare?: readonly string[];

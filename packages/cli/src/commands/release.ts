@@ -1,14 +1,13 @@
 import { evaluationsIn, type Release, type RunEvaluations, release, statusOf } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
 import type { Command } from 'commander';
-import { CliError } from '../errors.ts';
+import { badOption } from '../errors.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
+import { sendingInWords } from '../words/amendment-in-words.ts';
 import { resultsInWords, signersInWords } from '../words/evaluations-in-words.ts';
-import { wholeNumber, withJson, withStore } from './options.ts';
+import { type StoreOptions, wholeNumber, withJson, withStore } from './options.ts';
 
-interface ReleaseCommandOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface ReleaseCommandOptions extends StoreOptions {
   readonly list: boolean;
   readonly withdraw: boolean;
   readonly round?: number;
@@ -51,11 +50,8 @@ async function runRelease({ store, json, list, ...options }: ReleaseCommandOptio
       options.withdraw ||
       [options.round, options.reviewed, options.note].some((value) => value !== undefined)
     )
-      throw new CliError(
+      throw badOption(
         'Cannot combine --list with --round, --note, --reviewed or --withdraw: it signs nothing.',
-        {
-          code: 'bad-option',
-        },
       );
     const found = await evaluationsIn(store);
     if (json) for (const one of found?.releases ?? []) console.log(JSON.stringify(one));
@@ -65,10 +61,7 @@ async function runRelease({ store, json, list, ...options }: ReleaseCommandOptio
   const idle = (['reviewed', 'note'] as const).find(
     (name) => options.withdraw && options[name] !== undefined,
   );
-  if (idle)
-    throw new CliError(`Cannot combine --${idle} and --withdraw: a withdrawal carries no text.`, {
-      code: 'bad-option',
-    });
+  if (idle) throw badOption(`Cannot combine --${idle} and --withdraw: a withdrawal carries no text.`);
   const said = await release({ directory: store, ...options });
   const isRunning = processUsing(store) !== undefined;
   if (json) {
@@ -87,11 +80,7 @@ async function runRelease({ store, json, list, ...options }: ReleaseCommandOptio
       'this peer no longer has the parameters of that round: export the release from a peer that has them',
       2,
     );
-  console.log(
-    isRunning
-      ? 'the running peer sends the change to the other peers'
-      : 'the change is sent to the other peers when you run `murmur start`',
-  );
+  console.log(sendingInWords(isRunning));
 }
 
 function saidInWords({ round, release: found }: Release, withdraw: boolean): readonly string[] {

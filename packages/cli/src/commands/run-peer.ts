@@ -26,9 +26,8 @@ import { endedWarning } from '../words/absence-in-words.ts';
 import { commandLine } from '../words/command-line.ts';
 import { limitsChangeOf } from '../words/limits-from-words.ts';
 import { excessInWords } from '../words/limits-in-words.ts';
-import { reachInWords } from '../words/reach-in-words.ts';
 import { withSentence } from '../words/remedy.ts';
-import { invitationNotes } from './invitation-notes.ts';
+import { invitationNotes, reachInWords } from './invitation-notes.ts';
 import type { PeerOptions } from './options.ts';
 import { peerRequestOf } from './peer-request.ts';
 

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import type { Answered, Endpoint } from '@murmuration/run/endpoint';
-import type { OpenedBook } from '@murmuration/store';
+import { type OpenedBook, openSentBook } from '@murmuration/store';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { exitCodes } from '../exit-codes.ts';
 import { createLogLines } from '../terminal/log-lines.ts';
@@ -56,11 +56,9 @@ function answerTeller(): (line: string) => void {
 
 /** What other machines are told is noted, and may be forbidden. */
 async function openBook({ store, personal, allowUnprotected }: ServeOptions): Promise<OpenedBook> {
-  const { checkLocalPartMayLeave, checkWay } = await import('@murmuration/peer');
-  const { openSentBook } = await import('@murmuration/store');
+  const { checkLocalPartMayLeave, checkPersonalMayLeave, checkWay } = await import('@murmuration/peer');
   checkWay(store, 'serve');
   await checkLocalPartMayLeave(store);
-  const { checkPersonalMayLeave } = await import('@murmuration/peer');
   if (personal) await checkPersonalMayLeave(store, allowUnprotected);
   return openSentBook(store);
 }

@@ -22,22 +22,27 @@ import { planInWords } from '../words/amendment-in-words.ts';
 import { reachableInWords } from '../words/dial-in-words.ts';
 import { copiesInWords, editionRows } from '../words/edition-in-words.ts';
 import { evaluationRows } from '../words/evaluations-in-words.ts';
-import { counted, formatBytes, formatCount, formatDuration, formatShare } from '../words/format.ts';
+import {
+  counted,
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatShare,
+  lossInWords,
+} from '../words/format.ts';
 import { restReason, unenforcedInWords } from '../words/limits-in-words.ts';
-import { lossInWords } from '../words/loss-in-words.ts';
 import { metricsLine } from '../words/metrics-in-words.ts';
-import { missingIn } from '../words/missing-in-words.ts';
 import { ownOutcomeRows } from '../words/own-outcome-in-words.ts';
 import { shortName, withNickname } from '../words/peer-names.ts';
 import { isQueued, mergedParts, poolParts } from '../words/pool-in-words.ts';
 import { privacyInWords } from '../words/privacy-in-words.ts';
 import { probeParts, probeWarnings } from '../words/probe-in-words.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
-import { stallInWords } from '../words/stall-in-words.ts';
+import { missingIn, stallInWords } from '../words/stall-in-words.ts';
 import { roleInWords, secureParts } from '../words/status-rows.ts';
 import { printable } from '../words/text-width.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
-import { withJson, withStore } from './options.ts';
+import { type StoreOptions, withJson, withStore } from './options.ts';
 
 const blobsInWords = ({
   bytes,
@@ -196,9 +201,7 @@ function workLines(
   ];
 }
 
-interface StatusOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface StatusOptions extends StoreOptions {
   readonly checkpoint: boolean;
   readonly alive: boolean;
 }

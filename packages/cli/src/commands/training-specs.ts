@@ -1,7 +1,7 @@
 /** `--loss` and `--train`: a kind, and settings behind a colon, as in `lora:r=8,targets=q_proj,v_proj`. */
 
 import type { LossSettings, Trainable } from '@murmuration/graph';
-import { CliError } from '../errors.ts';
+import { badOption, type CliError } from '../errors.ts';
 import { restoringCommas } from '../words/comma-lists.ts';
 
 interface Spec {
@@ -10,8 +10,8 @@ interface Spec {
   readonly settings: ReadonlyMap<string, readonly string[]>;
 }
 
-const badOption = (option: string, expected: string, got: string): CliError =>
-  new CliError(`Invalid ${option} ${JSON.stringify(got)}: expected ${expected}.`, { code: 'bad-option' });
+const invalid = (option: string, expected: string, got: string): CliError =>
+  badOption(`Invalid ${option} ${JSON.stringify(got)}: expected ${expected}.`);
 
 function parseSpec(text: string): Spec {
   const colon = text.indexOf(':');
@@ -42,13 +42,13 @@ class SettingsReader {
   list(key: string): readonly string[] | undefined {
     const values = this.#rest.get(key);
     this.#rest.delete(key);
-    if (values?.includes('')) throw badOption(this.#option, `a value after ${key || ':'}`, this.#text);
+    if (values?.includes('')) throw invalid(this.#option, `a value after ${key || ':'}`, this.#text);
     return values;
   }
 
   text(key: string): string | undefined {
     const values = this.list(key);
-    if (values && values.length !== 1) throw badOption(this.#option, `one value for ${key}`, this.#text);
+    if (values && values.length !== 1) throw invalid(this.#option, `one value for ${key}`, this.#text);
     return values?.[0];
   }
 
@@ -57,7 +57,7 @@ class SettingsReader {
     if (text === undefined) return undefined;
     const value = Number(text);
     if (text.trim() === '' || !Number.isFinite(value))
-      throw badOption(this.#option, `a number for ${key}`, text);
+      throw invalid(this.#option, `a number for ${key}`, text);
     return value;
   }
 
@@ -73,7 +73,7 @@ class SettingsReader {
 
   end(known: string): void {
     const unknown = this.#rest.keys().next();
-    if (!unknown.done) throw badOption(this.#option, known, this.#text);
+    if (!unknown.done) throw invalid(this.#option, known, this.#text);
   }
 }
 
@@ -97,7 +97,7 @@ function lossOf(text: string): LossSettings {
     return given({ kind, output });
   }
   if (kind !== 'cross-entropy' && kind !== 'mse' && kind !== 'bce')
-    throw badOption(option, 'output, cross-entropy, mse or bce', text);
+    throw invalid(option, 'output, cross-entropy, mse or bce', text);
   const common = { output: reader.text('output'), mask: reader.flag('mask') };
   const classes =
     kind === 'cross-entropy'
@@ -128,7 +128,7 @@ function trainableOf(text: string): Trainable {
     case 'names': {
       const patterns = reader.list('');
       reader.end('names:PATTERN,…');
-      if (!patterns) throw badOption(option, 'names:PATTERN,…', text);
+      if (!patterns) throw invalid(option, 'names:PATTERN,…', text);
       return { kind: 'pattern', patterns };
     }
     case 'lora': {
@@ -139,7 +139,7 @@ function trainableOf(text: string): Trainable {
       return given({ kind: 'lora', rank, alpha, targets }) as Trainable;
     }
     default:
-      throw badOption(option, 'all, names:PATTERN,… or lora', text);
+      throw invalid(option, 'all, names:PATTERN,… or lora', text);
   }
 }
 

@@ -12,18 +12,15 @@ import type { Command } from 'commander';
 import { CliError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
-import { planInWords } from '../words/amendment-in-words.ts';
+import { openingInWords, planInWords } from '../words/amendment-in-words.ts';
 import { counted, formatCount } from '../words/format.ts';
-import { openingInWords } from '../words/opening-in-words.ts';
 import { shortName } from '../words/peer-names.ts';
 import { printable } from '../words/text-width.ts';
-import { withJson, withStore } from './options.ts';
+import { type StoreOptions, withJson, withStore } from './options.ts';
 import { tellRendezvous } from './tell-rendezvous.ts';
 import { tellEdition } from './verify-edition.ts';
 
-interface VerifyOptions {
-  readonly store: string;
-  readonly json: boolean;
+interface VerifyOptions extends StoreOptions {
   readonly from?: string;
   readonly proof?: string;
   readonly parameters: boolean;

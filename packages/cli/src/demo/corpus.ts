@@ -9,7 +9,14 @@ import { removeTree, whenFree } from '@murmuration/system';
 import { CliError } from '../errors.ts';
 import { cleanMarkdown, isMostlyAscii, usesLatinScript } from './prose.ts';
 import { type FetchOptions, publishedFiles } from './published-files.ts';
-import { textPackage } from './text-package.ts';
+
+/** The source of the demo's text. Apache-2.0; its pages exist in some twenty languages. */
+export const textPackage = {
+  name: '@intlayer/docs',
+  version: '8.9.6',
+  integrity:
+    'sha512-17efCIfYVTiJ9+e1h5HNks2106t3K7MXzt0uqcxGfbBTWu/Te7Y0acmQ0Woxe+DB8UtqMndGovJvTT/kuiuD0A==',
+} as const;
 
 /** What a language's folder holds. */
 export interface LanguageText {
@@ -45,14 +52,8 @@ function readKind(pages: Pages, kind: string, language: string, keep: (line: str
 const readEnglish = (pages: Pages): ReadonlySet<string> =>
   new Set(kinds.flatMap((kind) => readKind(pages, kind, english, () => true)));
 
-function languagesOf(pages: Pages): string[] {
-  const found = new Set<string>();
-  for (const path of pages.keys()) {
-    const [, language] = /^package\/blog\/([^/]+)\//.exec(path) ?? [];
-    if (language !== undefined) found.add(language);
-  }
-  return [...found].sort();
-}
+const languagesOf = (pages: Pages): string[] =>
+  [...new Set(pages.keys().flatMap((path) => /^package\/blog\/([^/]+)\//.exec(path)?.slice(1) ?? []))].sort();
 
 /** Writes one language's text beside its final place, then renames it there. */
 async function writeLanguage(
@@ -86,13 +87,10 @@ async function writeLanguage(
 }
 
 async function readStamp(path: string, made: string): Promise<Stamp> {
-  try {
-    const stamp = JSON.parse(await readFile(path, 'utf8')) as Partial<Stamp>;
-    if (stamp.made === made && stamp.languages) return { made, languages: stamp.languages };
-  } catch {
-    return { made, languages: {} };
-  }
-  return { made, languages: {} };
+  const stamp: Partial<Stamp> | undefined = await readFile(path, 'utf8')
+    .then(JSON.parse)
+    .catch(() => undefined);
+  return { made, languages: (stamp?.made === made && stamp.languages) || {} };
 }
 
 async function writeStamp(path: string, stamp: Stamp): Promise<void> {

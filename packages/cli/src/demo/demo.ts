@@ -8,6 +8,7 @@ import type { Cid } from '@murmuration/base';
 import type { PeerEvent } from '@murmuration/peer';
 import { formatRunLink, formatRunWord, invite, peerOf } from '@murmuration/run';
 import { CliError } from '../errors.ts';
+import { formatBytes } from '../words/format.ts';
 import { prepareCorpus } from './corpus.ts';
 import {
   absenceMinMs,
@@ -23,7 +24,6 @@ import { demoRun, foundRun } from './found-run.ts';
 import { measureStepMs, roundsThatFit } from './pace.ts';
 import { PeerProcess } from './peer-process.ts';
 import { RoundWatch } from './round-watch.ts';
-import { wordsFor } from './spectator-words.ts';
 
 export interface DemoOptions {
   readonly directory: string;
@@ -107,7 +107,7 @@ export class Demo {
     });
 
     this.#rounds = await this.#chooseRounds(folder);
-    const { runId, parameters } = await this.#found(folder);
+    const { run, runId } = await foundRun(languages.founders.map(folder.storeOf), demoRun(this.#rounds));
     this.#watch.begin();
     const startedMs = performance.now();
     const link = await this.#startFounders(folder, runId);
@@ -128,7 +128,7 @@ export class Demo {
       killed: killedFacts,
       late: { ...lateFacts, firstContribution: this.#lateFirstContribution },
       rounds: this.#rounds,
-      parameters,
+      parameters: run.initial.parameters,
       seconds,
       textFolder: folder.textOf,
     };
@@ -143,12 +143,6 @@ export class Demo {
       `an inner step takes ${Math.round(stepMs)} ms here: ${rounds} rounds of ${training.stepsPerRound} steps`,
     );
     return rounds;
-  }
-
-  /** Makes the founders' keys and the run; the first founder's folder holds its settings and its graph. */
-  async #found(folder: DemoFolder): Promise<{ runId: Cid; parameters: number }> {
-    const { run, runId } = await foundRun(languages.founders.map(folder.storeOf), demoRun(this.#rounds));
-    return { runId, parameters: run.initial.parameters };
   }
 
   #createPeer(folder: DemoFolder, language: string, ...command: string[]): PeerProcess {
@@ -259,5 +253,24 @@ export class Demo {
           },
         ),
       );
+  }
+}
+
+/** Events that a spectator wants in words; those that every peer reports are told once, by the first. */
+function wordsFor(event: PeerEvent, language: string, isFirst: boolean): string | undefined {
+  const peer = `the ${languageName(language)} peer`;
+  switch (event.kind) {
+    case 'opened':
+      return event.restored ? `${peer} resumed from its checkpoint at round ${event.head}` : undefined;
+    case 'installed':
+      return `${peer} downloaded and verified the state of round ${event.round}: ${formatBytes(event.bytes)}`;
+    case 'engine-restarted':
+      return `${peer} restarted its engine: ${event.reason}`;
+    case 'admitted':
+      return isFirst ? `the invited peer is a member as of membership epoch ${event.epoch}` : undefined;
+    case 'skipped':
+      return isFirst ? `view ${event.view} was skipped: its proposer did not answer` : undefined;
+    default:
+      return undefined;
   }
 }

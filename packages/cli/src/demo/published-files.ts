@@ -14,7 +14,6 @@ import { minute } from '@murmuration/base';
 import { portableFolder, removeTree, whenFree } from '@murmuration/system';
 import { CliError } from '../errors.ts';
 import { userCache } from '../user-cache.ts';
-import { readTar } from './tar.ts';
 
 export interface PublishedPackage {
   readonly name: string;
@@ -51,6 +50,21 @@ function usualCache(): string {
 
 const integrityOf = (bytes: Uint8Array): string =>
   `sha512-${createHash('sha512').update(bytes).digest('base64')}`;
+
+/** The files of a tar archive (POSIX, names of up to 255 bytes) by path. */
+export function readTar(bytes: Buffer): ReadonlyMap<string, Buffer> {
+  const files = new Map<string, Buffer>();
+  const text = (start: number, length: number): string =>
+    bytes.toString('utf8', start, start + length).replace(/\0.*$/s, '');
+  for (let at = 0; at + 512 <= bytes.length && bytes[at] !== 0;) {
+    const size = Number.parseInt(text(at + 124, 12), 8);
+    const prefix = text(at + 345, 155);
+    const name = text(at, 100);
+    files.set(prefix === '' ? name : `${prefix}/${name}`, bytes.subarray(at + 512, at + 512 + size));
+    at += 512 + Math.ceil(size / 512) * 512;
+  }
+  return files;
+}
 
 /**
  * The files of a package by their paths inside its archive (`package/…`). Throws `CliError` `not-fetched` with npm's

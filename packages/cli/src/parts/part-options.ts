@@ -1,12 +1,10 @@
 import { parseRunLink, type RunLink } from '@murmuration/run';
 import { type Command, Option } from 'commander';
-import { withJson, withStore } from '../commands/options.ts';
+import { type StoreOptions, withJson, withStore } from '../commands/options.ts';
 import { printError } from '../print-error.ts';
 import { rendezvousInWords } from '../words/rendezvous-in-words.ts';
 
-export interface PartsOptions {
-  readonly store: string;
-  readonly json: boolean;
+export interface PartsOptions extends StoreOptions {
   readonly mdns?: boolean;
   readonly rendezvous?: boolean;
 }

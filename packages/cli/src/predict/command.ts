@@ -1,9 +1,17 @@
-import { subtitleOf } from '@murmuration/base';
-import { type PredictionSummary, type PredictOptions, predict, settledDataPaths } from '@murmuration/run';
+import { extname } from 'node:path';
+import { type SubtitleFormat, subtitleFormats, subtitleOf } from '@murmuration/base';
+import {
+  type PredictionSummary,
+  type PredictOptions,
+  predict,
+  settingsOf,
+  settledDataPaths,
+} from '@murmuration/run';
 import type { Command } from 'commander';
 import {
   collect,
   confirmScaleOption,
+  type StoreOptions,
   wholeNumber,
   withBest,
   withJson,
@@ -11,7 +19,7 @@ import {
 } from '../commands/options.ts';
 import { havePersonal, personalOption } from '../commands/personal-option.ts';
 import { warnOfStatistics } from '../commands/warn-of-statistics.ts';
-import { CliError } from '../errors.ts';
+import { badOption } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
 import { untilInterrupted } from '../terminal/signals.ts';
@@ -20,17 +28,32 @@ import { counted, formatDuration } from '../words/format.ts';
 import { printableLines } from '../words/text-width.ts';
 import { csvLine } from './csv-line.ts';
 import { withOutputFile } from './output-file.ts';
-import { subtitleFormatOf } from './subtitles.ts';
 
-interface Options extends Omit<PredictOptions, 'directory'> {
-  readonly store: string;
-  readonly json: boolean;
+interface Options extends StoreOptions, Omit<PredictOptions, 'directory'> {
   readonly out?: string;
 }
 
 /** Resolves when a slow reader has taken the text. */
 const print = (text: string): Promise<unknown> =>
   new Promise((resolve) => process.stdout.write(process.stdout.isTTY ? printableLines(text) : text, resolve));
+
+/** Transcripts as subtitles or plain text. */
+
+/** The format that `out` asks of a speech model. */
+async function subtitleFormatOf(
+  store: string,
+  paths: readonly string[],
+  out: string | undefined,
+): Promise<SubtitleFormat | undefined> {
+  const format = subtitleFormats.find((each) => extname(out ?? '').toLowerCase() === `.${each}`);
+  if (!format || (await settingsOf(store)).data.kind !== 'speech') return undefined;
+  const { findRecordings } = await import('@murmuration/datasets');
+  const { length } = findRecordings(paths);
+  if (length <= 1) return format;
+  throw badOption(
+    `Cannot write ${length} recordings' transcripts to ${out}. Pass one recording, or a name that ends in .csv.`,
+  );
+}
 
 async function runPredict({ store, json, out, ...options }: Options, signal: AbortSignal): Promise<void> {
   const paths = settledDataPaths(options.data);
@@ -46,7 +69,7 @@ async function runPredict({ store, json, out, ...options }: Options, signal: Abo
       signal.throwIfAborted();
       const { start, end, prediction: text } = rows[0] ?? {};
       if (format && typeof text !== 'string')
-        throw new CliError(`Cannot transcribe ${paths[0]}: ${rows[0]?.problem}.`, { code: 'bad-option' });
+        throw badOption(`Cannot transcribe ${paths[0]}: ${rows[0]?.problem}.`);
       if (format) {
         line.show(`transcribing, ${formatDuration(1_000 * Number(end))} done`);
         return write(

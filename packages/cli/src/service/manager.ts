@@ -1,4 +1,5 @@
 /** Carries out the `Plan` of a data directory's service. It prints nothing. */
+
 import {
   accessSync,
   constants,
@@ -13,7 +14,7 @@ import { tmpdir, userInfo } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { stopHolder } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
-import { CliError } from '../errors.ts';
+import { badOption, CliError } from '../errors.ts';
 import { commandLine } from '../words/command-line.ts';
 import { withSentence } from '../words/remedy.ts';
 import { environmentFileOf, proxyVariables, replaceEnvironmentFile } from './environment-file.ts';
@@ -53,9 +54,8 @@ export class ServiceManager {
     const { store, system: isOfSystem } = options;
     const planner = planners[host.platform];
     if (!planner)
-      throw new CliError(
+      throw badOption(
         `Cannot manage a service on ${host.platform}: only systemd, launchd and the Windows Task Scheduler are supported.`,
-        { code: 'bad-option' },
       );
     const nodeOptions = proxyVariables(host.env) ? [`--env-file=${environmentFileOf(options)}`] : [];
     this.#options = options;

@@ -3,10 +3,9 @@
 import { minute, second } from '@murmuration/base';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import { lacksQuorum } from '../words/absence-in-words.ts';
-import { downloadLine, readingLine } from '../words/download-in-words.ts';
 import { EventWords } from '../words/event-words.ts';
 import { isQueued } from '../words/pool-in-words.ts';
-import { savingInWords } from '../words/saving-in-words.ts';
+import { downloadLine, readingLine, savingInWords } from '../words/progress-in-words.ts';
 import { lacksMembers, statusLine } from '../words/status-rows.ts';
 import type { LiveOutput } from './live-view.ts';
 import { createLogLines } from './log-lines.ts';

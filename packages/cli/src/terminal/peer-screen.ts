@@ -3,17 +3,17 @@
  * which grow in place, and where the peer is.
  */
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
+import { EventWords } from '../words/event-words.ts';
+import { shortName } from '../words/peer-names.ts';
 import {
   type DownloadEvent,
   downloadName,
   downloadParts,
   percentOf,
   readingParts,
-} from '../words/download-in-words.ts';
-import { EventWords } from '../words/event-words.ts';
-import { shortName } from '../words/peer-names.ts';
-import { runPartInWords } from '../words/run-part-in-words.ts';
-import { savingInWords } from '../words/saving-in-words.ts';
+  runPartInWords,
+  savingInWords,
+} from '../words/progress-in-words.ts';
 import { type StatusRow, statusRows } from '../words/status-rows.ts';
 import { layRows } from './lay-rows.ts';
 import { createLiveView, type LiveViewInit } from './live-view.ts';

@@ -1,10 +1,13 @@
 /** What has left a peer, for people. */
+
 import { type Leaving, leavingElsewhere, leavingKinds, safeties } from '@murmuration/peer';
-import type { OpenedDelta, OpenedThing, SentReport } from '@murmuration/run';
+import { type OpenedDelta, type OpenedThing, openSent, readSent, type SentReport } from '@murmuration/run';
+import type { StoreOptions } from '../commands/options.ts';
 import { formatBytes, formatCount, formatMoment, formatShare } from '../words/format.ts';
 import { peersInWords, shortName } from '../words/peer-names.ts';
 import { printable } from '../words/text-width.ts';
 import { formatTable } from './table.ts';
+import { sayWrapped } from './wrap-line.ts';
 
 type SentLine = SentReport['lines'][number];
 
@@ -25,7 +28,7 @@ const sum = (lines: readonly SentLine[], of: 'times' | 'bytes'): number =>
   lines.reduce((all, line) => all + line[of], 0);
 
 /** Since when all that leaves is noted, and what that means for what left before. */
-export function notedInWords(
+function notedInWords(
   { notedSince }: Pick<SentReport, 'notedSince'>,
   { sinceMs, to }: { readonly sinceMs?: number | undefined; readonly to?: string | undefined } = {},
 ): string {
@@ -42,7 +45,7 @@ export function notedInWords(
 }
 
 /** How much of each kind, in the order of the list of all that leaves. */
-export function sentByKind(lines: readonly SentLine[]): string {
+function sentByKind(lines: readonly SentLine[]): string {
   const names = [...new Set([...Object.keys(kinds), ...lines.map(({ kind }) => kind)])];
   const rows = names.flatMap((name) => {
     const ofKind = lines.filter(({ kind }) => kind === name);
@@ -60,7 +63,7 @@ export function sentByKind(lines: readonly SentLine[]): string {
 }
 
 /** Things with data in them, one a line. */
-export function sentThings(lines: readonly SentLine[]): string {
+function sentThings(lines: readonly SentLine[]): string {
   const hasBudget = lines.some(({ spent }) => spent !== undefined);
   const rows = lines.map(({ firstMs, kind, bytes, size, to, round = '', spent, name = '' }) => [
     formatMoment(firstMs).slice(0, 'YYYY-MM-DD HH:MM'.length),
@@ -141,7 +144,7 @@ function deltaInWords(delta: OpenedDelta): string[] {
 }
 
 /** What one thing is, and how it left. */
-export function thingInWords({ name, lines, delta }: OpenedThing): string {
+function thingInWords({ name, lines, delta }: OpenedThing): string {
   const kind = lines.find((line) => line.kind !== 'contribution')?.kind ?? 'delta';
   const rest = delta
     ? deltaInWords(delta)
@@ -150,7 +153,7 @@ export function thingInWords({ name, lines, delta }: OpenedThing): string {
 }
 
 /** Every field that can leave, by what makes it safe. */
-export function fieldsInWords(): string {
+function fieldsInWords(): string {
   const all: Readonly<Record<string, Leaving>> = { ...leavingKinds, ...leavingElsewhere };
   return Object.entries(all)
     .flatMap(([name, { what, fields, notes = {} }]) => [
@@ -161,4 +164,53 @@ export function fieldsInWords(): string {
     ])
     .concat(Object.entries(safeties).map(([safety, meaning]) => `${safety}: ${meaning}`))
     .join('\n');
+}
+
+/** Things of which the newest are printed where nothing says which ones. */
+const lastShown = 10;
+
+export interface SentCommandOptions extends StoreOptions {
+  readonly since?: number;
+  readonly to?: string;
+  readonly fields: boolean;
+}
+
+export function printFields(json: boolean): void {
+  if (json) {
+    for (const [kind, facts] of Object.entries({ ...leavingKinds, ...leavingElsewhere }))
+      console.log(JSON.stringify({ kind, ...facts }));
+    return;
+  }
+  sayWrapped(fieldsInWords(), 4, 4);
+}
+
+export async function printThing(directory: string, hash: string, json: boolean): Promise<void> {
+  const thing = await openSent(directory, hash);
+  if (json) console.log(JSON.stringify(thing));
+  else sayWrapped(thingInWords(thing), 4);
+}
+
+export function printSent(options: SentCommandOptions): void {
+  const { store: directory, json, since: sinceMs, to } = options;
+  const { lines, ...report } = readSent({ directory, sinceMs, to });
+  if (json) {
+    console.log(JSON.stringify({ kind: 'book', ...report }));
+    for (const line of lines) console.log(JSON.stringify(line));
+    return;
+  }
+  sayWrapped(notedInWords(report, { sinceMs, to }), 0);
+  if (lines.length === 0) {
+    if (report.notedSince !== 'never') console.log('no entries');
+    return;
+  }
+  console.log(`\n${sentByKind(lines)}`);
+  if (lines.some(({ kind }) => kind === 'masked'))
+    console.log('deltas are computed only from the sums over all sites');
+  if (to !== undefined) console.log('summed entries include what other peers received in the same hours');
+  const things = lines.filter(({ name }) => name !== undefined);
+  const shown = sinceMs === undefined && to === undefined ? things.slice(-lastShown) : things;
+  if (shown.length === 0) return;
+  console.log(`\n${sentThings(shown)}`);
+  if (shown.length < things.length)
+    console.log(`showing the latest ${shown.length} of ${things.length}; --since 1d shows the last day`);
 }

@@ -1,5 +1,7 @@
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
+import type { AuditedOpening } from '@murmuration/protocol';
 import type { AmendmentPlan } from '@murmuration/run';
+import { shortName } from './peer-names.ts';
 
 type Change = AmendmentPlan['changes'][number];
 
@@ -54,3 +56,17 @@ export function pendingInWords({ needs, successors, problem }: NonNullable<PeerS
 
 export const planInWords = (plan: AmendmentPlan): string =>
   changesInWords(plan).join('; ') || 'changes no setting';
+
+/** When the other peers get what a founder has signed. */
+export const sendingInWords = (isRunning: boolean): string =>
+  isRunning
+    ? 'the running peer sends the change to the other peers'
+    : 'the change is sent to the other peers when you run `murmur start`';
+
+/** What became of a stalled epoch, in a line for people. */
+export function openingInWords({ height, authority, listed, signers }: AuditedOpening): string {
+  const names = (peers: readonly string[]): string => peers.map(shortName).join(' ');
+  return authority === 'founders'
+    ? `after round ${height} by the founders ${names(signers)} for ${names(listed)}: a reset of trust`
+    : `after round ${height} by the remaining members ${names(signers)}; their rounds were adopted later`;
+}

@@ -33,8 +33,8 @@ export class ConnectionNews {
   take(nowMs: number): string | undefined {
     if (this.#sinceMs === undefined) return undefined;
     if (nowMs - this.#changedMs < settledMs && nowMs - this.#sinceMs < unsettledMs) return undefined;
-    const came = [...this.#connected].filter((peer) => !this.#told.has(peer));
-    const went = [...this.#told].filter((peer) => !this.#connected.has(peer));
+    const came = [...this.#connected.difference(this.#told)];
+    const went = [...this.#told.difference(this.#connected)];
     const isFirst = this.#told.size === 0;
     this.#told = new Set(this.#connected);
     this.#sinceMs = undefined;

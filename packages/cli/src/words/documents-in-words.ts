@@ -1,9 +1,9 @@
 import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/documents';
 import type { PeerEvent } from '@murmuration/peer';
 import { counted, formatBytes, formatCount } from './format.ts';
+import { unitsInWords } from './samples-in-words.ts';
 import { regularizationParts, studyParts } from './study-in-words.ts';
 import { printable } from './text-width.ts';
-import { unitsInWords } from './units-in-words.ts';
 
 /** What is shown of a text's beginning in one line. */
 const beginningShown = 60;

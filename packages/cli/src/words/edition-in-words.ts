@@ -22,3 +22,13 @@ export const copiesInWords = ({ isHere, keepers }: Pick<PartReport, 'isHere' | '
   [...(isHere ? ['here'] : []), ...(keepers.length > 0 ? [counted(keepers.length, 'keeper')] : [])].join(
     ', ',
   ) || 'none online';
+
+/** Which part of a model answers. */
+export const partInWords = ({
+  part,
+  round,
+}: {
+  readonly part: string;
+  readonly round?: number | undefined;
+}): string =>
+  part === 'trunk' ? 'the trunk alone' : `part ${part}${round === undefined ? '' : `, round ${round}`}`;

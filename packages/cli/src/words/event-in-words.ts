@@ -1,6 +1,6 @@
 import type { PeerEvent } from '@murmuration/peer';
 import { amendedInWords, pendingInWords } from './amendment-in-words.ts';
-import { dialInWords, reachableInWords } from './dial-in-words.ts';
+import { dialInWords, reachableInWords, withoutPeer } from './dial-in-words.ts';
 import { documentsInWords, memorizedInWords } from './documents-in-words.ts';
 import { resultsInWords } from './evaluations-in-words.ts';
 import { counted, formatBytes, formatCount, formatDuration } from './format.ts';
@@ -10,10 +10,9 @@ import { peersInWords } from './peer-names.ts';
 import { evictionCauses, volunteerParts } from './pool-in-words.ts';
 import { newPromiseInWords, openStepsInWords } from './privacy-in-words.ts';
 import { probeInWords } from './probe-in-words.ts';
+import { runPartInWords } from './progress-in-words.ts';
 import { isolationInWords, rendezvousInWords } from './rendezvous-in-words.ts';
-import { runPartInWords } from './run-part-in-words.ts';
 import { samplesInWords } from './samples-in-words.ts';
-import { sitesInWords, summedInWords } from './sites-in-words.ts';
 import { missingRoundInWords } from './stall-in-words.ts';
 import { stoppingInWords } from './stopping-in-words.ts';
 import { syncedInWords } from './synced-in-words.ts';
@@ -80,6 +79,18 @@ function holdInWords({ isHeld, wasHeld }: EventOf<'evaluated'>): string {
     : '. All results are within their limits again';
 }
 
+const sitesInWords = ({ sites, training }: Extract<PeerEvent, { kind: 'sites' }>): string =>
+  `secure aggregation over ${sites.length} sites: ` +
+  (training === false
+    ? 'statistics are masked, and no model is trained'
+    : 'gradients are masked, and every step needs all sites');
+
+/** The status counts the sums between the first and the last. */
+function summedInWords({ step, complete }: Extract<PeerEvent, { kind: 'summed' }>): string | undefined {
+  if (complete) return 'secure aggregation is complete: all results are summed over all sites';
+  return step === 0 ? 'summing statistics over all sites' : undefined;
+}
+
 /** What somebody is told of an event; `undefined` where the status says it, or several are told together. */
 export function eventInWords(event: PeerEvent): string | undefined {
   switch (event.kind) {
@@ -143,7 +154,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
         ? 'this data directory may be a copy or an old backup: this peer votes with a new key once the other peers have received it'
         : 'other peers have votes from this peer that it has no record of (is a copy running?): it votes with a new key once the other peers have received it';
     case 'copied':
-      return `a copy of this peer was started at ${event.address.replace(/\/p2p\/[^/]+$/, '')}. A key must run in one place only, so the copy stops and this peer continues`;
+      return `a copy of this peer was started at ${withoutPeer(event.address)}. A key must run in one place only, so the copy stops and this peer continues`;
     case 'installed':
       return `downloaded and verified the state of round ${event.round} (${formatBytes(event.bytes)})`;
     case 'diverged':

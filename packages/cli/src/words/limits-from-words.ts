@@ -63,15 +63,15 @@ export interface LimitOptions {
   readonly onBattery?: boolean;
 }
 
-const takenBack = <Value>(value: Value | false | undefined): Value | null | undefined =>
-  value === false ? null : value;
+/** `none` and `--no-…` remove a saved value. */
+export const orNone = <Value>(value: Value | false): Value | null => (value === false ? null : value);
 
 export const limitsChangeOf = (options: LimitOptions): LimitsChange => ({
-  memoryBytesMax: takenBack(options.memory),
-  diskBytesMax: takenBack(options.disk),
-  upBytesPerSecond: takenBack(options.up),
-  downBytesPerSecond: takenBack(options.down),
-  hours: takenBack(options.hours),
-  whenIdle: takenBack(options.whenIdle),
-  onBattery: takenBack(options.onBattery),
+  memoryBytesMax: orNone(options.memory),
+  diskBytesMax: orNone(options.disk),
+  upBytesPerSecond: orNone(options.up),
+  downBytesPerSecond: orNone(options.down),
+  hours: orNone(options.hours),
+  whenIdle: orNone(options.whenIdle),
+  onBattery: orNone(options.onBattery),
 });

@@ -82,7 +82,7 @@ export function unenforcedInWords({ limit, cause }: UnenforcedLimit): string {
 function held(limits: PeerLimits, unenforced: readonly UnenforcedLimit[]): string[] {
   const works = (name: UnenforcedLimit['limit']): boolean => unenforced.every(({ limit }) => limit !== name);
   const { memoryBytesMax, diskBytesMax, upBytesPerSecond, downBytesPerSecond, hours } = limits;
-  const lines: [string, string | undefined][] = [
+  const lines = [
     ['memory', memoryBytesMax && formatBytes(memoryBytesMax)],
     ['disk', diskBytesMax && formatBytes(diskBytesMax)],
     ['up', upBytesPerSecond && `${formatBytes(upBytesPerSecond)}/s`],
@@ -90,8 +90,8 @@ function held(limits: PeerLimits, unenforced: readonly UnenforcedLimit[]): strin
     ['hours', hours && `${clock(hours.from)} to ${clock(hours.to)}`],
     ['when idle', limits.whenIdle && works('idle') ? 'trains only while the machine is idle' : undefined],
     ['on battery', limits.onBattery || !works('battery') ? 'trains' : 'pauses training'],
-  ].map(([name, value]) => [name as string, value || undefined]);
-  return lines.flatMap(([name, value]) => (value === undefined ? [] : [`${name.padEnd(12)}${value}`]));
+  ] as const;
+  return lines.flatMap(([name, value]) => (value ? [`${name.padEnd(12)}${value}`] : []));
 }
 
 /** A limit that is none, most likely a unit mistyped. */

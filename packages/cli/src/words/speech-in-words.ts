@@ -1,6 +1,6 @@
 import type { DescribedClips } from '@murmuration/datasets';
 import type { EvaluatedData } from '@murmuration/run';
-import { counted, formatDuration } from './format.ts';
+import { counted, formatDuration, formatShare } from './format.ts';
 
 /** What an owner must know before sharing what a model learns from voices. */
 export const speechPrivacyParts: readonly string[] = [
@@ -9,16 +9,14 @@ export const speechPrivacyParts: readonly string[] = [
   'updates can reveal more, such as who speaks',
 ];
 
-const percent = (rate: number): string => `${(100 * rate).toFixed(1)} %`;
-
 export function speechParagraphs(result: EvaluatedData): readonly string[] {
   const { cer, wer = 0, cerBefore, werBefore, transcribed = 0, loops, recitedSentences } = result;
   if (cer === undefined) return [];
   const before = (rate: number | undefined): string =>
-    rate === undefined ? '' : ` (base model: ${percent(rate)})`;
+    rate === undefined ? '' : ` (base model: ${formatShare(rate)})`;
   const { training, heldOut } = recitedSentences ?? {};
   return [
-    `character error rate ${percent(cer)}${before(cerBefore)}, word error rate ${percent(wer)}${before(werBefore)}, on ${counted(transcribed, 'clip')}`,
+    `character error rate ${formatShare(cer)}${before(cerBefore)}, word error rate ${formatShare(wer)}${before(werBefore)}, on ${counted(transcribed, 'clip')}`,
     loops && `${loops} of the transcripts repeated themselves, and were cut off`,
     training?.sentences &&
       `recitation: without audio, the model completes ${training.recited} of ${counted(training.sentences, 'training sentence')} from their first half, ` +

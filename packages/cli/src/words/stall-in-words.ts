@@ -1,9 +1,8 @@
 /** Why a run cannot progress, and what helps. */
-import type { Stall } from '@murmuration/run';
+import type { Finding, Stall } from '@murmuration/run';
 import { pendingInWords } from './amendment-in-words.ts';
 import { commandLine } from './command-line.ts';
 import { formatMoment } from './format.ts';
-import { missingInWords } from './missing-in-words.ts';
 import { exclusionInWords } from './rendezvous-in-words.ts';
 
 export const waitingForPeers = (missing: number): string =>
@@ -17,6 +16,37 @@ const sinceInWords = (sinceMs: number | undefined): string =>
 
 const privacyLines = (privacy: string | undefined): readonly string[] =>
   privacy === undefined ? [] : [`this run requires --privacy ${privacy}: peers without it cannot train`];
+
+/** Of members whom the run waits for: since when, and what to do if they never come back. */
+
+export type MissingMembers = Extract<Finding, { kind: 'members-missing' }>;
+
+/** Among all findings: the members without whom no round is certified. */
+export const missingIn = (findings: readonly Finding[]): MissingMembers | undefined =>
+  findings.find((finding): finding is MissingMembers => finding.kind === 'members-missing' && finding.stops);
+
+/** `store`: the folder of the peer that tells it; `isRunning`: whether that peer has to be stopped first. */
+export function missingInWords(
+  { peers, sinceMs, wayOn }: MissingMembers,
+  store: string,
+  isRunning = true,
+): readonly string[] {
+  const [one, them] = peers.length === 1 ? ['member', 'it'] : ['members', 'them'];
+  const commands = wayOn?.commands.map((words) =>
+    commandLine(words.includes('--store') ? words : [...words, '--store', store]),
+  );
+  const gone = peers.length === 1 ? 'it is' : 'they are';
+  return [
+    `${one} ${peers.join(', ')} missing${sinceInWords(sinceMs)}: no round can be certified without ${them}`,
+    ...(wayOn?.kind === 'reopen'
+      ? [`if ${gone} gone for good, ${isRunning ? 'stop this peer and ' : ''}continue without ${them}:`]
+      : []),
+    ...(wayOn?.kind === 'anew'
+      ? [`if ${gone} gone for good, create a new run that starts from the shared model:`]
+      : []),
+    ...(commands ?? []).map((command) => `  ${command}`),
+  ];
+}
 
 type NoTrainer = Extract<Stall, { kind: 'no-trainer' }>;
 

@@ -3,9 +3,8 @@
 import type { PeerStatus } from '@murmuration/peer';
 import { driftInWords } from '@murmuration/run';
 import { absenceParts, lacksQuorum, trainsAlone } from './absence-in-words.ts';
-import { formatBytes, formatCount, formatDuration, formatShare } from './format.ts';
+import { formatBytes, formatCount, formatDuration, formatShare, lossInWords } from './format.ts';
 import { restInBrief } from './limits-in-words.ts';
-import { lossInWords } from './loss-in-words.ts';
 import { metricParts } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';
 import { isQueued, mergedParts, poolParts } from './pool-in-words.ts';

@@ -1,9 +1,7 @@
 /** What keeps the model from learning: problem, cause and remedy. */
 
-import type { Warning } from '@murmuration/run';
-import { driftInWords } from '@murmuration/run';
-import { formatShare } from './format.ts';
-import { lossInWords } from './loss-in-words.ts';
+import { driftInWords, type Warning } from '@murmuration/run';
+import { formatShare, lossInWords } from './format.ts';
 import { shortName } from './peer-names.ts';
 
 type LowWeight = Extract<Warning, { kind: 'low-weight' }>;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatMoment } from '../../src/words/format.ts';
-import { type MissingMembers, missingIn, missingInWords } from '../../src/words/missing-in-words.ts';
+import { type MissingMembers, missingIn, missingInWords } from '../../src/words/stall-in-words.ts';
 
 const sinceMs = new Date(2026, 2, 9, 14, 5).getTime();
 const since = formatMoment(sinceMs);

@@ -1,7 +1,8 @@
 /** Which model generates text: another one by its name, a run's own, or a trunk with its parts. */
+
 import type { Following } from '../create/progress.ts';
 import { resolveModel } from '../create/resolve-model.ts';
-import { RunError } from '../errors.ts';
+import { badOption } from '../errors.ts';
 import { partOperations } from '../parts/open-parts.ts';
 import type { NewestModel, NewestModelOptions, Polling } from '../use/newest-model.ts';
 
@@ -43,15 +44,10 @@ export async function openChosenModel(choice: ModelChoice, polling?: Polling): P
   } = choice;
   signal?.throwIfAborted();
   if (!Number.isInteger(threads) || threads < 1)
-    throw new RunError(`threads: must be a whole number of at least 1, got ${threads}`, {
-      code: 'bad-option',
-    });
+    throw badOption(`threads: must be a whole number of at least 1, got ${threads}`);
   if ((round !== undefined || personal) && (model ?? part) !== undefined)
-    throw new RunError(
+    throw badOption(
       `Cannot combine \`${personal ? 'personal' : 'round'}\` with \`model\` or \`part\`. Pass only one of them.`,
-      {
-        code: 'bad-option',
-      },
     );
   const { followModel } = await import('../use/newest-model.ts');
   if (model !== undefined) {
@@ -59,9 +55,7 @@ export async function openChosenModel(choice: ModelChoice, polling?: Polling): P
     return followModel({ file: path }, { exact, threads });
   }
   if (directory === undefined)
-    throw new RunError('Cannot open a model: none is named. Pass `directory` or `model`.', {
-      code: 'bad-option',
-    });
+    throw badOption('Cannot open a model: none is named. Pass `directory` or `model`.');
   const { hasParts } = await partOperations();
   if (part === undefined && (best || personal || round !== undefined || !(await hasParts(directory))))
     return followModel({ directory }, { best, round, personal, exact, threads }, polling);

@@ -1,5 +1,5 @@
 /** A conversation with a model that may still be training. */
-import { RunError } from '../errors.ts';
+import { badOption, RunError } from '../errors.ts';
 import type { NewestModel, ReadyModel } from '../use/newest-model.ts';
 import { temperatureDefault } from '../use/use-model.ts';
 import type { AskOptions, Chat, ChatOptions } from './chat.ts';
@@ -45,14 +45,9 @@ class ModelChat implements Chat {
   async ask(question: string, options: AskOptions = {}): Promise<string> {
     const history = this.#history;
     if (typeof question !== 'string' || (history.talk.hasTurns && question.trim() === ''))
-      throw new RunError('Cannot answer: the question is empty or not a string. Pass its text.', {
-        code: 'bad-option',
-      });
+      throw badOption('Cannot answer: the question is empty or not a string. Pass its text.');
     if (options.part !== undefined && !this.#model.parts)
-      throw new RunError(
-        `Cannot answer with the part ${options.part}: this chat has no parts. Omit \`part\`.`,
-        { code: 'bad-option' },
-      );
+      throw badOption(`Cannot answer with the part ${options.part}: this chat has no parts. Omit \`part\`.`);
     const signal = either(this.#closing.signal, options.signal);
     const answer = this.#answers.then(() => this.#answer(history, question, { ...options, signal }));
     this.#answers = answer.catch(() => undefined);

@@ -1,14 +1,13 @@
 /** A trunk is an open model with room for parts. Its settings have the form of a run's, in which nobody trains. */
 
 import { tokenizerFileOf } from '@murmuration/base';
-import type { FrozenBits } from '@murmuration/graph';
-import { countOf, readModel } from '@murmuration/graph';
+import { countOf, type FrozenBits, readModel } from '@murmuration/graph';
 import { contextOf, neuronsFor, partPrefix, readModelHeader, weightShapes } from '@murmuration/models';
 import { Catalog, checkRunIn, draftRun, freshNonce, type RunModel } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { openStore, readStore } from '@murmuration/store';
 import { checkRun } from '@murmuration/training';
-import { RunError } from '../errors.ts';
+import { badOption, RunError } from '../errors.ts';
 import { modelFromFile } from '../prepare/model-from-file.ts';
 
 export interface FoundTrunkOptions {
@@ -39,11 +38,8 @@ function partNeuronsOf({ file, partParameters }: FoundTrunkOptions): number {
   const trunk = weightShapes(header).reduce((sum, shape) => sum + countOf(shape), 0);
   const wanted = partParameters ?? Math.min(partSize.usualMax, partSize.share * trunk);
   if (wanted > partSize.max)
-    throw new RunError(
+    throw badOption(
       `A part can have at most ${partSize.max / 1e6} million parameters. Pass a smaller --size.`,
-      {
-        code: 'bad-option',
-      },
     );
   return neuronsFor(header, wanted);
 }

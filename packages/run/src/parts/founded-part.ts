@@ -2,7 +2,7 @@ import type { RunConfig } from '@murmuration/base';
 import type { Catalog } from '@murmuration/peer';
 import { checkOffer, type Offer } from '@murmuration/protocol';
 import { hashBytes, type Store, verifySignature } from '@murmuration/store';
-import { RunError } from '../errors.ts';
+import { badOption } from '../errors.ts';
 
 /** The settings of the part that a directory's key has founded, from its offer. Throws `RunError` `bad-option`. */
 export async function foundedPart(
@@ -21,10 +21,9 @@ export async function foundedPart(
   const offered = founded.filter(({ state }) => state);
   const found = offered[0] ?? founded[0];
   if (found && offered.length <= 1) return found.run;
-  throw new RunError(
+  throw badOption(
     found
       ? `Cannot choose a part: the key in ${directory} has founded ${offered.map(({ run }) => run.name).join(' and ')}. Run \`murmur join\` there with the link of one, and try again.`
       : `Nothing to withdraw: no keeper that is online has a part that the key in ${directory} has founded. Restore a backup of the founder, and pass the link of a running keeper.`,
-    { code: 'bad-option' },
   );
 }

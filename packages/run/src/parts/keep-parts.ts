@@ -13,7 +13,7 @@ import {
   savedKeeperOptions,
 } from '@murmuration/peer';
 import { lockFolder } from '@murmuration/store';
-import { RunError } from '../errors.ts';
+import { badOption } from '../errors.ts';
 import { limitsOf } from '../operate/limits.ts';
 import { type EditionReport, reportOf } from './edition-report.ts';
 import { noteAlive } from './keeper-status.ts';
@@ -61,9 +61,8 @@ function runIdsOf(catalog: Catalog, wanted: string, { onWithdrawn }: KeepOptions
 function checkLimit(catalog: Catalog, diskBytesMax: number): void {
   const { name, sizes } = reportOf(catalog, []);
   if (diskBytesMax < sizes.path.bytes)
-    throw new RunError(
+    throw badOption(
       `The disk limit is too low: the trunk of ${name} and one part take ${Math.ceil(sizes.path.bytes / 1e6)} MB. Raise --disk.`,
-      { code: 'bad-option' },
     );
 }
 

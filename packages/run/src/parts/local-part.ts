@@ -1,4 +1,5 @@
 /** From a run in which the trunk learns beside local parts to a model of parts: the trunk is frozen, and each peer's part begins a run. */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunConfig } from '@murmuration/base';
@@ -13,7 +14,7 @@ import { checkLocalPartIsCharged, checkWay } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { removeTree } from '@murmuration/system';
 import { noteFile } from '../audit/note-file.ts';
-import { RunError } from '../errors.ts';
+import { badOption, RunError } from '../errors.ts';
 import { settingsOf } from '../run-of.ts';
 import type { CertifiedModel, CommonModel } from '../use/common-model.ts';
 import { openCommonModel } from '../use/open-model.ts';
@@ -21,9 +22,8 @@ import { type FoundTrunkOptions, foundTrunk } from './found-trunk.ts';
 
 function localFromOf({ delta, name }: RunConfig, from: string): number {
   if (delta.localFrom !== undefined) return delta.localFrom;
-  throw new RunError(
+  throw badOption(
     `The run "${name}" in ${from} was not created with --parts. To use its model as a trunk, export it, and pass the folder.`,
-    { code: 'bad-option' },
   );
 }
 

@@ -1,18 +1,20 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RunConfig, runIdOf, second, vectorBytes } from '@murmuration/base';
-import type { Catalog, KnownKeeper, ListedPart } from '@murmuration/peer';
 import {
   betterThanLast,
+  type Catalog,
   checkBestMayLeave,
   checkWay,
   hasHadPrivacy,
+  type KnownKeeper,
+  type ListedPart,
   measuredRounds,
 } from '@murmuration/peer';
 import { partsMax, signOffer } from '@murmuration/protocol';
 import { openSentBook, openStore, readStore, type Store } from '@murmuration/store';
 import { proveUpTo } from '../audit/prove-share.ts';
-import { RunError } from '../errors.ts';
+import { badOption } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { openCommonModel } from '../use/open-model.ts';
 import { foundedPart } from './founded-part.ts';
@@ -44,16 +46,12 @@ const patienceMs = { statement: 10 * second, weights: 3 * second };
 
 function checkFounder({ partOf, founders, name }: RunConfig, { identity, directory }: Store): void {
   if (!partOf)
-    throw new RunError(
+    throw badOption(
       `The run in ${directory} is not a part of a model. Create one with \`murmur part found\`.`,
-      {
-        code: 'bad-option',
-      },
     );
   if (!founders.includes(identity.peer))
-    throw new RunError(
+    throw badOption(
       `Only a founder of ${name} can offer or withdraw it, and ${directory} belongs to a peer that joined. Ask the founder.`,
-      { code: 'bad-option' },
     );
 }
 
@@ -64,14 +62,12 @@ function checkListing(
 ): void {
   if (last) return;
   if (withdraw)
-    throw new RunError(
+    throw badOption(
       `Nothing to withdraw: neither this directory nor a keeper that is online has an offer of ${run.name}.`,
-      { code: 'bad-option' },
     );
   if (catalog.parts().length >= partsMax)
-    throw new RunError(
+    throw badOption(
       `Cannot offer ${run.name}: the model has reached its limit of ${partsMax} parts, withdrawn ones included. Create another model.`,
-      { code: 'bad-option' },
     );
 }
 
@@ -91,11 +87,8 @@ async function stateOf(
   try {
     const { height, parameters } = common.newest();
     if (height === 0)
-      throw new RunError(
+      throw badOption(
         `Nothing to offer yet: ${common.run.name} has no certified round. Let its peer train first.`,
-        {
-          code: 'bad-option',
-        },
       );
     const measured = hasHadPrivacy(store)
       ? undefined

@@ -1,4 +1,5 @@
 /** Evaluation sets by what people name them with: a file, or the name of a shipped one. */
+
 import { existsSync } from 'node:fs';
 import { evaluationSetsMax } from '@murmuration/base';
 import {
@@ -14,7 +15,7 @@ import {
 } from '@murmuration/datasets';
 import { DocumentsError, loadScan } from '@murmuration/documents';
 import type { RunOptions } from '@murmuration/peer';
-import { RunError } from '../errors.ts';
+import { badOption, RunError } from '../errors.ts';
 
 /** An evaluation set's threshold: maximum bits per byte, or minimum accuracy. */
 export type SetLimit = { readonly atMost: number } | { readonly atLeast: number };
@@ -91,9 +92,7 @@ export async function readChosenSets(
   const twice = paths.find((path, index) => paths.indexOf(path) < index);
   if (twice !== undefined) throw badSet(twice, 'given more than once. Pass each set once.');
   if (paths.length > evaluationSetsMax)
-    throw new RunError(`A run can have at most ${evaluationSetsMax} evaluation sets, got ${paths.length}.`, {
-      code: 'bad-option',
-    });
+    throw badOption(`A run can have at most ${evaluationSetsMax} evaluation sets, got ${paths.length}.`);
   const opened = await openNamedSets(paths);
   const scan = await loadScan();
   return opened.map(({ name, set }, index) => {

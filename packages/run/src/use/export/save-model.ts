@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { taskKindOf, taskTraitsOf, textColumnOf } from '@murmuration/base';
 import type { Checkpoint, SaveGgufOptions } from '@murmuration/models';
 import { noteFile } from '../../audit/note-file.ts';
-import { RunError } from '../../errors.ts';
+import { badOption, RunError } from '../../errors.ts';
 import type { CertifiedModel, CommonModel } from '../common-model.ts';
 import { openCommonModel } from '../open-model.ts';
 import { withOffline } from '../use-model.ts';
@@ -200,9 +200,8 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
   if (isFile(kind)) checkOwnFiles(directory, [path]);
   else checkPlace(path);
   if (!isFile(kind) && kind !== 'ollama' && storage === 'q8_0')
-    throw new RunError(
+    throw badOption(
       'Cannot export q8_0 to a folder: only .gguf files support it. Choose float32, bfloat16 or float16.',
-      { code: 'bad-option' },
     );
   const { checkLocalPartMayLeave } = await import('@murmuration/peer');
   await checkMayExport(directory, path, options);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readingLine } from '../../src/words/download-in-words.ts';
+import { readingLine } from '../../src/words/progress-in-words.ts';
 
 test('readingLine tells how far text is read, and the time left once it is known', () => {
   const progress = { doneBytes: 12e9, totalBytes: 100e9, secondsLeft: 7_500 };

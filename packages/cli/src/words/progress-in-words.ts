@@ -1,9 +1,21 @@
+/** How far a peer is with downloading, reading and saving. */
+
 import { second } from '@murmuration/base';
 import type { ReadingProgress } from '@murmuration/datasets';
 import type { PeerEvent } from '@murmuration/peer';
 import { formatBytes, formatDuration } from './format.ts';
 import { peersInWords } from './peer-names.ts';
-import { runPartInWords } from './run-part-in-words.ts';
+
+type RunPart = Extract<PeerEvent, { kind: 'waiting' }>['for'];
+
+/** The values of events are fixed; these two have other names in the manual. */
+const names: Readonly<Partial<Record<RunPart, string>>> = {
+  'first weights': 'initial weights',
+  checkpoint: 'trusted block',
+};
+
+/** What a joining peer fetches before its engine can start. */
+export const runPartInWords = (part: RunPart): string => names[part] ?? part;
 
 export type DownloadEvent = Extract<PeerEvent, { kind: 'fetching' | 'downloading' }>;
 
@@ -45,3 +57,9 @@ export function readingParts({ doneBytes, totalBytes, secondsLeft }: ReadingProg
 
 export const readingLine = (progress: ReadingProgress): string =>
   `reading data: ${readingParts(progress).join(', ')}`;
+
+/** What a stopping peer has saved so far. */
+export const savingInWords = ({ bytes, size }: Extract<PeerEvent, { kind: 'saving' }>): string =>
+  size === undefined
+    ? `the trainer's state: ${formatBytes(bytes)}`
+    : `the checkpoint: ${formatBytes(bytes)} of ${formatBytes(size)}`;
