@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { createRandom } from '@murmuration/base';
-import { parametersKey, parametersOf, prepareTraining, tableMlp } from '@murmuration/graph';
+import { parametersKey, parametersOf, prepareTraining, tableNetwork } from '@murmuration/graph';
 import { evaluate, exportModel, found } from '@murmuration/run';
 import { openStore } from '@murmuration/store';
 import { countsInWords } from '../packages/run/src/use/eval/cohort-table.ts';
@@ -44,7 +44,7 @@ before(async () => {
   ];
   const data = { kind: 'table', columns, label: { name: 'died', classes: ['no', '<u>yes'] } };
   const how = { loss: { kind: 'cross-entropy' }, trains: { kind: 'all' } };
-  const { model } = prepareTraining(tableMlp(data, createRandom('report')), how);
+  const { model } = prepareTraining(tableNetwork(data, 'plain', createRandom('report')), how);
   const constants = parametersOf(model).map((each) => ({ ...each, initial: { kind: 'constant', value: 0 } }));
   const graph = { ...model, metadata: { ...model.metadata, [parametersKey]: JSON.stringify(constants) } };
   await found({ directory, name: '<u>ours', model: { graph, data } });

@@ -1,4 +1,5 @@
 /** Runs around models that come from a file: a network exported by PyTorch on arrays, adapters beside a text model. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,7 +11,6 @@ import { createRandom } from '../packages/base/src/index.ts';
 import { PeerProcess } from '../packages/cli/src/demo/peer-process.ts';
 import { murmur } from '../packages/cli/test/murmur-process.ts';
 import {
-  embedParameters,
   gpt,
   initializeParameters,
   parametersOf,
@@ -18,6 +18,7 @@ import {
   writeModel,
 } from '../packages/graph/src/index.ts';
 import type { PeerEvent } from '../packages/peer/src/index.ts';
+import { embedParameters } from './embed-parameters.ts';
 import { seed } from './seed.ts';
 import { until } from './until.ts';
 

@@ -13,7 +13,7 @@ import {
 } from '@murmuration/base';
 import { noteProtected } from '@murmuration/budget';
 import { createInput, encodeTable } from '@murmuration/datasets';
-import { type Model, prepareTraining, tableMlp, withRawColumns, writeModel } from '@murmuration/graph';
+import { type Model, prepareTraining, tableNetwork, withRawColumns, writeModel } from '@murmuration/graph';
 import { createRun, freshNonce } from '@murmuration/peer';
 import { describeTable, planTraining } from '@murmuration/run';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
@@ -59,7 +59,7 @@ async function bothWays(
   );
   const { data } = createInput('float32', [ages.length, width]);
   for (const row of ages.keys()) await column?.read(row, data, width * row);
-  const model = tableMlp(schema, createRandom('table'));
+  const model = tableNetwork(schema, 'plain', createRandom('table'));
   const [own] = Object.values(
     await run(model, { features: new Tensor(data as Float32Array, [ages.length, width]) }),
   );
@@ -214,7 +214,7 @@ test('a run reads the columns of describeTable as they were inferred, and declar
     const table = await describeTable({ paths, label: 'outcome', schema });
     const { columns, label } = JSON.parse(JSON.stringify(table?.schema));
     const data = { kind: 'table', columns, label } as const;
-    const { model: graph, parameters } = prepareTraining(tableMlp(data, createRandom('table')), {
+    const { model: graph, parameters } = prepareTraining(tableNetwork(data, 'plain', createRandom('table')), {
       loss: { kind: 'cross-entropy' },
       trains: { kind: 'all' },
     });

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createRandom, type SettingsOf } from '@murmuration/base';
-import { classesOf, prepareTraining, tableMlp } from '@murmuration/graph';
+import { classesOf, prepareTraining, tableNetwork } from '@murmuration/graph';
 import { textModel } from '@murmuration/peer';
 import { parseClassWeights } from '../../packages/cli/src/commands/setting-parsers.ts';
 import { withNamedWeights } from '../../packages/run/src/create/class-weights.ts';
@@ -17,7 +17,10 @@ const data: SettingsOf<'table'> = {
   label: { name: 'outcome', classes: ['healthy', 'sick'] },
 };
 const request = { loss: { kind: 'cross-entropy' }, trains: { kind: 'all' } } as const;
-const table = { graph: prepareTraining(tableMlp(data, createRandom('weights')), request).model, data };
+const table = {
+  graph: prepareTraining(tableNetwork(data, 'plain', createRandom('weights')), request).model,
+  data,
+};
 
 const weightsOf = async (text: string, model: Parameters<typeof withNamedWeights>[0] = table) =>
   classesOf((await withNamedWeights(model, parseClassWeights(text))).graph)?.weights;

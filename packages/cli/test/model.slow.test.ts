@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import {
   createGraphBuilder,
-  embedParameters,
   float32Tensor,
   gpt,
   graphAttribute,
@@ -18,6 +17,7 @@ import {
   renameGraph,
   writeModel,
 } from '@murmuration/graph';
+import { embedParameters } from '../../../test/embed-parameters.ts';
 import { murmur } from './murmur-process.ts';
 import { runMurmur } from './simulated-murmur.ts';
 

@@ -14,7 +14,7 @@ export { noLocalPart, openStoredModel } from './child/open-stored-model.ts';
 export { copyCheckpoint, copyLastDelta, forgetLastDelta } from './disk/checkpoint.ts';
 export type { SavingProgress } from './disk/checkpoint-file.ts';
 export type { CheckpointPlan, Engine, EngineInit, EngineState, FullEngine } from './engine.ts';
-export { answerFiles, evaluateFiles, evaluateText, openTextModel } from './evaluator/evaluate-file.ts';
+export { answerFiles, evaluateFiles, openTextModel } from './evaluator/evaluate-file.ts';
 export type { Evaluation } from './evaluator/evaluator.ts';
 export {
   createExportedModel,

@@ -10,10 +10,8 @@ export { differentiateByUnit } from './autodiff/by-unit/differentiate-by-unit.ts
 export {
   type CheckedDirections,
   type CheckedTogether,
-  checkDirections,
   sampleDirections,
 } from './autodiff/check-directions.ts';
-export type { RunModel } from './autodiff/check-gradients.ts';
 export { differentiate } from './autodiff/differentiate.ts';
 export { typeCodes } from './autodiff/element-types.ts';
 export { estimateMemory, fixDimensions, type MemoryEstimate } from './autodiff/estimate-memory.ts';
@@ -33,6 +31,7 @@ export { quantizedMatrices } from './autodiff/frozen/matrix-quantizer.ts';
 export { readStored } from './autodiff/frozen/read-stored.ts';
 export { readWeights, storedPieces, storeWeights } from './autodiff/frozen/store-weights.ts';
 export { checkOperators, type OperatorSupport, operatorSupport } from './autodiff/operator-support.ts';
+export type { RunModel } from './autodiff/parameter-lines.ts';
 export { withExactRows } from './autodiff/passes/lower-training.ts';
 export { maskDropout, noiseOf } from './autodiff/passes/mask-dropout.ts';
 export { attentionMasks, splitAttention } from './autodiff/passes/split-attention.ts';
@@ -65,7 +64,6 @@ export { inferShapes, inferSubgraph, type KnownValues } from './onnx/infer-shape
 export * from './onnx/model.ts';
 export { nameWeights } from './onnx/name-weights.ts';
 export {
-  embedParameters,
   type InitialDistribution,
   initializeParameters,
   initialPieces,
@@ -82,6 +80,6 @@ export { cnn } from './onnx/small-networks.ts';
 export { allNodes, renameGraph, renameValues, usedValues } from './onnx/subgraphs.ts';
 export { withRawColumns } from './onnx/table-export.ts';
 export { tableHeadOf } from './onnx/table-heads.ts';
-export { piecewiseWidthOf, type TableArchitecture, tableMlp, tableNetwork } from './onnx/table-network.ts';
+export { piecewiseWidthOf, type TableArchitecture, tableNetwork } from './onnx/table-network.ts';
 export { countOf } from './onnx/tensor-data.ts';
 export { writeModel, writeModelWithShapes } from './onnx/write-model.ts';

@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createLayout, tensorView } from '@murmuration/base';
-import {
-  embedParameters,
-  gpt,
-  initializeParameters,
-  parametersOf,
-  readModel,
-  writeModel,
-} from '@murmuration/graph';
+import { gpt, initializeParameters, parametersOf, readModel, writeModel } from '@murmuration/graph';
+import { embedParameters } from '../../../test/embed-parameters.ts';
 import { checkpointIn, graphOf } from '../src/index.ts';
 import { runGraph, tokensTensor } from './graphs/run-graph.ts';
 

@@ -2,18 +2,21 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createLayout, tensorView } from '@murmuration/base';
 import {
-  checkDirections,
   float32Tensor,
   frozenOf,
   int64Tensor,
   type Model,
   parametersOf,
   type RunModel,
+  sampleDirections,
   writeModel,
 } from '@murmuration/graph';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { adapted } from './adapted.ts';
+
+const checkDirections = async (model, inputs, options) =>
+  (await sampleDirections(model, inputs, options)).gradients;
 
 const sessions = new WeakMap<Model, InferenceSession>();
 

@@ -9,8 +9,5 @@ const shipped = (path: string): string =>
 /** The Python package for PyTorch: a folder that `python3 -m pip install` takes. */
 export const pythonFolder: string = shipped('python');
 
-/** Trainers of few lines that show the protocol. */
-export const examplesFolder: string = shipped('examples');
-
 /** How a peer talks to a trainer. */
 export const protocolFile: string = shipped('PROTOCOL.md');

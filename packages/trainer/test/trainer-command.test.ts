@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { test } from 'node:test';
-import { examplesFolder, protocolFile, pythonFolder } from '../src/shipped.ts';
+import { protocolFile, pythonFolder } from '../src/shipped.ts';
 import { pythonEnvironment, trainerCommand } from '../src/trainer-command.ts';
 
 test('trainerCommand has what is launched take the place of python3', () => {
@@ -32,5 +32,5 @@ test('pythonEnvironment keeps the folders that were there', () => {
 
 test('what comes along is there', () => {
   assert.ok(existsSync(join(pythonFolder, 'murmuration_trainer')));
-  for (const path of [examplesFolder, protocolFile]) assert.ok(existsSync(path), path);
+  for (const path of [join(pythonFolder, '../examples'), protocolFile]) assert.ok(existsSync(path), path);
 });

@@ -109,11 +109,3 @@ export async function answerFiles(
     await writer?.close();
   }
 }
-
-/** `evaluateFiles` with positional settings, as earlier releases export it. */
-export const evaluateText = (
-  model: ExportedModel,
-  data: readonly string[],
-  field?: string,
-  speaker?: string,
-): Promise<Evaluation> => evaluateFiles(model, data, { field, speaker });

@@ -3,7 +3,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Evaluation } from '@murmuration/engine';
-import { evaluateText, openTextModel } from '@murmuration/engine';
+import { evaluateFiles, openTextModel } from '@murmuration/engine';
 import { bytesOf, npyFile } from '../../../../test/npy-files.ts';
 import { block, createSetting, genesis, peer, settingOf } from '../../../../test/run-setting.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
@@ -72,7 +72,7 @@ test('Engine evaluate measures two runs on the same rows of arrays, and names th
   );
 });
 
-test('evaluateText measures an exported model as its engine does', async (t) => {
+test('evaluateFiles measures an exported model as its engine does', async (t) => {
   const folder = temporaryFolder(t);
   const data = [writeText(folder)];
   const engine = await startEngineHere(t, createSetting(), { data: [] });
@@ -80,7 +80,7 @@ test('evaluateText measures an exported model as its engine does', async (t) => 
   const file = join(folder, 'model.onnx');
   await engine.exportOnnx(file);
   const model = await openTextModel(file);
-  const fromFile = await evaluateText(model, data).finally(() => model.release());
+  const fromFile = await evaluateFiles(model, data, {}).finally(() => model.release());
   const fromEngine = await engine.evaluate({ data });
   assert.ok(Math.abs(fromEngine.loss - fromFile.loss) < 1e-4, `${fromEngine.loss} ${fromFile.loss}`);
   const facts = ({ bytes, measured, part, unit }: Evaluation) => ({ bytes, measured, part, unit });

@@ -5,7 +5,6 @@
  * kind, until time is over. What the loss alone does not settle waits for the others of its turn.
  */
 import type { Model, Tensor } from '../onnx/model.ts';
-import type { CheckGradientsOptions, RunModel } from './check-gradients.ts';
 import { compareGradients, compareLosses, isVisible, type Line } from './compare-line.ts';
 import {
   checkTolerance,
@@ -27,8 +26,10 @@ import {
   normOf,
   ownCourse,
   pointOf,
+  type RunModel,
   type Subject,
 } from './parameter-lines.ts';
+import type { DifferentiateRequest } from './request.ts';
 
 /** How a parameter's gradient compares with the loss's change along two lines; along one, for many values or one. */
 export interface CheckedDirections {
@@ -67,10 +68,11 @@ export interface SampledDirections {
   readonly together: readonly CheckedTogether[];
 }
 
-type DirectionsOptions = Pick<CheckGradientsOptions, 'loss' | 'parameters' | 'rules' | 'run' | 'seed'>;
-
 /** How directions are sampled. */
-export interface SampleDirectionsOptions extends DirectionsOptions {
+export interface SampleDirectionsOptions extends Pick<DifferentiateRequest, 'loss' | 'parameters' | 'rules'> {
+  /** What runs the models: this package computes nothing itself. */
+  readonly run: RunModel;
+  readonly seed?: string;
   /** The model's training graph and what it gave for these inputs, where that is known. */
   readonly first?: { readonly training: Model; readonly outputs: Awaited<ReturnType<RunModel>> };
   /** Asked before each run; the first no ends the check. Without it each parameter is checked by itself. */
@@ -165,7 +167,8 @@ function createFindings(onProgress: (checked: number) => void) {
 const timeIsOver = new Error('time is over');
 
 /**
- * Checks a model's gradients at one point, given by `inputs` (parameters and all others), for as long as it may. Throws
+ * Checks a model's gradients at one point, given by `inputs` (parameters and all others), for as long as it may: two runs
+ * of the forward graph per line where the loss is smooth, and at many kinks up to 168 of the training graph. Throws
  * `AutodiffError` `bad-request` for a parameter that is not among `inputs`, `wrong-gradient` for one of whose gradient
  * `run` gives another number of values, and what `differentiate` and `run` throw.
  */
@@ -263,27 +266,4 @@ export async function sampleDirections(
     unchecked,
     together: together.filter((line) => line.parameters.some((parameter) => unchecked.includes(parameter))),
   };
-}
-
-/**
- * Compares how the loss changes along lines through each parameter's values with what its gradients say. Where the loss
- * has kinks, it is the integral of the gradients on the way that must agree. It is measured over long and short steps,
- * of which the first one counts on which it agrees (a loss may jump in a long one; one so short that it drowns in
- * rounding is left out). That is two runs of the forward graph per line where the loss is smooth; at many kinks up to
- * 168 of the training graph. Throws what `sampleDirections` throws.
- */
-export async function checkDirections(
-  model: Model,
-  inputs: Readonly<Record<string, Tensor>>,
-  options: DirectionsOptions,
-): Promise<readonly CheckedDirections[]> {
-  const { loss, parameters, rules, run, seed } = options;
-  const { gradients } = await sampleDirections(model, inputs, {
-    loss,
-    parameters,
-    run,
-    ...(rules && { rules }),
-    ...(seed !== undefined && { seed }),
-  });
-  return gradients;
 }

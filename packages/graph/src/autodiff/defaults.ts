@@ -1,13 +1,7 @@
 import { KiB } from '@murmuration/base';
 
-/** Step of the central differences: float32 forwards lose half of their digits below it. */
-export const checkStep = 1e-2;
-
 /** Largest difference between a gradient and its central difference, relative to the gradient's own size. */
 export const checkTolerance = 2e-2;
-
-/** Coordinates checked per parameter. */
-export const checkCoordinatesMax = 32;
 
 /** Largest rank of an adapter; beyond a few hundred it no longer is a small one. */
 export const loraRankMax = 1_024;

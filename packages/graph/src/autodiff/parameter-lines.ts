@@ -2,10 +2,16 @@
 import { createRandom } from '@murmuration/base';
 import type { Model, Tensor } from '../onnx/model.ts';
 import { pruneModel } from '../onnx/prune.ts';
-import type { RunModel } from './check-gradients.ts';
 import type { Line } from './compare-line.ts';
 import { AutodiffError } from './errors.ts';
 import { gradientName } from './request.ts';
+
+/** Runs a model on inputs by name and gives its outputs by name, as floats: all, or at least those that are wanted. */
+export type RunModel = (
+  model: Model,
+  feeds: Readonly<Record<string, Tensor>>,
+  wanted?: readonly string[],
+) => Promise<Readonly<Record<string, Float32Array | Float64Array>>>;
 
 export type Values = Float32Array | Float64Array;
 

@@ -1,8 +1,7 @@
-import { createLayout, createRandom, type Random, tensorView } from '@murmuration/base';
+import { createLayout, createRandom, type Random } from '@murmuration/base';
 import { pieceValues, rankMax } from './defaults.ts';
 import { OnnxError } from './errors.ts';
-import type { Model, Tensor } from './model.ts';
-import { pruneModel } from './prune.ts';
+import type { Model } from './model.ts';
 import { countOf } from './tensor-data.ts';
 
 /** How a parameter's first values are drawn, exact on every platform; or `given`: they come from elsewhere. */
@@ -147,45 +146,4 @@ export function initializeParameters(
     offset += piece.length;
   }
   return vector;
-}
-
-/**
- * The inference model: parameters become initializers with the values of `vector`, and only what `outputs` needs
- * remains (for gpt: input `tokens`, output `logits`). Throws `OnnxError` for a vector of another length.
- */
-export function embedParameters(
-  model: Model,
-  vector: Float32Array,
-  outputs: readonly string[] = ['logits'],
-): Model {
-  const declarations = parametersOf(model);
-  const layout = createLayout(declarations);
-  if (vector.length !== layout.length)
-    throw new OnnxError(`expected ${layout.length} parameter values, got ${vector.length}`, {
-      code: 'bad-parameters',
-      expected: layout.length,
-      length: vector.length,
-    });
-  const weights = layout.slots.map(
-    (slot): Tensor => ({
-      name: slot.name,
-      type: 'float32',
-      shape: slot.shape,
-      data: tensorView(vector, slot).slice(),
-    }),
-  );
-  const names = new Set(weights.map(({ name }) => name));
-  const { [parametersKey]: _, ...metadata } = model.metadata;
-  return pruneModel(
-    {
-      ...model,
-      metadata,
-      graph: {
-        ...model.graph,
-        inputs: model.graph.inputs.filter(({ name }) => !names.has(name)),
-        initializers: [...model.graph.initializers, ...weights],
-      },
-    },
-    outputs,
-  );
 }

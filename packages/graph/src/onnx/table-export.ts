@@ -97,7 +97,7 @@ function featuresOf(graph: GraphBuilder, column: TableColumn, reading: TableRead
 }
 
 /**
- * Gives a trained `tableMlp` one input of shape [batch] for each column: float32 with NaN where it is missing, or
+ * Gives a trained `tableNetwork` one input of shape [batch] for each column: float32 with NaN where it is missing, or
  * strings, of which unknown ones count as missing. It returns the class name and `probabilities`, or the value in the
  * label's unit.
  */

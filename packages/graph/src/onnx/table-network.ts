@@ -5,7 +5,7 @@ import { type Attributes, float32Tensor, int, type Model } from './model.ts';
 import { addMlp } from './small-networks.ts';
 import { tableHeadOf } from './table-heads.ts';
 
-/** The widths of the hidden layers of `tableMlp`. */
+/** The widths of the hidden layers of a `tableNetwork`. */
 export const tableHiddenWidths: readonly number[] = [64];
 
 /**
@@ -105,7 +105,3 @@ export function tableNetwork(
   addOutput(graph, (name) => graph.node('Add', [wide, share], {}, name));
   return graph.model();
 }
-
-/** The plain `tableNetwork`. It returns `logits` [batch, classes], or the scaled `value` [batch, 1] of a regression. */
-export const tableMlp = (schema: SettingsOf<'table'>, random: Random): Model =>
-  tableNetwork(schema, 'plain', random);

@@ -4,8 +4,11 @@ import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, float, int, ints, type Model, type Tensor } from '@murmuration/graph';
 import type { DifferentiateRequest } from '../../src/autodiff/request.ts';
 import { gradientRules } from '../../src/autodiff/rules/table.ts';
-import { checkDirections, type RunModel } from '../../src/index.ts';
+import { type RunModel, sampleDirections } from '../../src/index.ts';
 import { runModel, tensor } from './run-model.ts';
+
+const checkDirections = async (model, inputs, options) =>
+  (await sampleDirections(model, inputs, options)).gradients;
 
 /** Σ tanh(x·w)² with w [3, 4]. */
 function model(): Model {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createGraphBuilder, int, type Model } from '@murmuration/graph';
-import { checkGradients } from '../../src/autodiff/check-gradients.ts';
 import { AutodiffError } from '../../src/autodiff/errors.ts';
 import type { GradientRule } from '../../src/autodiff/rules/rule.ts';
 import { gradientRules } from '../../src/autodiff/rules/table.ts';
+import { checkGradients } from './check-gradients.ts';
 import { runModel, tensor } from './run-model.ts';
 
 /** loss = Σ tanh(x·w). */

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createLayout, createRandom, tensorView } from '@murmuration/base';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
+import { embedParameters } from '../../../../test/embed-parameters.ts';
 import {
   checkModel,
-  embedParameters,
   type GptConfig,
   gpt,
   inferShapes,

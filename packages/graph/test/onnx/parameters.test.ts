@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { cidOf, createLayout, tensorView } from '@murmuration/base';
+import { embedParameters } from '../../../../test/embed-parameters.ts';
 import {
-  embedParameters,
   gpt,
   initializeParameters,
   type Model,

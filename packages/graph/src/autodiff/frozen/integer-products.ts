@@ -7,16 +7,7 @@
  * weights gains at most a fifth, and doubles their memory.
  */
 import { createGraphBuilder, type GraphBuilder } from '../../onnx/graph-builder.ts';
-import {
-  float32Tensor,
-  floatOf,
-  int,
-  intOf,
-  ints,
-  type Model,
-  microsoft,
-  type Node,
-} from '../../onnx/model.ts';
+import { float32Tensor, floatOf, intOf, type Model, microsoft, type Node } from '../../onnx/model.ts';
 import { rotationLength } from '../defaults.ts';
 import { plainNode } from '../plain-node.ts';
 import type { FrozenWeight } from './frozen-weights.ts';
@@ -41,45 +32,12 @@ export const tiny = 1e-30;
 const hasOddBits = (bits: number): boolean => bits !== 0 && !hasOddBits(bits & (bits - 1));
 
 /** Orthogonal and symmetric. */
-function hadamard(graph: GraphBuilder): string {
+export function hadamard(graph: GraphBuilder): string {
   const values = Array.from({ length: rotationLength ** 2 }, (_, index) => {
     const isNegative = hasOddBits(Math.floor(index / rotationLength) & (index % rotationLength));
     return (isNegative ? -1 : 1) / Math.sqrt(rotationLength);
   });
   return graph.initializer(float32Tensor('integer:rotation', values, [rotationLength, rotationLength]));
-}
-
-/**
- * Quantizes a matrix: from the input named as its weight to the outputs `numbers` and `scales`. AVX2 adds each two
- * neighbouring products in 16 bits and saturates, so the sum of such two weights must be within ±127, too
- * (±128 after rounding, and 255 · 128 < 2¹⁵).
- */
-export function quantizingGraph({ weight, transposed, from, to }: IntegerMatrix): Model {
-  const graph = createGraphBuilder('quantizing');
-  const reshape = (x: string, shape: readonly number[]): string =>
-    graph.node('Reshape', [x, graph.int64s(shape)]);
-  const stored = graph.input(weight.name, 'float32', weight.shape);
-  const matrix = transposed ? graph.node('Transpose', [stored], { perm: ints([1, 0]) }) : stored;
-  const blocks = graph.node('MatMul', [hadamard(graph), reshape(matrix, [-1, rotationLength, to])]);
-  const rotated = reshape(blocks, [from, to]);
-  const pairs = graph.node('ReduceSum', [reshape(blocks, [-1, 2, to]), graph.int64s([1])], {
-    keepdims: int(0),
-  });
-  const largest = [rotated, pairs].map((x) =>
-    graph.node('ReduceMax', [graph.node('Abs', [x]), graph.int64s([0])], { keepdims: int(0) }),
-  );
-  const range = graph.node('Max', [...largest, graph.float32(tiny)]);
-  const scales = graph.node('Div', [range, graph.float32(most)], {}, 'scales');
-  const noOffset = graph.initializer({ name: 'zero', type: 'int8', shape: [], data: Int8Array.of(0) });
-  graph.node(
-    'QuantizeLinear',
-    [graph.node('Div', [rotated, scales]), graph.float32(1), noOffset],
-    {},
-    'numbers',
-  );
-  graph.output(scales, 'float32', [to]);
-  graph.output('numbers', 'int8', [from, to]);
-  return graph.model();
 }
 
 /** The matrix of a plain product with one of the weights. */

@@ -1,6 +1,9 @@
 /**
- * Computes what `quantizingGraph` does, in WebAssembly SIMD. Every engine does that for the whole model
+ * Rotates and quantizes a matrix for `integer-products.ts`, in WebAssembly SIMD. Every engine does that for the whole model
  * before its first step. Lanes are neighbouring columns of the result, so none depends on another.
+ *
+ * AVX2 adds each two neighbouring products in 16 bits and saturates, so the sum of such two weights must be within ±127,
+ * too (±128 after rounding, and 255 · 128 < 2¹⁵).
  */
 import {
   absolute,

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createLayout, tensorView } from '@murmuration/base';
 import {
-  embedParameters,
   gpt,
   inferShapes,
   initializeParameters,
@@ -13,6 +12,7 @@ import {
   simplifyModel,
   type Tensor,
 } from '@murmuration/graph';
+import { embedParameters } from '../../../../../test/embed-parameters.ts';
 import { AutodiffError } from '../../../src/autodiff/errors.ts';
 import {
   attentionMasks,

@@ -8,11 +8,11 @@ import {
   readModel,
   type Tensor,
 } from '@murmuration/graph';
-import { checkGradients } from '../../../src/autodiff/check-gradients.ts';
 import { differentiate } from '../../../src/autodiff/differentiate.ts';
 import { AutodiffError } from '../../../src/autodiff/errors.ts';
 import { type DifferentiateRequest, gradientName } from '../../../src/autodiff/request.ts';
 import { upgradeModel } from '../../../src/onnx/upgrade/upgrade-model.ts';
+import { checkGradients } from '../check-gradients.ts';
 import { runModel } from '../run-model.ts';
 import type { ConformanceCase } from './cases.ts';
 

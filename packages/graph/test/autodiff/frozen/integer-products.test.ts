@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, int, type Model, writeModel } from '@murmuration/graph';
 import { InferenceSession, Tensor } from 'onnxruntime-node';
-import { quantizingGraph } from '../../../src/autodiff/frozen/integer-products.ts';
 import { quantizedMatrices, withIntegerProducts } from '../../../src/index.ts';
+import { quantizingGraph } from './quantizing-graph.ts';
 
 const [from, to] = [64, 40];
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Attributes, createGraphBuilder, type GraphBuilder, int, type Model } from '@murmuration/graph';
-import { checkGradients } from '../../../src/autodiff/check-gradients.ts';
 import { differentiate } from '../../../src/index.ts';
+import { checkGradients } from '../check-gradients.ts';
 import { runModel, tensor } from '../run-model.ts';
 import { operatorCounts, randomFeeds } from './equal-results.ts';
 

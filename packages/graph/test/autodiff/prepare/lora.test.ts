@@ -7,8 +7,8 @@ import {
   type Model,
   parametersOf,
 } from '@murmuration/graph';
-import { checkGradients } from '../../../src/autodiff/check-gradients.ts';
 import { exportModel, prepareTraining, type Trainable, type TrainingRequest } from '../../../src/index.ts';
+import { checkGradients } from '../check-gradients.ts';
 import { runModel } from '../run-model.ts';
 import { textNetwork } from './network.ts';
 import { assertClose, feedsOf, ones, run, targets, textRequest, throwsRequest, tokens } from './text-case.ts';

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, type Dimension, type Model, type Tensor } from '@murmuration/graph';
-import { checkGradients } from '../../../src/autodiff/check-gradients.ts';
 import { AutodiffError } from '../../../src/autodiff/errors.ts';
 import { attachLoss } from '../../../src/autodiff/prepare/losses.ts';
 import type { LossSettings } from '../../../src/index.ts';
+import { checkGradients } from '../check-gradients.ts';
 import { runModel, tensor } from '../run-model.ts';
 
 const shape = [3, 4, 5];

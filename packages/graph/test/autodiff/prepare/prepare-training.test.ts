@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { createGraphBuilder, float32Tensor, int, type Model, parametersOf } from '@murmuration/graph';
-import { checkGradients } from '../../../src/autodiff/check-gradients.ts';
 import { AutodiffError } from '../../../src/autodiff/errors.ts';
 import {
   exportModel,
@@ -11,6 +10,7 @@ import {
   prepareTraining,
   type TrainingRequest,
 } from '../../../src/index.ts';
+import { checkGradients } from '../check-gradients.ts';
 import { runModel, tensor } from '../run-model.ts';
 import { textNetwork } from './network.ts';
 import { assertClose, feedsOf, ones, run, targets, textRequest, throwsRequest, tokens } from './text-case.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createGraphBuilder, type Dimension, int, ints, type Model, text } from '@murmuration/graph';
-import { checkGradients } from '../../../src/autodiff/check-gradients.ts';
 import { differentiate } from '../../../src/index.ts';
+import { checkGradients } from '../check-gradients.ts';
 import { runModel, tensor } from '../run-model.ts';
 
 const loss = 'loss';

@@ -10,7 +10,7 @@ import {
   type Model,
   type Tensor,
 } from '@murmuration/graph';
-import { type CheckedGradient, checkGradients } from '../../../src/autodiff/check-gradients.ts';
+import { type CheckedGradient, checkGradients } from '../check-gradients.ts';
 import { runModel, tensor } from '../run-model.ts';
 
 /** How a float input's values are drawn. */

@@ -13,9 +13,9 @@ import {
   type Tensor,
 } from '@murmuration/graph';
 import { isThorough } from '../../../../../test/thorough.ts';
-import { checkGradients } from '../../../src/autodiff/check-gradients.ts';
 import { differentiate } from '../../../src/index.ts';
 import { graphOf } from '../../../src/onnx/model.ts';
+import { checkGradients } from '../check-gradients.ts';
 import { runModel, tensor } from '../run-model.ts';
 
 type Build = (builder: GraphBuilder, declare: Declare) => readonly string[];

@@ -1,16 +1,16 @@
 import { createRandom } from '@murmuration/base';
-import type { Model, Tensor } from '../onnx/model.ts';
-import { checkCoordinatesMax, checkStep, checkTolerance } from './defaults.ts';
-import { differentiate } from './differentiate.ts';
-import { AutodiffError } from './errors.ts';
-import { type DifferentiateRequest, gradientName } from './request.ts';
+import { checkTolerance } from '../../src/autodiff/defaults.ts';
+import { differentiate } from '../../src/autodiff/differentiate.ts';
+import { AutodiffError } from '../../src/autodiff/errors.ts';
+import type { RunModel } from '../../src/autodiff/parameter-lines.ts';
+import { type DifferentiateRequest, gradientName } from '../../src/autodiff/request.ts';
+import type { Model, Tensor } from '../../src/onnx/model.ts';
 
-/** Runs a model on inputs by name and gives its outputs by name, as floats: all, or at least those that are wanted. */
-export type RunModel = (
-  model: Model,
-  feeds: Readonly<Record<string, Tensor>>,
-  wanted?: readonly string[],
-) => Promise<Readonly<Record<string, Float32Array | Float64Array>>>;
+/** Step of the central differences: float32 forwards lose half of their digits below it. */
+const checkStep = 1e-2;
+
+/** Coordinates checked per parameter. */
+const checkCoordinatesMax = 32;
 
 /** Which gradients are checked, how, and how strictly. */
 export interface CheckGradientsOptions extends DifferentiateRequest {
