@@ -1,8 +1,10 @@
 /** Whether a model and a tokenizer belong together. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { EngineError } from '@murmuration/base';
+import { createLayout, EngineError } from '@murmuration/base';
+import { tablesOf } from '@murmuration/datasets';
 import type { Model } from '@murmuration/graph';
+import { classesOf, frozenOf, parametersOf } from '@murmuration/graph';
 import { isGguf, openCheckpoint } from '@murmuration/models';
 import {
   byteTokenizer,
@@ -10,10 +12,26 @@ import {
   readTokenizerFiles,
   type TokenizerSource,
 } from '@murmuration/tokenizer';
-import { vocabularyOf } from './vocabulary.ts';
 
 /** `bytes`, or the path of a `tokenizer.json`, a folder or a GGUF file that has one; absent where nobody chose. */
 export type TokenizerChoice = string | undefined;
+
+/**
+ * So many tokens a model that is ready to train on text knows: the rows of its embedding, or the classes of its loss
+ * where those are fewer. Absent where the graph shows neither.
+ */
+function vocabularyOf(model: Model): number | undefined {
+  const fed = {
+    model,
+    inputs: model.graph.inputs,
+    layout: createLayout(parametersOf(model)),
+    frozen: createLayout(frozenOf(model)),
+  };
+  const sizes = [tablesOf(fed).get('tokens')?.rows, classesOf(model)?.count].filter(
+    (size) => size !== undefined,
+  );
+  return sizes.length > 0 ? Math.min(...sizes) : undefined;
+}
 
 /** The tokenizer that was chosen, unless it is bytes. Throws `TokenizerError`. */
 export function readTokenizer(choice: TokenizerChoice): TokenizerSource | undefined {

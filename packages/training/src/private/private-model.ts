@@ -1,7 +1,18 @@
 /** What changes in a run's model when each unit's gradient is clipped. */
-import { classesOf, withNeutralClassWeights } from '@murmuration/graph';
+import { classesOf, outsideTraining, withNeutralClassWeights } from '@murmuration/graph';
 import type { RunModel } from '../graph/run-model.ts';
-import { withFrozenStatistics } from './frozen-statistics.ts';
+
+/**
+ * Batch normalization by its running statistics, which do not change. Statistics of a batch would mix its units, and
+ * running ones would collect the data without noise.
+ */
+function withFrozenStatistics(runModel: RunModel): RunModel {
+  const { model } = runModel;
+  const nodes = model.graph.nodes.map((node) =>
+    node.operator === 'BatchNormalization' ? outsideTraining(node) : node,
+  );
+  return { ...runModel, model: { ...model, graph: { ...model.graph, nodes } }, hasFrozenStatistics: true };
+}
 
 /**
  * The factor of a unit's clipped gradient by its class, where a sample has one target. Clipping would cancel a weight

@@ -4,13 +4,28 @@ import { promptsMax, stopCharactersMax, stopsMax } from './defaults.ts';
 import { drawToken } from './draw-token.ts';
 import { WriterError } from './errors.ts';
 import type { LanguageModel } from './language-model.ts';
-import { penalized } from './penalties.ts';
 import { promptLogits } from './prompt-logits.ts';
 import { ReadingWindow } from './reading-window.ts';
 import { ReasonedText } from './reasoned-text.ts';
 import { TokenScorer } from './token-scorer.ts';
 import type { LogprobOptions, Prompt, WriteOptions, Writer, Written } from './writer.ts';
 import { WrittenText } from './written-text.ts';
+
+/**
+ * OpenAI's penalties: logit − count · frequency − (count > 0) · presence, where `counts` has how often each token was
+ * drawn before.
+ */
+function penalized(
+  logits: Float32Array,
+  counts: ReadonlyMap<number, number>,
+  { frequencyPenalty = 0, presencePenalty = 0 }: Pick<WriteOptions, 'frequencyPenalty' | 'presencePenalty'>,
+): Float32Array {
+  if (frequencyPenalty === 0 && presencePenalty === 0) return logits;
+  const lowered = logits.slice();
+  for (const [token, count] of counts)
+    lowered[token] = (logits[token] as number) - count * frequencyPenalty - presencePenalty;
+  return lowered;
+}
 
 const badOption = (problem: string): WriterError => new WriterError(problem, { code: 'bad-option' });
 

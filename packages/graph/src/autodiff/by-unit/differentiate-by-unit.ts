@@ -5,16 +5,22 @@
  * each unit's gradient (`unit-gradients.ts`). Here they are measured, clipped and summed.
  */
 import { int, type Model } from '../../onnx/model.ts';
+import type { Backward } from '../backward.ts';
 import { canonicalForm } from '../canonical-form.ts';
 import { outputGradients } from '../output-gradients.ts';
 import type { Gradient } from '../passes/rename-outputs.ts';
 import { checkRequest, gradientName } from '../request.ts';
-import { clipFactors } from './clip-factors.ts';
 import { forUnits } from './not-by-unit.ts';
 import { oneUnit } from './one-unit.ts';
 import type { ByUnitRequest } from './request.ts';
 import { gradientsOfMany, gradientsOfOne } from './unit-gradients.ts';
 import { unitNorms } from './unit-norms.ts';
+
+/** What a unit's gradient is multiplied by so that its norm is at most `clipNorm`: clipNorm / max(clipNorm, norm). */
+function clipFactors({ op, graph }: Backward, norms: string, clipNorm: number): string {
+  const limit = graph.float32(clipNorm);
+  return op('Div', [limit, op('Max', [limit, norms])]);
+}
 
 /** The input that says which units count: 1 for a sample, 0 for filler. */
 const weightsName = 'unit:weights';

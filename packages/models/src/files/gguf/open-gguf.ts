@@ -1,9 +1,26 @@
 import type { Checkpoint, CheckpointTensor, ModelHeader } from '../../checkpoint.ts';
 import { CheckpointError } from '../../errors.ts';
+import { originOf } from '../../origin-of.ts';
 import { type Architecture, architectures } from './architectures.ts';
+import type { Metadata } from './metadata.ts';
 import { type Gguf, readGguf } from './read-gguf.ts';
-import { readOrigin } from './read-origin.ts';
 import { readTokenizer } from './tokenizer/read-tokenizer.ts';
+
+const atHuggingFace = /^https:\/\/huggingface\.co\/([\w.-]+\/[\w.-]+)\/?$/;
+
+/** What a GGUF file says of the model in it. */
+function readOrigin(metadata: Metadata): Pick<Checkpoint, 'origin'> {
+  const text = (key: string): string | undefined => metadata.optionalText(`general.${key}`);
+  const address = text('source.repo_url') ?? text('repo_url') ?? '';
+  return originOf({
+    name: text('name'),
+    repository: atHuggingFace.exec(address)?.[1],
+    license: text('license'),
+    licenseName: text('license.name'),
+    licenseLink: text('license.link'),
+    languages: metadata.optionalTexts('general.languages'),
+  });
+}
 
 /**
  * Opens a GGUF file, with everything under the names and in the order of `transformers`.
