@@ -143,7 +143,7 @@ virtualTest(
   'R327, R328: a peer with full retention neither prunes nor skips, and reports what it lacks',
   async (t) => {
     const { at, directory, runId, train, prune } = await oldRun(t, 512, 512);
-    const retain = (path: string, kind: string) => withStore(path, (store) => store.putRetention?.(kind));
+    const retain = (path: string, kind: string) => withStore(path, (store) => store.putRetention(kind));
     retain(directory, 'full');
     prune();
     const early = withStore(directory, (store) => store.entries(1, 40));

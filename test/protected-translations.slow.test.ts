@@ -6,6 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { noteProtected, openBudget } from '@murmuration/budget';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { readCorpus, type TextFiles } from '../packages/datasets/src/batches/text/corpus.ts';
+import { releasedCorpusOf } from '../packages/datasets/test/corpus/released-corpus.ts';
 import { csvOf, foldersOf, type Pair, tmxOf } from '../packages/documents/test/translations/samples.ts';
 import { findProtected, noteContents } from '../packages/peer/src/privacy/protected-copies.ts';
 import { temporaryFolder } from './temporary-folder.ts';
@@ -27,10 +28,17 @@ function saved(t: TestContext, files: Readonly<Record<string, string | Uint8Arra
 }
 
 /** That of a new peer. */
-async function budgetOf(t: TestContext, ledger: string, folder: string, how: Partial<TextFiles>) {
+async function budgetOf(
+  t: TestContext,
+  ledger: string,
+  folder: string,
+  how: Partial<TextFiles> | 'released',
+) {
   const paths = [folder];
-  const files = { paths, seed: 'run', tokenizer: byteTokenizer, learnsAll: true, unit: 'document', ...how };
-  const { units, close } = await readCorpus(temporaryFolder(t), files);
+  const files = { paths, seed: 'run', tokenizer: byteTokenizer, learnsAll: true, unit: 'document' };
+  const { units, close } = await (how === 'released'
+    ? releasedCorpusOf(t, folder)
+    : readCorpus(temporaryFolder(t), { ...files, ...how }));
   close();
   assert.ok(units);
   return openBudget({ ...units, ledger, own: temporaryFolder(t), guarantee, paths, rate: 0.1, steps: 20 });
@@ -45,7 +53,7 @@ test('what was spent on files as plain text counts for them as translations', as
   ] as const;
   for (const [before, after] of moves) {
     const ledger = temporaryFolder(t);
-    const earlier = await budgetOf(t, ledger, before, { keeps: () => true });
+    const earlier = await budgetOf(t, ledger, before, 'released');
     earlier.charge(10);
     const later = await budgetOf(t, ledger, after, { languages: { text: 'en', translation: 'de' } });
     assert.ok(earlier.spent > 1);

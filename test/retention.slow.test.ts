@@ -96,7 +96,7 @@ virtualTest('an amendment prunes earlier runs only under a bounded retention', a
   const directory = unpack(t, '69b4345f/amended')('peer');
   const [run, store] = [await settingsOf(directory), openStore({ directory })];
   const kept = ['full', 'bounded'].map((retention) => {
-    store.putRetention?.(retention);
+    store.putRetention(retention);
     pruneEarlierRuns(store, run, { rounds: 1, bytes: 1 });
     return store.chainEntries(1, 4).length === 4;
   });

@@ -6,7 +6,7 @@ import type { Execution } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { validationBytesMax } from '../../packages/peer/src/defaults.ts';
 import { allowTag } from '../../packages/peer/src/memorizing/tag-consent.ts';
-import { absenceOf, enableUntaggedReplay } from '../../packages/peer/src/session/absent-peers.ts';
+import { absenceOf } from '../../packages/peer/src/session/absent-peers.ts';
 import { earlyStoppingOf } from '../../packages/peer/src/session/early-stopping.ts';
 import { type MeasuredLoss, measureLoss } from '../../packages/peer/src/session/measure-loss.ts';
 import { type OwnTextWatch, watchOwnText } from '../../packages/peer/src/session/own-text-watch.ts';
@@ -19,7 +19,7 @@ import type { LedgerState } from '../../packages/protocol/src/state.ts';
 import { encode, type LabEngine } from './engine.ts';
 import { blockAt, type Offer, peerOf } from './ledger.ts';
 
-type Settings = Pick<Store, 'identity' | 'getSetting' | 'putSetting' | 'lastHeight'>;
+type Settings = Pick<Store, 'identity' | 'getSetting' | 'putSetting'>;
 
 function settingsInMemory(peer: PeerId): Settings {
   const settings = new Map<string, Uint8Array>();
@@ -27,7 +27,6 @@ function settingsInMemory(peer: PeerId): Settings {
     identity: { peer } as Store['identity'],
     getSetting: (key) => settings.get(key),
     putSetting: (key, value) => void settings.set(key, value),
-    lastHeight: () => 0,
   };
 }
 
@@ -65,7 +64,6 @@ export class LabPeer {
     const { run, runId, self } = own.init;
     const store = settingsInMemory(self);
     if (config.memorize !== undefined) allowTag(store);
-    enableUntaggedReplay(store);
     this.index = index;
     this.own = own;
     this.#engine = own.engine as unknown as FullEngine;

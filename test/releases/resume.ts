@@ -5,6 +5,7 @@ import { loopback } from '../../packages/peer/test/tiny-run.ts';
 interface Resuming extends Pick<PeerInit, 'privacySpent' | 'confirmData' | 'fork'> {
   readonly store?: string;
   readonly data?: string;
+  readonly config?: Partial<PeerInit['config']>;
   /** By default, until new work of the peer is certified. */
   readonly until?: PeerEvent['kind'];
 }
@@ -28,7 +29,7 @@ export async function resume(
       reached.resolve();
   }
   const peer = await createPeer(
-    { ...init, config: { directory, data: [at(data)], ...loopback } },
+    { ...init, config: { directory, data: [at(data)], ...loopback, ...init.config } },
     { onEvent },
   );
   await Promise.race([reached.promise, peer.finished]).finally(() => peer.stop());

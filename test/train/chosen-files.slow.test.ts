@@ -15,7 +15,7 @@ import {
   restore,
   train,
 } from '@murmuration/run';
-import { openStore, readStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { until } from '../until.ts';
 import { virtualTest } from '../virtual-test.ts';
@@ -94,7 +94,7 @@ virtualTest('10,000 excluded paths reach the engine, and outlast a restart and a
   }),
 );
 
-virtualTest('a peer names new files, follows ignore files, and votes if an upgrade skips all', (t) =>
+virtualTest('a peer names new files, and follows ignore files', (t) =>
   withRun(t, async (link) => {
     await withPeer(link, { data: ['notes'] }, studied);
     write('notes/d.md');
@@ -110,14 +110,6 @@ virtualTest('a peer names new files, follows ignore files, and votes if an upgra
       writeFileSync('notes/.gitignore', '[a-d].md');
       assert.equal(await studied(next), 'e.md');
     });
-    const store = openStore({ directory: 'friend' });
-    store.removeSettings('studied-files');
-    store.close();
-    writeFileSync('notes/.ignore', '*');
-    assert.match(
-      (await withPeer(link, {}, (next) => next('data-unusable'))).reason,
-      /ignored by .* --include/,
-    );
   }),
 );
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { TestContext } from 'node:test';
 import { createRandom } from '@murmuration/base';
-import { saveConfig, savedConfig } from '@murmuration/peer';
+import { savedConfig } from '@murmuration/peer';
 import { backUp, describeTexts, restore, train } from '@murmuration/run';
-import { openStore, readStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store';
 import { zipOf } from '../../packages/documents/test/setting.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { virtualTest } from '../virtual-test.ts';
@@ -86,19 +86,4 @@ virtualTest('a peer keeps the tokens and the exclusions of a ZIP, also when that
   assert.equal(index(), before);
   renameSync('a.zip', 'b.zip');
   assert.equal((await readWith({ data: ['b.zip'] })).files, 1);
-});
-
-virtualTest('a ZIP that an earlier version skipped is read only once its owner confirms it', async (t) => {
-  await prepare(t);
-  mkdirSync('notes');
-  writeFileSync('notes/c.txt', linesOf('c', 20).join('\n'));
-  writeFileSync('notes/a.zip', archive);
-  assert.equal((await readWith({ ...request, data: ['notes'] })).files, 1);
-  const store = openStore({ directory: 'peer' });
-  saveConfig(store, { data: [resolve('notes'), resolve('notes/a.zip')] });
-  store.close();
-  for (const _ of [1, 2])
-    await assert.rejects(readWith({}), { code: 'restriction-lapsed', message: /a\.zip.*--confirm-data/ });
-  assert.equal((await readWith({ confirmData: true })).files, 3);
-  assert.equal((await readWith({})).files, 3);
 });

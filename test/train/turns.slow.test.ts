@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
 import { second } from '@murmuration/base';
 import type { Peer, PeerEvent } from '@murmuration/peer';
@@ -158,18 +157,11 @@ test(
 );
 
 test(
-  'a peer without handsOver, or with a data directory of 0.8.0, neither takes the vote nor hands it over',
+  'a peer without handsOver neither takes the vote nor hands it over',
   story(async (_, founder, friend) => {
     const link = await founder.start();
     await friend.start(link, { handsOver: undefined });
     await friend.contributes(2);
     assert.deepEqual([await founder.stop(), await friend.stop()], ['kept', undefined]);
-    const database = new DatabaseSync(join(founder.directory, 'ledger.sqlite'));
-    assert.equal(database.prepare("DELETE FROM settings WHERE key = 'hands-over'").run().changes, 1);
-    database.close();
-    await founder.start();
-    await friend.start(link);
-    await friend.contributes(2);
-    assert.deepEqual([await founder.stop(), await friend.stop()], [undefined, 'none']);
   }),
 );

@@ -15,7 +15,7 @@ export interface Release {
 export const thisRelease: Release = { version: '0.10.0-dev', runFormat: 10 };
 
 /** The format of a peer's folder: ledger, records, settings, blobs, snapshots, the engine's checkpoints. */
-export const storeFormat = 1;
+export const storeFormat = 2;
 
 /** For whoever has something of a format that this program does not know: what it needs, what this is, what to do. */
 export const otherFormat = (what: string, needed: number, known: number): string =>

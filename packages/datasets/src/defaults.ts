@@ -129,8 +129,6 @@ export const knownShareMax = 0.5;
 
 /** Raised when what is in the files changes: those of another version are read again. */
 export const formatVersion = 7;
-/** Earlier ones read translations and subtitles as any other file. */
-export const translatingVersion = 6;
 
 /** The same for text by units alone. */
 export const unitFormatVersion = 3;

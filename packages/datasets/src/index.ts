@@ -31,7 +31,6 @@ export type {
 } from './batches/samples.ts';
 export { type CheckedRun, checkTexts, checkWithMasks, learnsAllIn } from './batches/text/check-texts.ts';
 export { readCorpusOnce } from './batches/text/corpus.ts';
-export { keptFilesIn, trainedFilesIn } from './batches/text/inherited-data.ts';
 export { withLearnedPrompts } from './batches/text/learned-prompts.ts';
 export { openRunTokenizer } from './batches/text/run-tokenizer.ts';
 export { shareFiles } from './batches/text/shared-files.ts';

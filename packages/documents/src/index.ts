@@ -55,7 +55,7 @@ export type { Amount, DocumentsReport, LeftFile } from './report.ts';
 export { loadScan } from './secrets/scanner.ts';
 export { surveyedBytesMax } from './selection/defaults.ts';
 export { findFiles, isFilePath, namedBy, pathOfFound } from './selection/find-files.ts';
-export { type FoundTexts, findTexts, firstOpenedArchive, firstTableAmong } from './selection/find-texts.ts';
+export { type FoundTexts, findTexts } from './selection/find-texts.ts';
 export { isWithin } from './selection/folders.ts';
 export { compareSelection, type Lapse, type SelectedFiles } from './selection/lapsed-exclusions.ts';
 export { type ChosenFiles, movedExclusions } from './selection/moved-exclusions.ts';

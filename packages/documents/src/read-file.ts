@@ -135,7 +135,7 @@ async function takeTexts(
     throw new Withheld('only credentials, contact details, hidden or discarded text', options.findings);
   if (bytes === 0) throw new LeftOut('contains no text');
   const skipped = options.rows.end();
-  const { dropped, unread, keptField, isKept, languages, fitsLanguages } = options.rows;
+  const { dropped, unread, languages, fitsLanguages } = options.rows;
   const { listed, counts, warnings } = options.findings;
   return {
     ...mark,
@@ -147,8 +147,6 @@ async function takeTexts(
     ...(skipped && { skipped }),
     ...(dropped.length > 0 && { dropped }),
     ...(unread.size > 0 && { unread: [...unread] }),
-    ...(keptField !== undefined && { keptField }),
-    ...(isKept && { isKept }),
     ...(listed.length > 0 && { findings: listed, findingCounts: counts }),
     ...(warnings.size > 0 && { warnings: [...warnings] }),
     beginning,

@@ -37,7 +37,7 @@ async function recallOrRead(
   file: OpenFile,
   { name, isIncluded, rows, aligned, onRead }: Opening,
   taker: TextTaker,
-  { units, signal, inherits, keeps, ...settings }: ReadingOptions,
+  { units, signal, ...settings }: ReadingOptions,
 ): Promise<ReadFile> {
   const badRowsMax = badRowsMaxOf({ ...settings, units });
   const isTrainedOn = !settings.isAsReleased && !settings.isEvaluationSet;
@@ -58,8 +58,6 @@ async function recallOrRead(
     signal,
     learnsAll: isTrainedOn && settings.learnsAll,
     isStudied: settings.isStudied,
-    isInherited: inherits?.(name),
-    isKept: inherits?.(name) || keeps?.(name),
     isSurveyed: settings.isSurveyed,
     rows,
     isAsReleased: settings.isAsReleased,

@@ -57,6 +57,6 @@ export function noText(paths: readonly string[], left: readonly LeftFile[]): Doc
       : remedy
         ? withHint(problem, remedy)
         : `${problem} Supported formats: ${names}.`,
-    { code: 'no-documents', paths, skippedFiles: left.length },
+    { code: 'no-documents', paths },
   );
 }

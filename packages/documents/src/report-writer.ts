@@ -1,6 +1,6 @@
 import { withHint } from '@murmuration/base';
 import { createQuota, type Finding } from './content/findings.ts';
-import { isClassField, pairRemedy } from './conversations/named-pair.ts';
+import { isClassField } from './conversations/named-pair.ts';
 import { fileWarningsMax, findingsMax, unreadFieldsMax } from './defaults.ts';
 import { droppedInWords, skippedInWords } from './formats/row-check.ts';
 import type { Amount, DocumentsReport, LeftFile, Repair } from './report.ts';
@@ -17,18 +17,13 @@ const sum = (amount: Amount, { documents, bytes }: ReadFile, tokens: number): Am
 
 /** One for all files with the same fields. */
 function fieldWarnings(files: readonly ReadFile[]): readonly string[] {
-  const groups = Map.groupBy(files, ({ unread = [], keptField }) => {
+  const groups = Map.groupBy(files, ({ unread = [] }) => {
     const fields = `text fields that are not trained on: ${unread.map((name) => JSON.stringify(name)).join(', ')}`;
     const answer = JSON.stringify(unread.find(isClassField) ?? unread[0]);
-    return keptField === undefined
-      ? withHint(
-          `${fields}. Merge a field into the text, or beside a prompt name it "context" or "reasoning"`,
-          `To learn ${answer} as the answer, pass \`--prompt-field NAME --answer-field ${answer}\`.`,
-        )
-      : withHint(
-          `this peer keeps training on ${JSON.stringify(keptField)}, as before the upgrade${unread.length > 0 ? `; ${fields}` : ''}`,
-          `Choose with --field, or a pair with ${pairRemedy}.`,
-        );
+    return withHint(
+      `${fields}. Merge a field into the text, or beside a prompt name it "context" or "reasoning"`,
+      `To learn ${answer} as the answer, pass \`--prompt-field NAME --answer-field ${answer}\`.`,
+    );
   });
   const all = Array.from(
     groups,
@@ -69,7 +64,7 @@ export class ReportWriter {
     this.#formats.set(file.format, sum(this.#formats.get(file.format) ?? nothing, file, tokens));
     if (file.skipped) this.leave(file.path, skippedInWords(file.skipped));
     for (const dropped of file.dropped ?? []) this.leave(file.path, droppedInWords(dropped));
-    if (file.unread ?? file.keptField) this.#partlyRead.push(file);
+    if (file.unread) this.#partlyRead.push(file);
     if (file.speakers) this.#speakers.push({ path: file.path, ...file.speakers });
     if (file.translated) this.#translations.push({ path: file.path, languages: file.translated });
     if (file.guess !== undefined) this.#guesses.push({ path: file.path, guess: file.guess });

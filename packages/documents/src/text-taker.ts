@@ -84,10 +84,6 @@ export interface ReadFile extends FileMark {
   readonly dropped?: readonly DroppedRows[];
   /** Text fields of its records that are not learned. */
   readonly unread?: readonly string[];
-  /** The field that is learned only because it was before an upgrade. */
-  readonly keptField?: string;
-  /** It is not read as translations or subtitles, since it was not before an upgrade. */
-  readonly isKept?: true;
   readonly speakers?: ChatSpeakers;
   /** The languages of translations, as their instructions name them. */
   readonly translated?: readonly string[];

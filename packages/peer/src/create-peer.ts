@@ -1,4 +1,4 @@
-import { type Cid, runDigest } from '@murmuration/base';
+import { type Cid, patternsOf, runDigest } from '@murmuration/base';
 import { parseAddress } from '@murmuration/network';
 import { withoutUnset } from '@murmuration/recipe';
 import { openStore, type Store, StoreError } from '@murmuration/store';
@@ -14,9 +14,8 @@ import { pinCheckpoint } from './fetching/fetch-checkpoint.ts';
 import { checkLeftOut } from './files/left-out-files.ts';
 import { keepColumns, saveColumnsEarly } from './files/saved-columns.ts';
 import { settledPatterns, stricterPatterns } from './files/saved-patterns.ts';
-import { keepInheritedPaths } from './inherited-data.ts';
 import { putJson } from './json-settings.ts';
-import { lapsedConsent, recordChoices } from './memorizing/past-choices.ts';
+import { lapsedConsent } from './memorizing/past-choices.ts';
 import { checkMemorize } from './memorizing/review.ts';
 import { allowTag } from './memorizing/tag-consent.ts';
 import type { Peer, PeerComponents, PeerInit } from './peer.ts';
@@ -33,14 +32,12 @@ import { checkHostData } from './pool/check-pool.ts';
 import { currentPorts } from './ports.ts';
 import { adoptedPrivacy } from './privacy/asked-privacy.ts';
 import { ProtectedData } from './privacy/protected-data.ts';
-import { settleRetention } from './pruning/retention.ts';
-import { confirmTables } from './restoring/skipped-tables.ts';
 import { RunningPeer } from './running-peer.ts';
-import { enableUntaggedReplay } from './session/absent-peers.ts';
-import { enableHandOver, mayHandOver } from './session/hand-over.ts';
 import { loggedCalls } from './session/logged.ts';
 import { checkOwnSites } from './sums/check-sites.ts';
 import { readPlan } from './sums/plan-file.ts';
+import { excludeSkipped } from './upgrade/skipped-files.ts';
+import { upgrade } from './upgrade/upgrade.ts';
 
 /** Starts a peer and resolves once it listens; events report all later progress. */
 export async function createPeer(init: PeerInit, components: PeerComponents = {}): Promise<Peer> {
@@ -53,9 +50,6 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     ...lapsedConsent(init.config, saved),
     ...settledPatterns(init.config, saved),
   };
-  // Version 0.7.0 refuses saved keys that it does not know, even with null.
-  for (const key of ['promptField', 'answerField', 'languages', 'sentMail', 'contactDetails'] as const)
-    settled[key] ??= undefined;
   const set = withoutUnset({ ...saved.set, ...init.config.set });
   settled.set &&= Object.keys(set).length > 0 ? set : undefined;
   settled.plan &&= readPlan(settled.plan);
@@ -96,7 +90,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   let peer: RunningPeer | undefined;
   let withdraw: (() => void) | undefined;
   try {
-    recordChoices(store);
+    upgrade(store);
     checkOwnSites(config, store.identity.peer);
     const { privacyNewCohort: newCohort, privacySpent: spent } = init;
     const protectedData = new ProtectedData(
@@ -114,27 +108,28 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       if (trainsWith(config)) checkLeftOut(store, { ...config, saved }, isConfirmed);
     };
     checkFiles(init.confirmData);
-    if (init.confirmData) confirmTables(store);
+    if (trainsWith(config)) {
+      const skipped = await excludeSkipped(store, config, init.confirmData ?? false, components);
+      config.exclude = settled.exclude = patternsOf({ exclude: skipped }, config).exclude;
+    }
     if (init.discardUnsent) discardUnsent(store);
     withdraw = () => protectedData.withdraw();
     await protectedData.check();
-    settleRetention(store, retention);
+    if (retention) store.putRetention(retention);
     if (config.archive) save({ archive: true });
     const link = usableLink(store, runId, init);
     const isNew = !saved.data?.length && (trainsWith(config) || !store.lastHeight());
     if (init.config.memorize !== undefined) allowTag(store);
-    if (isNew) enableUntaggedReplay(store);
-    if (isNew) enableHandOver(store);
     peer = new RunningPeer({
       ports: currentPorts(),
-      runId: store.lineage?.()[0]?.runId ?? runId,
+      runId: store.lineage()[0]?.runId ?? runId,
       wantedRunId: link.amended ?? linkedRun(store) ?? store.runId ?? runId,
       linkedRun: () => linkedRun(store),
       config,
       newCohort,
       fork: init.fork,
       serves: init.serves ?? config.alwaysOn ?? false,
-      handsOver: init.handsOver === true && mayHandOver(store),
+      handsOver: init.handsOver === true,
       hasNewSets: init.config.evaluate !== undefined,
       privacyBefore: saved.privacy ?? null,
       limits: init.limits,
@@ -169,7 +164,6 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
       onPrivacyRuledOut: () => protectedData.withdrawOwn(),
       withdraw: () => save({ privacy: saved.privacy, privacyUnits: saved.privacyUnits }),
       remember() {
-        keepInheritedPaths(store, config);
         keepColumns(store, config);
         putJson(store, configSetting, settled);
         protectedData.remember();

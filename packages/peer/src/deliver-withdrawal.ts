@@ -38,7 +38,7 @@ export async function deliverWithdrawal(
     { runId: linkedRun(store) ?? runId, config, limits: undefined, linkedRun: () => undefined },
     store,
   );
-  const origin = store.lineage?.()[0]?.runId ?? runId;
+  const origin = store.lineage()[0]?.runId ?? runId;
   const own = signWithdrawal(runDigest(origin), store.identity);
   const admission = new Admission({ allow: config.allow, store, onEvent: () => undefined });
   const [reached, confirmed] = [new Set<PeerId>(), new Set<PeerId>()];

@@ -2,7 +2,6 @@ import { computeSettingsOf, dataSettingsOf } from '@murmuration/base';
 import type { EngineInit } from '@murmuration/engine';
 import type { Store } from '@murmuration/store';
 import { trainerCommand } from '@murmuration/trainer';
-import { inheritedPaths } from './inherited-data.ts';
 import { getJson, putJson } from './json-settings.ts';
 import { type PeerConfig, type PeerConfigInput, trainsWith } from './peer-config.ts';
 import { ledgerOf } from './privacy/protected-data.ts';
@@ -33,7 +32,6 @@ export function engineInitOf(
     directory: `${store.directory}/engine`,
     data,
     discards: getJson<number>(store, discardsSetting),
-    inherited: inheritedPaths(store, config),
     ...dataSettingsOf(config),
     ...computeSettingsOf(config),
     ...(config.set && { set: config.set }),

@@ -206,3 +206,5 @@ export { checkOwnSites, readSites } from './sums/check-sites.ts';
 export { checkRunPlan } from './sums/plan-approval.ts';
 export { checkPlan, studyOfPlan } from './sums/plan-file.ts';
 export { storedTranscripts } from './sums/stored-transcripts.ts';
+export { checkDoubts, doubtInWords, skippedFiles } from './upgrade/skipped-files.ts';
+export { upgrade } from './upgrade/upgrade.ts';

@@ -113,7 +113,7 @@ async function applyBlocks(
 
 /** Installs the newest snapshot if it is later than the engine's round, and intact. Returns the engine's round. */
 async function toSnapshot(engine: Engine, store: Store, runId: Cid, round: number): Promise<number> {
-  const snapshot = store.newestSnapshot?.();
+  const snapshot = store.newestSnapshot();
   const [entry] = snapshot && snapshot.height > round ? store.entries(snapshot.height, 1) : [];
   if (!snapshot || !entry) return round;
   const block = readLedgerEntry(entry.bytes, runId).id;
@@ -177,7 +177,8 @@ export async function openOffline(options: OfflineOptions): Promise<OfflineRun> 
       isReader || rebuilt !== undefined || best || release || modelPart !== undefined || !store.runId;
     const engine = await createEngine({
       ...init,
-      isReader: isLocked || isOtherState || !isUpToDate(store, runId, init.directory),
+      // The upgrade needs the token cache as an earlier version left it.
+      isReader: isLocked || store.isOutdated() || isOtherState || !isUpToDate(store, runId, init.directory),
       trainedOn: [...data, ...(saved.data ?? [])],
       unit: saved.privacy?.unit,
     });

@@ -26,7 +26,7 @@ export interface PeerInit {
   readonly serves?: boolean;
   /**
    * In a trusted run, `stop` first hands this peer's vote to connected peers that also have this option, which takes at
-   * most 15 s. Ignored in a data directory of version 0.8.0 or earlier.
+   * most 15 s.
    */
   readonly handsOver?: boolean | undefined;
   /** A trusted final block at which the ledger begins; ignored if the data directory already has a ledger. */

@@ -63,11 +63,11 @@ export interface Blobs {
    * Exempts the deltas of a block from pruning until a snapshot of this height or a later one is adopted: θ is recomputed
    * from them. They do not count towards the limit.
    */
-  retainDeltas?(height: number, blobs: readonly Cid[]): void;
+  retainDeltas(height: number, blobs: readonly Cid[]): void;
   /** Their bytes, and the height up to which the stored snapshot and deltas reach. Not for a read-only store. */
-  retained?(): { readonly bytes: number; readonly height: number };
+  retained(): { readonly bytes: number; readonly height: number };
   /** Its file is not checked. */
-  newestSnapshot?(): { readonly path: string; readonly tensors: Cid; readonly height: number } | undefined;
+  newestSnapshot(): { readonly path: string; readonly tensors: Cid; readonly height: number } | undefined;
   /** Bytes of all blobs that are no snapshots. */
   blobBytes(): number;
   /** Sets the blob storage limit in bytes, and immediately prunes the excess, oldest first. */

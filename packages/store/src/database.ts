@@ -45,7 +45,6 @@ const schema = `
   PRAGMA user_version = ${storeFormat};
 `;
 
-/** The tables of the sent log, for a folder that has none yet. Earlier releases leave them alone. */
 const sentSchema = `
   CREATE TABLE sent (kind TEXT NOT NULL, name TEXT NOT NULL, hours INTEGER NOT NULL, first_ms INTEGER NOT NULL,
     last_ms INTEGER NOT NULL, times INTEGER NOT NULL, bytes INTEGER NOT NULL, size INTEGER, readers TEXT NOT NULL,
@@ -53,16 +52,14 @@ const sentSchema = `
   CREATE TABLE readers (id INTEGER PRIMARY KEY, peer TEXT NOT NULL UNIQUE) STRICT;
 `;
 
-/** Of blobs above 2 GB, which earlier releases cannot have. */
-const digestListsSchema = `
+/** What a directory of format 1 may lack, besides the sent log. */
+const laterSchema = `
   CREATE TABLE IF NOT EXISTS digest_lists (blob INTEGER NOT NULL REFERENCES blobs (id) ON DELETE CASCADE,
     position INTEGER NOT NULL, cid TEXT NOT NULL, digests BLOB NOT NULL, UNIQUE (blob, position)) STRICT;
   CREATE INDEX IF NOT EXISTS digest_lists_by_cid ON digest_lists (cid);
+  CREATE TABLE IF NOT EXISTS retained (cid TEXT PRIMARY KEY, height INTEGER NOT NULL) STRICT, WITHOUT ROWID;
+  CREATE INDEX IF NOT EXISTS snapshots ON blobs (snapshot_height) WHERE snapshot_height IS NOT NULL;
 `;
-
-/** The deltas of applied blocks above the newest snapshot. */
-const retainedSchema =
-  'CREATE TABLE IF NOT EXISTS retained (cid TEXT PRIMARY KEY, height INTEGER NOT NULL) STRICT, WITHOUT ROWID';
 
 /** Readers that keep the log's index in memory. SQLite shares it within a process, so no writer can open beside them. */
 const fullDiskReaders = new Set<{ readonly path: string; readonly error: StoreError }>();
@@ -137,7 +134,7 @@ function checkOrCreate(connection: DatabaseSync, path: string, readOnly: boolean
       code: 'missing',
       path,
     });
-  if (isNew) connection.exec(`BEGIN IMMEDIATE; ${schema} ${sentSchema} ${digestListsSchema} COMMIT;`);
+  if (isNew) connection.exec(`BEGIN IMMEDIATE; ${schema} ${sentSchema} ${laterSchema} COMMIT;`);
   if (pragma('application_id') !== applicationId)
     throw new StoreError(`${path} is not a murmur ledger: it is another program's SQLite file.`, {
       code: 'corrupt',
@@ -145,7 +142,7 @@ function checkOrCreate(connection: DatabaseSync, path: string, readOnly: boolean
     });
   checkFormat(path, pragma('user_version') as number);
   if (readOnly) return;
-  addLaterTables(connection);
+  if (pragma('user_version') !== storeFormat) addLaterTables(connection);
   if (statSync(path).size > checkedBytesMax) return;
   const verdict = pragma('quick_check(1)');
   if (verdict !== 'ok')
@@ -155,13 +152,9 @@ function checkOrCreate(connection: DatabaseSync, path: string, readOnly: boolean
     );
 }
 
-/** What a folder of an earlier release lacks. Its format stays the same: that release still opens it. */
+/** Earlier releases ignore these tables, so the format stays until a peer upgrades the directory. */
 function addLaterTables(connection: DatabaseSync): void {
-  connection.exec(digestListsSchema);
-  connection.exec(retainedSchema);
-  connection.exec(
-    'CREATE INDEX IF NOT EXISTS snapshots ON blobs (snapshot_height) WHERE snapshot_height IS NOT NULL',
-  );
+  connection.exec(laterSchema);
   if (connection.prepare("SELECT name FROM sqlite_master WHERE name = 'sent'").get()) return;
   connection.exec(`BEGIN IMMEDIATE; ${sentSchema}
     INSERT INTO facts (name, value) VALUES ('sentSince', ${Date.now()}); COMMIT;`);

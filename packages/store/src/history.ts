@@ -19,13 +19,13 @@ export interface PastRound {
 
 export interface History {
   /** The oldest first. */
-  pastRounds?(): readonly PastRound[];
+  pastRounds(): readonly PastRound[];
   /** Bytes of those that are not kept for newcomers anyway. */
-  historyBytes?(): number;
+  historyBytes(): number;
   /** From now on these take at most so many bytes. */
-  limitHistory?(bytesMax: number): void;
+  limitHistory(bytesMax: number): void;
   /** Removes the snapshots, the best state and the evaluated states of later rounds. Idempotent. */
-  forgetRounds?(after: number): void;
+  forgetRounds(after: number): void;
 }
 
 const described = `SELECT snapshot_height AS round, cid, facts.value AS run, bytes AS entry,

@@ -1,6 +1,6 @@
 /**
  * Of which format a folder is, as its ledger says: SQLite keeps two numbers for the programs that use it. A folder of
- * another format is refused before anything in it changes.
+ * a later format is refused before anything in it changes.
  */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -13,9 +13,9 @@ export const applicationId = 0x4d55524d;
 /** Where SQLite's header has `user_version` and `application_id` (https://sqlite.org/fileformat.html, section 1.3). */
 const [versionAt, applicationAt, headerBytes] = [60, 68, 100];
 
-/** Throws `StoreError` `unknown-version` unless a ledger's `user_version` is ours. */
+/** Throws `StoreError` `unknown-version` unless a ledger's `user_version` is ours or an earlier one. */
 export function checkFormat(path: string, version: number): void {
-  if (version !== storeFormat)
+  if (version < 1 || version > storeFormat)
     throw new StoreError(otherFormat(dirname(path), version, storeFormat), {
       code: 'unknown-version',
       path,

@@ -42,7 +42,7 @@ export interface Entries {
   /** At most `countMax` entries and `bytesMax` bytes, starting with `fromHeight`; none if that height is not stored. */
   entries(fromHeight: number, countMax: number, bytesMax?: number): StoredEntry[];
   /** The same, but also of the runs that this one amends. An amendment's height has no entry, and ends the list. */
-  chainEntries?(fromHeight: number, countMax: number, bytesMax?: number): StoredEntry[];
+  chainEntries(fromHeight: number, countMax: number, bytesMax?: number): StoredEntry[];
   /** All entries from a height on (absent: from the first one), as far as each follows the one before. */
   everyEntry(fromHeight?: number): Iterable<StoredEntry>;
   /** Stores the ledger state after a block; the newest `statesKept` by height are kept. */
@@ -60,7 +60,7 @@ export interface Entries {
    * Lets the ledger begin at `firstHeight`, and removes the entries between `above` and it. Those of stored snapshots and
    * of the `kept` heights can still be read singly.
    */
-  pruneEntries?(above: number, firstHeight: number, kept: readonly number[]): void;
+  pruneEntries(above: number, firstHeight: number, kept: readonly number[]): void;
 }
 
 /** Small facts: run settings, known addresses, invitation. */
@@ -69,7 +69,7 @@ export interface Settings {
   getSetting(key: string): Uint8Array | undefined;
   putSetting(key: string, value: Uint8Array): void;
   /** `*` matches any text. */
-  removeSettings?(pattern: string): void;
+  removeSettings(pattern: string): void;
 }
 
 /** Numbers for charts. */

@@ -18,9 +18,9 @@ export interface Move extends LineageRun {
 
 export interface Lineage {
   /** From the first run to the current one. */
-  lineage?(): readonly LineageRun[];
+  lineage(): readonly LineageRun[];
   /** Makes the folder the successor's, in one transaction. */
-  moveTo?(move: Move): void;
+  moveTo(move: Move): void;
 }
 
 export function lineageIn(database: Database): readonly LineageRun[] {

@@ -10,11 +10,11 @@ export type Retention = 'full' | 'bounded';
 
 export interface Retaining {
   /** `full` while the store is opened as an archive. Up to 0.7.0 none was recorded, which prunes as `full` does. */
-  retention?(): Retention | undefined;
-  putRetention?(retention: Retention): void;
+  retention(): Retention | undefined;
+  putRetention(retention: Retention): void;
 }
 
-export const createRetaining = (database: Database, isArchive: boolean): Required<Retaining> => ({
+export const createRetaining = (database: Database, isArchive: boolean): Retaining => ({
   retention: () => (isArchive ? 'full' : (factOf(database, 'retention') as Retention | undefined)),
   putRetention: (retention) => putFact(database, 'retention', retention),
 });

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Cid } from '@murmuration/base';
+import { type Cid, storeFormat } from '@murmuration/base';
 import { makeFolder, whenFree, whenFreeSync } from '@murmuration/system';
 import { type BestStates, createBestStates } from './best-state.ts';
 import { type Blobs, createBlobs, requireWritable } from './blobs.ts';
@@ -66,7 +66,11 @@ export interface Store
   /** Creates and returns a new vote key, which supersedes the old key's signatures; durable on return. */
   renewVoteKey(): VoteKey;
   /** What a bounded retention keeps: so many blobs, and all metrics of so many rounds. */
-  bounds?(): { readonly blobs: number; readonly metricRounds: number };
+  bounds(): { readonly blobs: number; readonly metricRounds: number };
+  /** Whether the directory has an earlier format, and so may lack records that a peer's first start adds. */
+  isOutdated(): boolean;
+  /** From then on, earlier versions refuse the directory. */
+  raiseFormat(): void;
   /** Merges the write-ahead log into the ledger and releases the lock. Idempotent. */
   close(): void;
 }
@@ -164,6 +168,8 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
       voteKey = readVoteKey(directory, database, identity);
       return voteKey;
     },
+    isOutdated: () => database.row('PRAGMA user_version')?.user_version !== storeFormat,
+    raiseFormat: () => database.run(`PRAGMA user_version = ${storeFormat}`),
     close() {
       if (!isOpen) return;
       isOpen = false;

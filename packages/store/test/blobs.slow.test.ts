@@ -320,7 +320,7 @@ test('retainDeltas keeps deltas beyond the limit until a snapshot has them, and 
   const { store, directory } = openTemporary(context, { blobBytesMax: 1_000 });
   const put = async (bytes: Uint8Array, height?: number): Promise<Cid> => {
     const { cid } = nameBlob(bytes);
-    if (height !== undefined) store.retainDeltas?.(height, [cid]);
+    if (height !== undefined) store.retainDeltas(height, [cid]);
     await store.putBlob(cid, bytes);
     return cid;
   };
@@ -330,12 +330,12 @@ test('retainDeltas keeps deltas beyond the limit until a snapshot has them, and 
     await put(randomBytes(500)),
   ];
   assert.deepEqual(blobs.map(store.hasBlob), [true, true, true]);
-  assert.deepEqual(store.retained?.(), { bytes: 10_000, height: 2 });
+  assert.deepEqual(store.retained(), { bytes: 10_000, height: 2 });
   const [path, state] = [join(directory, 'state'), randomBytes(100)];
   writeFileSync(path, state);
   const { cid: tensors, manifest } = nameBlob(state);
   await store.adoptSnapshot({ path, height: 1, tensors, ...manifest });
   store.limitBlobs(1_000);
   assert.deepEqual(blobs.map(store.hasBlob), [false, true, true]);
-  assert.deepEqual(store.newestSnapshot?.(), { path: store.blobPath(tensors), tensors, height: 1 });
+  assert.deepEqual(store.newestSnapshot(), { path: store.blobPath(tensors), tensors, height: 1 });
 });

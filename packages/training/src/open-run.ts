@@ -56,7 +56,6 @@ export async function openRun(
       paths: init.data,
       ...dataSettingsOf(init),
       trainedOn: init.trainedOn,
-      inherited: init.inherited,
       splitSeed: splitSeedOf(init),
       batch: run.batch,
       inputs: runModel.inputs,

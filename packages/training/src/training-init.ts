@@ -42,8 +42,6 @@ export interface TrainingInit extends DataSettings, Omit<ComputeSettings, 'devic
   readonly trainedOn?: readonly string[] | undefined;
   /** How often the owner has asked to discard what was trained and not sent. */
   readonly discards?: number | undefined;
-  /** Paths that the peer used before an upgrade: rules that would refuse them only warn. */
-  readonly inherited?: readonly string[] | undefined;
   /**
    * What counts as one in data of a peer with `privacy`, for an engine that promises nothing: it holds out the same units.
    * Unless given, that of `privacy`.

@@ -115,7 +115,7 @@ function resultOf(
   rounds: number,
 ): { state: Cid | undefined; mergedRound: number } {
   const store = openStore({ directory, readOnly: true });
-  const snapshot = store.newestSnapshot?.();
+  const snapshot = store.newestSnapshot();
   const stored = store.getSetting('receipts');
   const receipts = stored ? (decodeCbor(stored) as Uint8Array[]) : [];
   const mergedRound = Math.max(0, ...receipts.map((bytes) => parseReceipt(bytes).round));

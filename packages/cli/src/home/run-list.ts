@@ -11,7 +11,7 @@ function firstRunId(run: ManagedRun): string | undefined {
   try {
     return link
       ? parseRunLink(link).runId
-      : readStore(run.store, (store) => store.lineage?.()[0]?.runId ?? store.runId);
+      : readStore(run.store, (store) => store.lineage()[0]?.runId ?? store.runId);
   } catch {
     return undefined;
   }

@@ -138,7 +138,7 @@ export function logToTensorboard(peer: Peer, { folder, directory, warn }: PeerLo
 
   function open(): Promise<void> {
     store = openStore({ directory, readOnly: true });
-    const name = [store.lineage?.()[0]?.runId ?? '', peer.id].map((id) => id.slice(-idEndLength)).join('-');
+    const name = [store.lineage()[0]?.runId ?? '', peer.id].map((id) => id.slice(-idEndLength)).join('-');
     curves = new Curves(store, openScalarLog(join(folder, name)));
     return addResults();
   }

@@ -16,8 +16,6 @@ export interface SampleFiles extends DataSettings {
   readonly unit?: string | undefined;
   /** What the peer trains on, where this engine has no `paths`. */
   readonly trainedOn?: readonly string[] | undefined;
-  /** Paths that the peer used before an upgrade: rules that would refuse them only warn. */
-  readonly inherited?: readonly string[] | undefined;
   /** Decides what is held out. */
   readonly splitSeed: string;
   readonly batch: number;

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ReadFile } from '@murmuration/documents';
 import { writeWholeFile } from '@murmuration/system';
-import { formatVersion, translatingVersion } from '../defaults.ts';
+import { formatVersion } from '../defaults.ts';
 
 /** Has the form of an index, and names the files of stores that were made anew. */
 const earlierName = 'read-earlier.jsonl';
@@ -15,10 +15,9 @@ const erasedSize = -1;
 export const isErased = ({ size }: ReadFile): boolean => size === erasedSize;
 
 /** What stays of a file whose tokens are gone: that the model was trained on it. */
-export const withoutText = ({ path, format, isKept }: ReadFile): ReadFile => ({
+export const withoutText = ({ path, format }: ReadFile): ReadFile => ({
   path,
   format,
-  ...(isKept && { isKept }),
   size: erasedSize,
   modifiedMs: 0,
   documents: 0,
@@ -38,9 +37,8 @@ function fileIn(line: string): ReadFile[] {
 function filesIn(indexes: readonly string[]): ReadFile[] {
   const files = indexes.filter(existsSync).flatMap((index) => {
     // The first line says how they were made, and the last one may be half.
-    const [making = '', ...lines] = readFileSync(index, 'utf8').split('\n').slice(0, -1);
-    const isEarlier = Number(/^\{"version":(\d+)/.exec(making)?.[1] ?? 0) < translatingVersion;
-    return lines.flatMap(fileIn).map((file): ReadFile => (isEarlier ? { ...file, isKept: true } : file));
+    const lines = readFileSync(index, 'utf8').split('\n').slice(1, -1);
+    return lines.flatMap(fileIn);
   });
   // One store may have erased an earlier version of a file that another one has read since.
   const erasedFirst = [...files.filter(isErased), ...files.filter((file) => !isErased(file))];

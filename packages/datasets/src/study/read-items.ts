@@ -6,7 +6,7 @@ import type { Item } from '@murmuration/recipe/ingredients';
 import { studied } from './defaults.ts';
 import { passagesOf } from './passages.ts';
 
-export interface StudyFiles extends DataSettings, Pick<ReadingOptions, 'keeps' | 'units'> {
+export interface StudyFiles extends DataSettings, Pick<ReadingOptions, 'units'> {
   readonly paths: readonly string[];
 }
 
@@ -49,7 +49,6 @@ export async function readStudyTexts(
   const report = await readBeginning(init.paths, taker, {
     ...dataSettingsOf(init),
     bytesMax,
-    keeps: init.keeps,
     units: init.units,
     isStudied: true,
   });

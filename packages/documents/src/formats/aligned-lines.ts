@@ -6,7 +6,7 @@ import { sampledRecords } from '../defaults.ts';
 import { LeftOut } from '../errors.ts';
 import type { SourceFile } from '../source/source-file.ts';
 import { examplesOf, withoutPlaceholders } from '../translations/examples.ts';
-import { type AlignedFile, type Format, keepsReading } from './format.ts';
+import type { AlignedFile, Format } from './format.ts';
 import { TextBatch } from './texts.ts';
 import { askLanguages } from './translated-records.ts';
 import { linesIn } from './whole-lines.ts';
@@ -37,8 +37,7 @@ async function expectEqualLines(files: readonly AlignedFile[]): Promise<void> {
 
 export const alignedLines: Format = {
   name: 'aligned text',
-  matches: (_, options) =>
-    options.aligned !== undefined && (options.aligned.isNamed || !keepsReading(options, 'translations')),
+  matches: (_, options) => options.aligned !== undefined,
   async *read(file, { aligned, rows }) {
     const { files = [], isNamed = false } = aligned ?? {};
     rows.fitsLanguages = isNamed;

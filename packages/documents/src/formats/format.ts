@@ -14,10 +14,6 @@ export interface AlignedFile {
 /** How texts are looked for in tables and records. */
 export interface FormatOptions extends TextSettings {
   readonly units?: UnitOptions | undefined;
-  /** Whether the peer trained on the file before an upgrade. */
-  readonly isInherited?: boolean | undefined;
-  /** Whether it did so before translations and subtitles were read as such. */
-  readonly isKept?: boolean | undefined;
   /** Without folders. */
   readonly fileName?: string | undefined;
   /** The files of its parallel corpus, with itself. */
@@ -42,19 +38,6 @@ export const learnedFields = ({ field, promptField, answerField }: TextSettings)
 /** Names of fields that people gave: a table has all of them. */
 export const namedFields = (options: Naming): readonly string[] =>
   [...learnedFields(options), requiredFieldOf(options.units)].filter((name) => name !== undefined);
-
-/** Asked for a file of that kind. Warns if the answer is yes. */
-export function keepsReading(
-  { isKept, rows, findings }: FormatOptions,
-  kind: 'translations' | 'subtitles' | 'conversations',
-): boolean {
-  if (!isKept) return false;
-  rows.isKept = true;
-  findings.warnings.add(
-    `this peer reads it as before the upgrade, and not as ${kind}. Rename the file to change that.`,
-  );
-  return true;
-}
 
 /** How the text in one kind of file is read. */
 export interface Format {

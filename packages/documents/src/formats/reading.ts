@@ -21,10 +21,6 @@ export interface ReadingOptions extends DataSettings, SelectionOptions {
    * only those are left out.
    */
   readonly units?: UnitOptions | undefined;
-  /** Whether the peer trained on a file before an upgrade: then it is not skipped as ambiguous. */
-  readonly inherits?: ((path: string) => boolean) | undefined;
-  /** Whether the peer trained on a file before translations and subtitles were read as such: then they are not. */
-  readonly keeps?: ((path: string) => boolean) | undefined;
   /** Gives the unfiltered texts of earlier releases, whose hashes must stay. Not for training. */
   readonly isAsReleased?: boolean | undefined;
   /** Whether the model learns all of a conversation: then a chat export gives only its owner's messages. */

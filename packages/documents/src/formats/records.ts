@@ -28,7 +28,7 @@ import { Ambiguous, LeftOut, WithoutUnit } from '../errors.ts';
 import { isPasswordColumn } from '../secrets/listed.ts';
 import { inUsualLayout } from './dialects.ts';
 import { isSubjectField, isTextName, rankOf, translatedPairIn } from './field-names.ts';
-import { type FormatOptions, keepsReading, learnedFields } from './format.ts';
+import { type FormatOptions, learnedFields } from './format.ts';
 import { requiredFieldOf } from './reading.ts';
 import { checkUnitIsNamed, nameLike, RecordOwners } from './record-owners.ts';
 import { nothingLeftInWords, type RowCheck } from './row-check.ts';
@@ -212,12 +212,9 @@ function namedText(fields: readonly string[]): TextOf {
 }
 
 /** Finds out by the first records where the text is. Throws `LeftOut` where that is not clear. */
-function chooseText(
-  first: readonly FileRecord[],
-  { isInherited, isAsReleased, rows }: FormatOptions,
-): TextOf {
+function chooseText(first: readonly FileRecord[], { isAsReleased, rows }: FormatOptions): TextOf {
   const names = namesIn(first);
-  const pair = isInherited || isAsReleased ? undefined : translatedPairIn(names);
+  const pair = isAsReleased ? undefined : translatedPairIn(names);
   if (pair) return namedText(pair);
   const isChat = names.some(isConversationField);
   const fields = textFieldsOf(first);
@@ -234,10 +231,6 @@ function chooseText(
   if (first.some((record) => orUnknown(conversation, record) !== undefined))
     return (record) => conversation(record) ?? namedOrUnanswered(record);
   const lacksAnswers = found !== undefined && names.length > 1 && isQuestions(first, found);
-  if (isInherited && (fields.length > 1 || lacksAnswers)) {
-    rows.keptField = found && rows.shown(found);
-    return text;
-  }
   const inOrder = new Map(
     names.filter((name) => fields.includes(name)).map((name) => [rows.shown(name), undefined]),
   );
@@ -328,7 +321,7 @@ export async function* textsOfRecords(
   records: AsyncIterable<Iterable<FileRecord>>,
   options: FormatOptions,
 ): AsyncGenerator<Texts> {
-  const { answerField = '', units, rows, findings, isInherited } = options;
+  const { answerField = '', units, rows, findings } = options;
   const named = learnedFields(options);
   let subject: string | undefined;
   const isOther = (name: string): boolean => name !== units?.field && name !== subject;
@@ -373,7 +366,7 @@ export async function* textsOfRecords(
     if (!owner || !found) return;
     if (found instanceof UnknownShape) {
       // The first records show what the file is, unless each one counts for itself.
-      if (!units && !isInherited && number <= sampledRecords)
+      if (!units && number <= sampledRecords)
         throw new LeftOut(`unsupported record format: record ${number} has ${found.message}`);
       rows.drop('records in an unsupported format');
     } else if ('dropped' in found) rows.drop(droppedInWords[found.dropped]);
@@ -425,8 +418,7 @@ export async function* textsOfRecords(
       if (!shown) continue;
       checkUnitIsNamed(stored, units);
       const isAsStored = named.length > 0 || (options.isAsReleased && !units);
-      const usual = isAsStored ? shown : inUsualLayout(shown, units !== undefined);
-      const record = usual !== shown && keepsReading(options, 'conversations') ? shown : usual;
+      const record = isAsStored ? shown : inUsualLayout(shown, units !== undefined);
       if (textOf) add({ record, stored, number });
       else {
         firstBytes += sizeOf(record);

@@ -27,8 +27,6 @@ export const isTooMany = ({ count, of }: SkippedRows, shareMax: number = dataDef
 export class RowCheck {
   /** As in `ReadFile`. */
   readonly unread: Set<string> = new Set();
-  keptField: string | undefined;
-  isKept = false;
   fitsLanguages = false;
   readonly languages: Set<string> = new Set();
   /** The first records, with all text columns. */

@@ -36,11 +36,7 @@ export const spreadsheet: Format = {
   name: 'table (Excel)',
   matches: async (file, { isAsReleased }) => !isAsReleased && (await isWorkbook(file)),
   async *read(file, options) {
-    const { findings, rows, isKept } = options;
-    if (isKept)
-      throw new LeftOut(
-        'a spreadsheet, which this peer skips as before the upgrade. Rename it to train on it',
-      );
+    const { findings, rows } = options;
     const left: { readonly name: string | undefined; readonly error: LeftOut }[] = [];
     const samples: (typeof rows.sample)[] = [];
     let hasTexts = false;

@@ -4,7 +4,7 @@ import type { Block } from '../content/blocks.ts';
 import { markupBytesMax, spokenParagraph } from '../defaults.ts';
 import { LeftOut } from '../errors.ts';
 import { wholeText } from './block-texts.ts';
-import { type Format, keepsReading } from './format.ts';
+import type { Format } from './format.ts';
 
 /** A stretch of a recording, in seconds. */
 export interface Cue {
@@ -88,8 +88,7 @@ export const subtitles: Format = {
     !options.isAsReleased &&
     (beginning.test(text.beginning) ||
       subStation.test(text.beginning) ||
-      (/^\.(srt|vtt)$/.test(extension) && text.beginning.includes('-->'))) &&
-    !keepsReading(options, 'subtitles'),
+      (/^\.(srt|vtt)$/.test(extension) && text.beginning.includes('-->'))),
   async *read({ text }, options) {
     const written = (await text?.whole(markupBytesMax))?.toString() ?? '';
     const blocks = blocksOf((subStation.test(written) ? cuesOfSubStation : cuesOfSubtitles)(written));

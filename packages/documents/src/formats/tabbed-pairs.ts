@@ -5,7 +5,7 @@ import { LeftOut } from '../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
 import { mayHaveTranslations, namedColumns } from '../translations/language-columns.ts';
 import { languagesInName, tatoebaPlaces } from '../translations/tatoeba.ts';
-import { type Format, type FormatOptions, keepsReading, learnedFields } from './format.ts';
+import { type Format, type FormatOptions, learnedFields } from './format.ts';
 import { type FileRecord, textsOfRecords } from './records.ts';
 import { linesIn } from './whole-lines.ts';
 
@@ -85,7 +85,7 @@ export const tabbedPairs: Format = {
     const isTatoeba = tatoebaPlaces(first) !== undefined;
     if ((isBare || isTatoeba) && namedColumns(placesOf(first), options.languages)) return true;
     const isPair = isBare && first.length === 2 && languagesInName(name) !== undefined;
-    return (isTatoeba || isPair) && !keepsReading(options, 'translations');
+    return isTatoeba || isPair;
   },
   read({ text }, options) {
     if (!text) throw new LeftOut('no text');

@@ -5,7 +5,7 @@ import { LeftOut } from '../errors.ts';
 import { mayHaveTranslations, namedColumns } from '../translations/language-columns.ts';
 import { languageOf } from '../translations/language-names.ts';
 import { isTatoebaLicence } from '../translations/tatoeba.ts';
-import { type Format, type FormatOptions, keepsReading, learnedFields, namedFields } from './format.ts';
+import { type Format, type FormatOptions, learnedFields, namedFields } from './format.ts';
 import { type FileRecord, isTextName, textFieldOf, textsOfRecords } from './records.ts';
 import { isSureHeader } from './sure-header.ts';
 import { delimiters, type Row, usualWidth } from './table-delimiter.ts';
@@ -91,7 +91,7 @@ const findsTranslations = (options: FormatOptions): boolean =>
 function namesTranslations(row: Row, below: readonly Row[], options: FormatOptions): boolean {
   if (!findsTranslations(options) || row.length < 2) return false;
   if (namedColumns(row, options.languages)) return true;
-  if (options.isKept || !mayHaveTranslations(row) || !isHeader(row.filter(Boolean))) return false;
+  if (!mayHaveTranslations(row) || !isHeader(row.filter(Boolean))) return false;
   const isLanguage = (cell = ''): boolean => languageOf(cell)?.isSure === true;
   return !row.some((cell, at) => isLanguage(cell) && isLanguage(below[0]?.[at]));
 }
@@ -192,8 +192,7 @@ function beginsTranslations(beginning: string, options: FormatOptions): boolean 
     }).data;
     if (header.length < 2 || row.length !== header.length || !findsTranslations(options)) return false;
     if (namedColumns(header, options.languages)) return true;
-    const isTranslated = isTatoebaLicence(header[2]) || header.every((cell) => languageOf(cell)?.isSure);
-    return isTranslated && !keepsReading(options, 'translations');
+    return isTatoebaLicence(header[2]) || header.every((cell) => languageOf(cell)?.isSure);
   });
 }
 

@@ -4,7 +4,7 @@ import { markupParser } from '../content/markup-parser.ts';
 import { rowCharactersMax } from '../defaults.ts';
 import { LeftOut } from '../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
-import { type Format, keepsReading } from './format.ts';
+import type { Format } from './format.ts';
 import { type FileRecord, textsOfRecords } from './records.ts';
 import type { RowCheck } from './row-check.ts';
 
@@ -56,12 +56,11 @@ export const tmx: Format = {
   matches: ({ text }, options) =>
     !options.isAsReleased &&
     /^\s*</.test(text?.beginning ?? '') &&
-    /<[a-z]+/i.exec(text?.beginning.slice(0, 2_000).replace(/<!--.*?-->/gs, '') ?? '')?.[0] === '<tmx' &&
-    !keepsReading(options, 'translations'),
+    /<[a-z]+/i.exec(text?.beginning.slice(0, 2_000).replace(/<!--.*?-->/gs, '') ?? '')?.[0] === '<tmx',
   read({ text }, options) {
     if (!text) throw new LeftOut('no text');
     // Named fields are meant for the tables beside it.
     const unnamed = { ...options, field: undefined, promptField: undefined, answerField: undefined };
-    return textsOfRecords(recordsIn(text, options.rows), { ...unnamed, isKept: false });
+    return textsOfRecords(recordsIn(text, options.rows), unnamed);
   },
 };

@@ -16,7 +16,7 @@ import {
 import { languageOf } from '../translations/language-names.ts';
 import { isTatoebaLicence } from '../translations/tatoeba.ts';
 import { isTextName } from './field-names.ts';
-import { type FormatOptions, keepsReading, learnedFields } from './format.ts';
+import { type FormatOptions, learnedFields } from './format.ts';
 
 export interface Translation {
   readonly examples: readonly Example[];
@@ -78,9 +78,7 @@ function columnsOf(records: readonly Fields[], options: FormatOptions): Language
       : records.map((record) => Object.fromEntries(others.map((name) => [name, record[name]]))),
     { textField: others.find(isTextName), file: options.fileName ?? '' },
   );
-  return columns && !records.some(isConversation) && !keepsReading(options, 'translations')
-    ? columns
-    : undefined;
+  return columns && !records.some(isConversation) ? columns : undefined;
 }
 
 /** Google Translate saves each phrase in its own direction, behind the names of its two languages. */

@@ -1,5 +1,4 @@
-import { inArchive } from '../source/zip-archive.ts';
-import { type FoundFiles, findFiles, isMember, pathOfFound } from './find-files.ts';
+import { type FoundFiles, findFiles } from './find-files.ts';
 import { type SelectionOptions, TextSelection } from './text-selection.ts';
 
 export interface FoundTexts extends FoundFiles {
@@ -16,17 +15,3 @@ export function findTexts(paths: readonly string[], options: SelectionOptions): 
   const { warnings } = selection;
   return { files, bytes, left, warnings, isIncluded: (path, isFolder) => selection.includes(path, isFolder) };
 }
-
-/** The first ZIP file among the paths of which a file would be read. */
-export function firstOpenedArchive(
-  paths: readonly string[],
-  exclude: readonly string[] | undefined,
-): string | undefined {
-  return findTexts(paths.filter(inArchive), { exclude }).files.find(isMember)?.archive;
-}
-
-/** The first spreadsheet, table or translation memory that would be read. Throws as `findFiles`. */
-export const firstTableAmong = (paths: readonly string[], options: SelectionOptions): string | undefined =>
-  findTexts(paths, options)
-    .files.map(pathOfFound)
-    .find((path) => /\.(xls[xm]|[ct]sv|tab|tmx)(\.gz)?$/i.test(path));

@@ -136,11 +136,6 @@ test("Discord's data package gives its owner's messages without ids", async (t) 
     assert.equal(await textOf(t, record, options), Contents);
 });
 
-test('a peer that trained on the titles of an export before an upgrade does not get its conversations', async (t) => {
-  const { texts } = await readFiles(t, { 'a.json': JSON.stringify([claude]) }, { keeps: () => true });
-  assert.deepEqual(texts, [claude.name]);
-});
-
 test("Claude's projects are account data, and other projects are not", async (t) => {
   const project = JSON.stringify([{ name: 'Divorce', description: 'Letters to my lawyer about the house' }]);
   const projects = { 'projects.json': project, [`projects/${crypto.randomUUID()}.json`]: project };

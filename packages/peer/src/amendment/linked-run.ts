@@ -9,7 +9,7 @@ import { storedSuccessions } from '../ledger/stored-successions.ts';
 const setting = 'linked-run';
 
 export const hasRun = (store: Store, runId: Cid): boolean =>
-  store.lineage?.().some((each) => each.runId === runId) ?? false;
+  store.lineage().some((each) => each.runId === runId);
 
 /** `secretBefore` returns if the link proves to be of another branch. */
 interface Pin {

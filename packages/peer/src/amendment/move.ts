@@ -45,7 +45,7 @@ export async function moveStore(
   store.pinBlob(runId);
   await store.putBlob(runId, encodeRunConfig(successor));
   if (store.hasBlob(run.model.graph)) await keepParameters(store, keptRound, tensors);
-  store.forgetRounds?.(keptRound);
+  store.forgetRounds(keptRound);
   const exclusions = loadExclusions(store, run);
   // They must survive a crash after their command's file is gone.
   saveStatements(store, exclusions);
@@ -57,7 +57,7 @@ export async function moveStore(
   store.atomically(() => {
     pruneEarlierRuns(store, run);
     saveStatements(store, withLateExclusions(store, exclusions, successor));
-    store.moveTo?.({
+    store.moveTo({
       runId,
       height,
       keptRound,

@@ -31,7 +31,7 @@ interface SkipComponents {
 export function beginAt(store: Store, named: NamedRun, base: Uint8Array): void {
   const { height, state, entries } = baseOf(named, base, hashBytes);
   store.atomically(() => {
-    store.pruneEntries?.(
+    store.pruneEntries(
       genesisHeightOf(named.run),
       height - entries.length + 1,
       citedRounds(store, named.run),

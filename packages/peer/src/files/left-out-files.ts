@@ -5,7 +5,6 @@ import type { Settings } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
 import { getJson, putJson } from '../json-settings.ts';
 import { savedConfig } from '../peer-config.ts';
-import { checkArchives } from './named-archives.ts';
 
 const setting = 'left-out-files';
 
@@ -18,7 +17,6 @@ export function checkLeftOut(
   chosen: ChosenFiles & { readonly saved: ChosenFiles },
   isConfirmed = false,
 ): void {
-  checkArchives(store, chosen, isConfirmed);
   const recorded = getJson<SelectedFiles>(store, setting);
   const { lapse, selected } = compareSelection(chosen, recorded, isConfirmed);
   if (selected && !isDeepStrictEqual(selected, recorded)) putJson(store, setting, selected);

@@ -7,10 +7,6 @@ const setting = 'studied-files';
 
 const digestOf = (path: string): string => Buffer.from(sha256(Buffer.from(path))).toString('base64', 0, 9);
 
-/** Versions up to 0.7 had no ignore files and filters, and did not write the setting. */
-export const hasReadFilteredText = (store: Pick<Settings, 'getSetting'>): boolean =>
-  getJson(store, setting) !== undefined;
-
 /** As of the last reading of the data. */
 export const hasStudiedFiles = (store: Pick<Settings, 'getSetting'>): boolean =>
   Boolean(getJson<string[]>(store, setting)?.length);

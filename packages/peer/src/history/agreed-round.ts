@@ -23,7 +23,7 @@ export function agreedRound(store: Store, run: RunConfig): number | undefined {
   for (let height = last; height > agreed; height--) {
     const stored = runAt(chain, height);
     if (stored?.first === height && stored.run.follows?.back === undefined) continue;
-    const [entry] = stored && height > stored.first ? (store.chainEntries ?? store.entries)(height, 1) : [];
+    const [entry] = stored && height > stored.first ? store.chainEntries(height, 1) : [];
     // Before a rollback, or pruned: anybody may have trained there.
     if (!stored || entry?.height !== height) return height + 1 < newest ? height + 1 : undefined;
     const { contributions } = readLedgerEntry(entry.bytes, stored.runId);

@@ -6,9 +6,11 @@ import { roundSources } from './round-sources.ts';
 /** Up to which round, at most `last`, the entries and deltas after `from` are stored. A long stretch is sampled. */
 function replayableTo({ runId, store }: StoredRun, from: number, last: number): number {
   const isStored = (round: number): boolean =>
-    (store.chainEntries ?? store.entries)(round, 1).some(({ bytes }) =>
-      readLedgerEntry(bytes, runId).contributions.every(({ blob }) => store.blobPath(blob)),
-    );
+    store
+      .chainEntries(round, 1)
+      .some(({ bytes }) =>
+        readLedgerEntry(bytes, runId).contributions.every(({ blob }) => store.blobPath(blob)),
+      );
   const step = Math.ceil((last - from) / probedRoundsMax);
   let reached = from;
   for (let next = from + 1; reached < last && isStored(next); next = Math.min(last, next + step))

@@ -43,8 +43,8 @@ export function certifiedRound(
       stateRoot: null,
     };
   const entry =
-    (store.chainEntries ?? store.entries)(round, 1)[0]?.bytes ??
-    store.pastRounds?.().find((past) => past.round === round && past.runId === runId)?.entry;
+    store.chainEntries(round, 1)[0]?.bytes ??
+    store.pastRounds().find((past) => past.round === round && past.runId === runId)?.entry;
   if (entry) {
     const { id, tensors, stateRoot } = readLedgerEntry(entry, runId);
     return { round, runId, block: id, tensors, stateRoot: textOf(stateRoot, 'base16') };
@@ -96,7 +96,7 @@ export function roundSources(stored: StoredRun, wanted: number): readonly RoundS
     { round: first, path: store.blobPath((run.follows ?? run.initial).tensors) },
     { round: wanted, path: store.evaluatedState(wanted) },
     ...(best ? [best] : []),
-    ...(store.pastRounds?.() ?? []),
+    ...store.pastRounds(),
   ];
   for (const { round, path } of files) {
     const tensors = path && certifiedRound(stored, round)?.tensors;

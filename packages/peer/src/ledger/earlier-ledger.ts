@@ -9,13 +9,12 @@ import type { StoredRun } from './stored-chain.ts';
 export function earlierStart({ run, runId, store, first }: StoredRun, heightMax: number): LedgerStart {
   const genesis = { height: first, base: undefined };
   // Pruning leaves single entries.
-  const starts: LedgerStart[] =
-    (store.chainEntries ?? store.entries)(first + 1, 2).length > 1 ? [genesis] : [];
-  for (const { round, state } of store.pastRounds?.().filter((past) => past.runId === runId) ?? []) {
+  const starts: LedgerStart[] = store.chainEntries(first + 1, 2).length > 1 ? [genesis] : [];
+  for (const { round, state } of store.pastRounds().filter((past) => past.runId === runId)) {
     if (round > heightMax && starts.length > 0) break;
     const base = storedBase(
       { run, runId },
-      { entries: store.chainEntries ?? store.entries, state: () => state },
+      { entries: store.chainEntries, state: () => state },
       round,
       hashBytes,
     );
@@ -26,7 +25,7 @@ export function earlierStart({ run, runId, store, first }: StoredRun, heightMax:
 
 export function* earlierEntries({ store, end }: StoredRun, after: number): Generator<LedgerEntry> {
   for (let height = after + 1; height <= end; height++) {
-    const [entry] = (store.chainEntries ?? store.entries)(height, 1);
+    const [entry] = store.chainEntries(height, 1);
     if (!entry) return;
     yield entry;
   }

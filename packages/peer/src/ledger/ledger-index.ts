@@ -40,7 +40,7 @@ export class LedgerIndex {
     const before = this.read();
     const kept = new Set(contents.marks.map(({ height }) => height));
     for (const { height } of before.marks)
-      if (!kept.has(height)) this.#store.removeSettings?.(`${this.#prefix}/state/${height}`);
+      if (!kept.has(height)) this.#store.removeSettings(`${this.#prefix}/state/${height}`);
     if (before.series !== contents.series) this.removeSteps(before.series);
     if (state) this.#store.putSetting(`${this.#prefix}/state/${contents.marks.at(-1)?.height}`, state);
     putJson(this.#store, this.#prefix, contents);
@@ -55,7 +55,7 @@ export class LedgerIndex {
   }
 
   removeSteps(series: number): void {
-    this.#store.removeSettings?.(`${this.#prefix}/steps/${series}/*`);
+    this.#store.removeSettings(`${this.#prefix}/steps/${series}/*`);
   }
 
   *stepsTo({ steps }: Mark, from = 0): Generator<Uint8Array> {

@@ -31,10 +31,9 @@ function settingsIn(store: Store, runId: Cid): RunConfig | undefined {
 /** The oldest first. It begins after a run whose settings are missing or damaged. */
 export function storedChain(store: Store): readonly StoredRun[] {
   const runs: StoredRun[] = [];
-  const lineage = store.lineage?.() ?? (store.runId ? [{ runId: store.runId, height: 0 }] : []);
   let end = store.lastHeight() ?? 0;
   let last = end;
-  for (const { runId, height: first } of lineage.toReversed()) {
+  for (const { runId, height: first } of store.lineage().toReversed()) {
     const run = settingsIn(store, runId);
     if (!run) break;
     runs.unshift({ run, runId, store, first, last, end });

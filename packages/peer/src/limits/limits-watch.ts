@@ -102,19 +102,19 @@ export class LimitsWatch {
     const run = settings();
     const stateBytes = 4 * (run?.initial.parameters ?? 0);
     const sizes = run && { deltaBytes: run.delta.blobBytesMax, pinnedBytes: weightBytesOf(run) };
-    const retained = store.retained?.().bytes ?? 0;
+    const retained = store.retained().bytes;
     const others = folderBytes(store.directory, ['blobs']) + retained;
-    const history = store.historyBytes?.() ?? 0;
+    const history = store.historyBytes();
     const room = diskRoom(
       { free: freeBytes, blobs: store.blobBytes() - retained, others, history },
       { diskBytesMax: this.limits.diskBytesMax, blobBytesMax, stateBytes, ...sizes },
       this.#disk.isFull,
     );
     const mayGoBack = archive || !run || run.founders.includes(store.identity.peer);
-    store.limitHistory?.(
+    store.limitHistory(
       mayGoBack ? room.historyBytesMax : Math.min(room.historyBytesMax, memberHistoryBytesMax),
     );
-    if ((store.historyBytes?.() ?? 0) < history) {
+    if (store.historyBytes() < history) {
       this.#lookAtDisk();
       return;
     }

@@ -15,7 +15,7 @@ export type PastChoices = {
 };
 
 type Options = Pick<PeerConfigInput, 'memorize' | 'privacy'>;
-type Reader = Pick<Store, 'getSetting' | 'lastHeight'>;
+type Reader = Pick<Store, 'getSetting' | 'lastHeight' | 'isOutdated'>;
 type Writer = Reader & Pick<Store, 'putSetting'>;
 
 export function choiceOf({ memorize, privacy }: Options, store: Reader): keyof PastChoices {
@@ -24,18 +24,20 @@ export function choiceOf({ memorize, privacy }: Options, store: Reader): keyof P
   return memorize || hasStudiedFiles(store) ? 'memorize' : 'unchosen';
 }
 
-/** Versions up to 0.8.0 kept no record, so their saved options stand in. */
+export const recordedChoices = (store: Pick<Store, 'getSetting'>): PastChoices | undefined =>
+  getJson(store, setting);
+
+/** Versions up to 0.8.0 kept no record, so their saved options stand in until the upgrade. */
 export function pastChoices(store: Reader): PastChoices {
-  const recorded = getJson<PastChoices>(store, setting);
-  if (recorded) return recorded;
+  const recorded = recordedChoices(store);
+  if (recorded || !store.isOutdated()) return recorded ?? {};
   const saved = savedConfig(store);
   if (!saved.data?.length || !store.lastHeight()) return {};
   return { unknown: 0, [choiceOf(saved, store)]: 0, ...(saved.memorize && { memorize: 0 }) };
 }
 
-/** Call it also before a saved choice changes. */
 export function recordChoices(store: Writer, more: PastChoices = {}): void {
-  const recorded = getJson<PastChoices>(store, setting);
+  const recorded = recordedChoices(store);
   if (!recorded || Object.keys(more).some((choice) => !(choice in recorded)))
     putJson(store, setting, { ...more, ...pastChoices(store) });
 }

@@ -36,7 +36,7 @@ export function pruneLedger(
     store.putSetting(baseSetting, base);
     index.write({ series, marks: marks.slice(1) });
     // A running audit may have begun at the oldest mark, so its entries go next time.
-    store.pruneEntries?.(0, firstEntryAt(run, oldest.height), citedRounds(store, run));
+    store.pruneEntries(0, firstEntryAt(run, oldest.height), citedRounds(store, run));
   });
   return true;
 }
@@ -50,6 +50,6 @@ export function pruneEarlierRuns(
   if (!isBounded(store)) return;
   const [newest] = store.entries(store.lastHeight() ?? 0, 1);
   const oldest = newest ? newest.height - Math.max(window.rounds, window.bytes / newest.bytes.length) : 0;
-  const first = store.lineage?.().findLast(({ height }) => height <= oldest)?.height;
-  if (first) store.pruneEntries?.(0, first, citedRounds(store, run));
+  const first = store.lineage().findLast(({ height }) => height <= oldest)?.height;
+  if (first) store.pruneEntries(0, first, citedRounds(store, run));
 }

@@ -16,7 +16,6 @@ import { hasHadPrivacy } from '../privacy/protected-data.ts';
 import { attachBudgets } from '../privacy/spent-budgets.ts';
 import { attachReleases } from '../releases/release-notices.ts';
 import { attachLaterRounds, type LaterRoundsInit } from '../restoring/later-rounds.ts';
-import { attachSkippedTables } from '../restoring/skipped-tables.ts';
 import { attachAbsence } from '../session/absent-peers.ts';
 import { attachAbsentSites } from '../session/absent-sites.ts';
 import { attachEnd } from '../session/attach-end.ts';
@@ -56,7 +55,6 @@ export const attachFeatures = (
   ...engineFeatures,
   attachChoice(init, peer),
   attachFiles(peer),
-  attachSkippedTables(peer),
   attachJobs(rest),
   attachAdmission(admission, peer),
   attachSums(init, peer),

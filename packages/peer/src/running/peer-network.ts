@@ -145,7 +145,7 @@ export class PeerNetwork {
         entries: (from, countMax, bytesMax, opening) =>
           opening
             ? provisionalEntries(store.records(), opening, from, countMax)
-            : (store.chainEntries ?? store.entries)(from, countMax, bytesMax),
+            : store.chainEntries(from, countMax, bytesMax),
         state: (height) => store.state(height) ?? index().state(height),
         epochs: (from) => index().offer(from),
       },

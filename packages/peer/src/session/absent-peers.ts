@@ -3,24 +3,17 @@ import type { RosterView } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import type { Absence } from '@murmuration/training';
 import { excludedPeers } from '../connecting/stored-exclusions.ts';
-import { getJson, putJson } from '../json-settings.ts';
 import { withdrawnPeers } from '../memorizing/stored-withdrawals.ts';
 import { allowsTag } from '../memorizing/tag-consent.ts';
 import { formerVolunteersOf } from '../pool/pool-ports.ts';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';
 import { improvingAuthors } from './unfinished-authors.ts';
 
-/** A peer that began with 0.7.0 or earlier lacks it, and trains as it did. */
-const untaggedSetting = 'untagged-replay';
-
-export const enableUntaggedReplay = (store: Pick<Store, 'putSetting'>): void =>
-  putJson(store, untaggedSetting, true);
-
 interface Surroundings {
   readonly connected: readonly PeerId[];
   /** Whether this peer trains without a quorum, so that nobody can miss a round. */
   readonly isOffline?: boolean;
-  readonly store: Pick<Store, 'identity' | 'getSetting' | 'lastHeight'>;
+  readonly store: Pick<Store, 'identity' | 'getSetting'>;
   /** Of this peer's pool. The ledger counts none of their tokens. */
   readonly formerVolunteers: ReturnType<typeof formerVolunteersOf>;
 }
@@ -67,7 +60,7 @@ export function absenceOf(
     ...(isOffline && { isOffline }),
     tokens: volunteers.reduce((sum, each) => sum + each.tokens, tokens),
     allowsTag: allowsTag(store),
-    allowsUntagged: !hasGivenWeights(run) && barred.size === 0 && getJson(store, untaggedSetting) === true,
+    allowsUntagged: !hasGivenWeights(run) && barred.size === 0,
   };
 }
 

@@ -10,8 +10,6 @@ import { dataRevision, isUnread, type LeftFile, passedOverReason } from '@murmur
 import { lockFolder, StoreError } from '@murmuration/store';
 import { heldFileOf, readErrorOf, watcherOf } from '@murmuration/system';
 import { PeerError } from '../errors.ts';
-import { hasReadFilteredText } from '../files/studied-files.ts';
-import { inheritedPaths } from '../inherited-data.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
 import { savedConfig, trainsWith } from '../peer-config.ts';
 import { ledgerOf, protectionRevision } from '../privacy/protected-data.ts';
@@ -57,8 +55,6 @@ export class TrainingData {
   readonly #resumes: boolean;
   /** The file for whose release training is paused. */
   #held: string | undefined;
-  /** The paths that the peer last read with a version that had no ignore files and filters. */
-  readonly #unfiltered: readonly string[];
   /** `first`: the files of the start are being opened. `changed`: others are. `reloaded`: others are open. */
   #state: 'first' | 'loaded' | 'changed' | 'reloaded' | 'unusable' = 'first';
   /** Whether the next session is due. One that opened during a scan may have read the files before they changed. */
@@ -72,7 +68,6 @@ export class TrainingData {
     const { store, config, clock, life, settings } = components;
     this.#check = check;
     this.#components = components;
-    this.#unfiltered = hasReadFilteredText(store) ? [] : (savedConfig(store).data ?? []);
     this.#resumes = config.data.every((path) => savedConfig(store).data?.includes(path));
     this.#unread = new UnreadFiles({
       canRead: async (path) => !(await readErrorOf(path)),
@@ -183,26 +178,20 @@ export class TrainingData {
     this.#components.rest.note({ reason: 'data' }, false);
   }
 
-  /** Whether a change of the files or their protection, or an upgrade, explains the error that would end the peer. Then the next session can open. */
+  /** Whether a change of the files or their protection explains the error that would end the peer. Then the next session can open. */
   async excuses(error: unknown): Promise<boolean> {
-    const { store, config, life } = this.#components;
-    if (this.#isFrozen || life.signal.aborted) return false;
+    if (this.#isFrozen || this.#components.life.signal.aborted) return false;
     if (error instanceof PeerError && ['data-protected', 'restriction-lapsed'].includes(error.code))
       return this.#pause(error);
     const isOfEngine = error instanceof EngineError;
-    // If all files that the peer used before an upgrade are skipped, it still votes.
-    const isInherited = [...inheritedPaths(store, config), ...this.#unfiltered].some((path) =>
-      config.data.includes(path),
-    );
-    const isOfUpgrade = isInherited && isOfEngine && Number(error.facts.skippedFiles) > 0;
-    if ((this.#state === 'first' && !isOfUpgrade) || !this.isUsable) return false;
+    if (this.#state === 'first' || !this.isUsable) return false;
     // Arrays and images are read in place, so the engine may meet a change before the watch does.
     if (isOfEngine && this.#state !== 'changed' && (await this.#watch.accept())) {
       this.#noteChange();
       return true;
     }
     const isOfSamples = this.#state === 'reloaded' && isOfEngine && sampleErrors.includes(error.code);
-    if (this.#state !== 'changed' && !isOfSamples && !isOfUpgrade) return false;
+    if (this.#state !== 'changed' && !isOfSamples) return false;
     return this.#pause(error as Error);
   }
 

@@ -76,7 +76,7 @@ describe('createPeer', () => {
       // A fast machine finishes before the peer's first check of its disk, and a snapshot that was downloaded stays.
       const store = openStore({ directory: run.store(0), readOnly: true });
       t.after(() => store.close());
-      await until('old snapshots are pruned', () => store.pastRounds?.().length === 2);
+      await until('old snapshots are pruned', () => store.pastRounds().length === 2);
       const source = await openRemoteLedger({ runId: run.runId, peers: peer.addresses() });
       t.after(() => source.close());
       const blocks = await blocksOf(source);

@@ -11,7 +11,7 @@ import { statementsMax } from '../../src/defaults.ts';
 import { isStricter, pastChoices } from '../../src/memorizing/past-choices.ts';
 import { withdrawnPeers } from '../../src/memorizing/stored-withdrawals.ts';
 import { leavingKinds } from '../../src/sent/leaving-kinds.ts';
-import { absenceOf, enableUntaggedReplay } from '../../src/session/absent-peers.ts';
+import { absenceOf } from '../../src/session/absent-peers.ts';
 import { attachWithdrawals } from '../../src/withdrawal/attach-withdrawals.ts';
 
 const runId = cidOf(Uint8Array.of(1), 'dag-cbor');
@@ -73,7 +73,6 @@ test('attachWithdrawals accepts no other signer, run or changed byte', (t) => {
 
 test('a withdrawal ends tagged and untagged replay at once', (t) => {
   const { take, list, store, view } = setUp(t);
-  enableUntaggedReplay(store);
   view.roster.guests.push({ peer: owner.peer, tokens: 5, seen: 1 });
   function state() {
     const settings = { lateHeights: 4, model: {}, initial: { seed: 'a' } };
@@ -114,7 +113,11 @@ test('isStricter judges a data directory of an earlier version by its saved opti
     [{ memorize: true, data: [] }, { memorize: false }, false],
   ]) {
     const settings = { 'peer-config': Buffer.from(JSON.stringify({ data: ['notes'], ...saved })) };
-    const past = pastChoices({ getSetting: (key) => settings[key], lastHeight: () => 9 });
+    const past = pastChoices({
+      getSetting: (key) => settings[key],
+      lastHeight: () => 9,
+      isOutdated: () => true,
+    });
     assert.equal(isStricter(now, past), expected, JSON.stringify(saved));
   }
 });

@@ -28,7 +28,7 @@ export interface AmendmentWish extends AmendedSettings {
 
 async function rollBackTo(store: Store, round: number): Promise<RollBack> {
   const tensors = await stageRound(store, round);
-  const { runId } = store.lineage?.().findLast(({ height }) => height <= round) ?? {};
+  const { runId } = store.lineage().findLast(({ height }) => height <= round) ?? {};
   const settings = await store.getBlob(runId as Cid);
   return { round, tensors, skipped: settings ? skippedRoundsOf(decodeRunConfig(settings)) : 0 };
 }

@@ -96,7 +96,7 @@ function findAnnounced(
   const oldest = (runId === store.runId && store.firstHeight()) || first + 1;
   const [from, to] = round === undefined ? [oldest, end] : [round, round + run.lateHeights];
   for (let height = Math.min(to, end); height >= Math.max(from, oldest); height--)
-    for (const { bytes } of (store.chainEntries ?? store.entries)(height, 1)) {
+    for (const { bytes } of store.chainEntries(height, 1)) {
       const announced = readLedgerEntry(bytes, runId).contributions.find((one) => one.blob === blob);
       if (announced) return { announced, round: height };
     }

@@ -25,7 +25,7 @@ export async function linkOf(store: Store, options: LinkAddressOptions = {}): Pr
       { code: 'no-store', directory },
     );
   const { addresses, ...reach } = linkAddresses(store, options);
-  const origin = store.lineage?.()[0]?.runId ?? runId;
+  const origin = store.lineage()[0]?.runId ?? runId;
   return {
     runId: origin,
     ...(origin !== runId && { amended: runId }),

@@ -14,7 +14,7 @@ export async function diagnose(options: DiagnoseOptions): Promise<Diagnosis> {
   const { directory, link } = options;
   const folder = await folderAt(directory);
   try {
-    const runId = folder?.store.lineage?.()[0]?.runId;
+    const runId = folder?.store.lineage()[0]?.runId;
     if (runId && link && link.runId !== runId)
       throw new RunError(
         `${directory} belongs to run ${runId}, but the link is for run ${link.runId}. ` +

@@ -19,7 +19,7 @@ export async function lookAtNetwork(
   folder: Folder | undefined,
   { directory, link, mdns, signal, onTrial }: DiagnoseOptions,
 ): Promise<NetworkDiagnosis | undefined> {
-  const runId = folder?.store.lineage?.()[0]?.runId ?? link?.runId;
+  const runId = folder?.store.lineage()[0]?.runId ?? link?.runId;
   if (runId === undefined) return undefined;
   if (folder?.isRunning) return seenByPeer(runId, folder);
   onTrial?.();

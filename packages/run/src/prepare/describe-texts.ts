@@ -1,4 +1,4 @@
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import {
   type DataSettings,
   dataSettingsOf,
@@ -71,14 +71,12 @@ interface Reader {
   readonly memorize?: boolean | undefined;
   readonly tokenizer: Tokenizer;
   readonly run?: CheckedRun;
-  readonly inherits?: ((path: string) => boolean) | undefined;
-  readonly keeps?: ((path: string) => boolean) | undefined;
   /** Of a peer that trains with differential privacy. */
   readonly unit?: string | undefined;
 }
 
 async function readerOf(directory: string, given: TextsOptions): Promise<Reader> {
-  const { paths, field } = given;
+  const { paths } = given;
   return readStore(directory, async (store) => {
     const { run, runId } = await runOf(store);
     const { data } = run;
@@ -87,18 +85,14 @@ async function readerOf(directory: string, given: TextsOptions): Promise<Reader>
         code: 'not-text',
         kind: data.kind,
       });
-    const { openRunTokenizer, trainedFilesIn, withLearnedPrompts } = await import('@murmuration/datasets');
-    const { engineInitOf, savedConfig } = await import('@murmuration/peer');
+    const { openRunTokenizer, withLearnedPrompts } = await import('@murmuration/datasets');
+    const { doubtInWords, followColumns, leftOutWarnings, savedConfig, settledPatterns, skippedFiles } =
+      await import('@murmuration/peer');
     const tokenizer = openRunTokenizer(
       data,
       data.tokenizer === 'bytes' ? undefined : store.blobPath(data.tokenizer.file),
     );
     const graph = await store.getBlob(run.model.graph);
-    const config = { data: [...paths], field, threads: 1, niceness: 0 };
-    const isInherited =
-      graph &&
-      engineInitOf({ run, runId, graph }, store, config).inherited?.some((path) => paths.includes(path));
-    const { followColumns, leftOutWarnings, settledPatterns } = await import('@murmuration/peer');
     const chosen = {
       ...dataSettingsOf(given),
       ...replacingFields(given),
@@ -106,14 +100,15 @@ async function readerOf(directory: string, given: TextsOptions): Promise<Reader>
     };
     const { columns = {}, problem } = await followColumns(store, chosen);
     const saved = savedConfig(store);
-    const { exclude } = settledPatterns(chosen, saved);
-    const { keptFilesIn } = await import('@murmuration/datasets');
+    const patterns = settledPatterns(chosen, saved);
+    const { skipped, doubtful } = await skippedFiles(store, { ...saved, ...chosen, ...columns, ...patterns });
+    const { exclude } = patternsOf({ exclude: skipped }, patterns);
     return {
-      keeps: keptFilesIn(join(directory, 'engine', 'texts')),
-      inherits: isInherited ? trainedFilesIn(join(directory, 'engine', 'texts')) : undefined,
       tokenizer: run.partOf ? withLearnedPrompts(tokenizer) : tokenizer,
       run: { runId, splitSeed: splitSeedOf({ run, runId }), data, graph },
-      lapses: problem ? [problem] : leftOutWarnings(store, { ...chosen, ...settledPatterns(chosen, saved) }),
+      lapses: problem
+        ? [problem]
+        : [...leftOutWarnings(store, { ...chosen, ...patterns }), ...doubtful.slice(0, 1).map(doubtInWords)],
       settings: { ...dataSettingsOf(columns), ...patternsOf(given, saved), exclude },
       weights: run.model.frozen?.values,
       lossOf: (owner) => recipeOf(run, { ...saved, ...owner }, { hasLossMask: true }).loss,
@@ -133,7 +128,7 @@ async function tokenizerFor(options: TextsOptions): Promise<Tokenizer> {
 
 async function check(
   options: TextsOptions,
-  { tokenizer, run, unit, inherits, keeps, weights, lossOf }: Reader,
+  { tokenizer, run, unit, weights, lossOf }: Reader,
   bytes: number,
 ): Promise<Pick<DescribedTexts, 'training' | 'study' | 'warnings' | 'refusal'>> {
   const { checkWithMasks, readStudy, reportAsStudied } = await import('@murmuration/datasets');
@@ -148,8 +143,6 @@ async function check(
       tokenizer,
       unit,
       bytesMax,
-      inherits,
-      keeps,
     };
     const loss = lossOf?.({ memorize: options.memorize, unit });
     const asText = await checkWithMasks(files, run, loss);
@@ -176,7 +169,7 @@ async function check(
 
 async function read(
   options: TextsOptions,
-  { tokenizer, unit, inherits, keeps, run }: Reader,
+  { tokenizer, unit, run }: Reader,
 ): Promise<TextsReport & Pick<DescribedTexts, 'read'>> {
   const { countTokens, createPace, UnitCounter, unitFieldOf, learnsAllIn } = await import(
     '@murmuration/datasets'
@@ -206,8 +199,6 @@ async function read(
   };
   const report = await readTexts(options.paths, taker, {
     ...dataSettingsOf(options),
-    inherits,
-    keeps,
     learnsAll: learnsAllIn(run),
     units: unit === undefined ? undefined : unitFieldOf(unit),
     onProgress: (done) => options.onProgress?.({ ...done, secondsLeft: secondsLeft(done) }),
@@ -241,7 +232,6 @@ export async function describeTexts(given: TextsOptions): Promise<DescribedTexts
       ...(options.passages &&
         (await listPassages(options.paths, {
           ...dataSettingsOf(options),
-          keeps: reader.keeps,
           units: reader.unit === undefined ? undefined : { field: reader.unit, isOptional: true },
         }))),
       ...(memorize !== undefined && { memorize }),

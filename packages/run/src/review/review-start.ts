@@ -1,7 +1,7 @@
 /** What starting with a form would do, from the dry runs of `train` and `join`. Nothing derived from the data is sent. */
-import { isAbsolute, join } from 'node:path';
+import { isAbsolute } from 'node:path';
 import { dataSettingsOf, type RunConfig, roleNeeds, sizesOfRun } from '@murmuration/base';
-import { holdsClips, keptFilesIn, unitFieldOf } from '@murmuration/datasets';
+import { holdsClips, unitFieldOf } from '@murmuration/datasets';
 import { modelNameOf } from '@murmuration/models';
 import {
   audienceOf,
@@ -158,10 +158,10 @@ export async function reviewStart(
 ): Promise<StartReview> {
   const { columns, problem, notice } = await columnsFor(peerInitOf(requestOf(given, { directory })).config);
   const reading = { ...columns, ...given.reading };
-  const exclude = followedExclusions(given, settledConfig(requestOf(given, { directory })));
+  const exclude = await followedExclusions(given, settledConfig(requestOf(given, { directory })));
   const form = { ...given, reading, ...(exclude && { exclude }) };
   const config = settledConfig(requestOf(form, { directory }));
-  const settings = { ...dataSettingsOf(config), keeps: keptFilesIn(join(directory, 'engine', 'texts')) };
+  const settings = dataSettingsOf(config);
   const device = reviewDevice(directory);
   // Only the run shows whether transcripts are meant as text.
   const seemsSpeech = holdsClips(form.data);

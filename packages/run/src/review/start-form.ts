@@ -1,7 +1,7 @@
 /** All that an owner chooses on the home screen, and the request that it stands for. */
 import type { RunConfig, TextSettings } from '@murmuration/base';
 import type { Peer } from '@murmuration/peer';
-import { keepColumns, recordChoices, saveConfig, settledPatterns } from '@murmuration/peer';
+import { keepColumns, saveConfig, settledPatterns, upgrade } from '@murmuration/peer';
 import { openStore } from '@murmuration/store';
 import type { PeerRequest } from '../create/request.ts';
 import { settingsOf } from '../run-of.ts';
@@ -59,8 +59,8 @@ export function saveWithdrawals(form: StartForm, { directory, privacy }: PeerReq
   const { exclude } = settledPatterns(form, saved);
   const store = openStore({ directory });
   try {
+    upgrade(store);
     keepColumns(store, { data: [...form.data] });
-    recordChoices(store);
     saveConfig(store, {
       data: privacy && !saved.privacy ? [] : saved.data.filter((path) => form.data.includes(path)),
       ...(exclude && { exclude }),

@@ -33,7 +33,7 @@ export class CertifiedStates {
     const last = this.#last;
     const certified = this.#store.lastHeight() ?? 0;
     if (last?.height === certified) return last;
-    const isNear = last !== undefined && last.height >= (this.#store.newestSnapshot?.()?.height ?? 0);
+    const isNear = last !== undefined && last.height >= (this.#store.newestSnapshot()?.height ?? 0);
     const state = this.#replayed(isNear ? { ...last, parameters: last.parameters.slice() } : this.#saved());
     // A provisional block may be abandoned.
     this.#last = state.height <= (this.#store.lastHeight() ?? 0) ? state : undefined;
@@ -56,7 +56,7 @@ export class CertifiedStates {
 
   #saved(): CommonState {
     const [store, { run, runId }] = [this.#store, this.#run];
-    const snapshot = store.newestSnapshot?.();
+    const snapshot = store.newestSnapshot();
     try {
       if (
         snapshot &&

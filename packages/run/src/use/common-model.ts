@@ -81,8 +81,8 @@ async function sourceOf({ data }: RunConfig, store: Store): Promise<TokenizerSou
  * What the ledger says of a state that was read. Throws `RunError` `bad-ledger` where it is another one.
  */
 function rootOf({ height, parameters }: CommonState, store: Store): string | null {
-  const [entry] = height === 0 ? [] : (store.chainEntries ?? store.entries)(height, 1);
-  const runId = store.lineage?.().findLast((each) => each.height < height)?.runId;
+  const [entry] = height === 0 ? [] : store.chainEntries(height, 1);
+  const runId = store.lineage().findLast((each) => each.height < height)?.runId;
   if (!entry || !runId) return null;
   const { tensors, stateRoot } = readLedgerEntry(entry.bytes, runId);
   const { cid } = nameVector(parameters, hashBytes);

@@ -47,8 +47,7 @@ export async function checkWithMasks(
   const corpus = await readCorpusOnce(tmpdir(), { ...files, ...reading });
   try {
     const context = run?.data.context ?? Number.MAX_SAFE_INTEGER;
-    const isInherited = files.inherits !== undefined;
-    return planText(corpus, { ...files, loss, context, ignored, isInherited }).report;
+    return planText(corpus, { ...files, loss, context, ignored }).report;
   } finally {
     corpus.close();
   }

@@ -21,9 +21,7 @@ export interface TextCorpus extends Corpus<DocumentsReport | undefined> {
   readonly unitCount?: UnitCount;
 }
 
-export interface TextFiles
-  extends DataSettings,
-    Pick<ReadingOptions, 'inherits' | 'keeps' | 'isEvaluationSet'> {
+export interface TextFiles extends DataSettings, Pick<ReadingOptions, 'isEvaluationSet'> {
   readonly paths: readonly string[];
   /** What counts as one where training is private: as in a guarantee of `@murmuration/privacy`. */
   readonly unit?: string | undefined;
@@ -52,14 +50,12 @@ function engineError(error: unknown, paths: readonly string[]): unknown {
 
 const readerOf =
   (
-    { paths, unit, bytesMax, inherits, keeps, isEvaluationSet, learnsAll, ...files }: TextFiles,
+    { paths, unit, bytesMax, isEvaluationSet, learnsAll, ...files }: TextFiles,
     onHeld?: (path: string) => void,
   ): ReadInto<DocumentsReport | undefined> =>
   async (taker, options) => {
     const how = {
       ...dataSettingsOf(files),
-      inherits,
-      keeps,
       isEvaluationSet,
       learnsAll,
       units: unit === undefined ? undefined : unitFieldOf(unit),

@@ -1,7 +1,6 @@
 /** Puts study material in the place of a peer's text, where it has any. */
 
 import { textSettingsOf } from '@murmuration/base';
-import type { ReadingOptions } from '@murmuration/documents';
 import { type StudyMaterial, unlearned } from '@murmuration/recipe/ingredients';
 import { examplesMax } from '../../defaults.ts';
 import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
@@ -13,7 +12,7 @@ import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
 import { reportAsStudied } from './text-report.ts';
 
-type Init = SampleFiles & Pick<ReadingOptions, 'keeps'> & { readonly context: number };
+type Init = SampleFiles & { readonly context: number };
 
 function fill(inputs: Inputs, samples: readonly Uint32Array[], ignored: number | undefined): void {
   const [tokens, targets] = [inputs.tokens?.data as TokenArray, inputs.targets?.data as TokenArray];

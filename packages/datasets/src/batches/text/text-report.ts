@@ -9,7 +9,6 @@ import { createSampler } from '../../sampling/sampler.ts';
 import type { TokenStream } from '../../sampling/token-stream.ts';
 import type { TextSamplesReport } from '../reports.ts';
 import type { TextCorpus } from './corpus.ts';
-import { withLongInWindows } from './inherited-data.ts';
 import { tokenizerWarnings } from './tokenizer-fit.ts';
 
 const some = (count: number, of: number, verb: string): string =>
@@ -43,13 +42,6 @@ const reasoningLost = (count: number): string =>
       'Many other templates keep <think>…</think> inside the answer.',
   );
 
-const inWindows = (context: number): string =>
-  withHint(
-    `Conversations whose first answer ends beyond the context of ${context} tokens are cut into windows, because this ` +
-      'peer used them before the upgrade. Answers may lack their prompts.',
-    'Shorten them, or create a run with a larger --context.',
-  );
-
 /** All of the data are trained on, and new prompts replace the validation split. */
 export const reportAsStudied = (
   report: TextSamplesReport,
@@ -78,9 +70,7 @@ const reportAsMasked = (
 const isEmpty = ({ starts, text }: SamplePlan): boolean => starts.length === 0 && text.length < 2;
 
 export interface PlannedText {
-  /** The stream that `plan` is of. */
-  readonly training: TokenStream;
-  /** The same with the masks of `loss`. */
+  /** The training stream with the masks of `loss`. */
   readonly learned: TokenStream;
   readonly plan: SamplePlan;
   readonly report: TextSamplesReport;
@@ -97,16 +87,13 @@ export function planText(
     readonly context: number;
     readonly ignored: number | undefined;
     readonly unit?: string | undefined;
-    readonly isInherited?: boolean;
     readonly memorize?: boolean | undefined;
     readonly loss?: (Masks & { readonly windowMax?: number }) | undefined;
     readonly tokenizer: Tokenizer;
   },
 ): PlannedText {
   const { paths, context, ignored } = options;
-  const fitted = (stream: TokenStream): TokenStream =>
-    options.isInherited ? withLongInWindows(stream, options) : stream;
-  const [training, heldOut] = [fitted(corpus.training), fitted(corpus.heldOut)];
+  const { training, heldOut } = corpus;
   const [plan, validation] = [planSamples(training, options), planSamples(heldOut, options)];
   const [own, other] = [plan.conversations, validation.conversations];
   const conversations: ConversationFit = {
@@ -123,7 +110,6 @@ export function planText(
       `Nothing to train on in ${paths.join(', ')}: ${warnings[0] ?? 'it contains no text and no assistant answer to train on. Add some.'}`,
       { code: 'too-little-text', paths, ...conversations },
     );
-  if (training !== corpus.training) warnings.push(inWindows(context));
   warnings.push(...(corpus.report?.warnings ?? []), ...tokenizerWarnings(training, options.tokenizer));
   const hasValidation = !isEmpty(validation);
   if (!hasValidation) warnings.push(noValidation);
@@ -139,7 +125,7 @@ export function planText(
   const canMask = ignored !== undefined && options.unit === undefined;
   const learned = canMask && options.loss && maskedStream(training, options.tokenizer, options.loss);
   const allOff = canMask && options.memorize === false && { masked: { repeatedTokens: 0 } };
-  if (!learned) return { training, learned: training, plan, report: { ...report, ...allOff } };
+  if (!learned) return { learned: training, plan, report: { ...report, ...allOff } };
   const learnedPlan = { ...plan, text: planSamples(learned, options).text };
-  return { training, learned, plan: learnedPlan, report: reportAsMasked(report, learned) };
+  return { learned, plan: learnedPlan, report: reportAsMasked(report, learned) };
 }

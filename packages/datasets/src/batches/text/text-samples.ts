@@ -17,7 +17,6 @@ import type { SampleFiles, SampleReader } from '../reader.ts';
 import type { EvaluationBatch, EvaluationRequest, RunData } from '../samples.ts';
 import { largestGroupOf } from '../unit-samples.ts';
 import { readCorpus, readCorpusOnce, recallText, removeOnceRead, type TextFiles } from './corpus.ts';
-import { keptFilesIn, noteKeptFiles, trainedFilesIn, withLongInWindows } from './inherited-data.ts';
 import { withLearnedPrompts } from './learned-prompts.ts';
 import { shareFiles } from './shared-files.ts';
 import { withStudyMaterial } from './studied-text.ts';
@@ -84,18 +83,13 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
   const { unit, modelContext } = init;
   const windowMax = init.loss?.windowMax;
   const texts = join(directory, 'texts');
-  if (paths.length > 0) noteKeptFiles(texts, paths);
   const reading = {
     ...readingOf(init),
-    keeps: keptFilesIn(texts),
     tokenizer: init.learnsPrompts ? withLearnedPrompts(tokenizer) : tokenizer,
     unit,
   };
-  const { trainedOn = paths, inherited = [] } = init;
-  const isInherited = (some: readonly string[]): boolean =>
-    inherited.length > 0 && shareFiles(some, inherited);
-  const inherits = isInherited(trainedOn) ? trainedFilesIn(texts) : undefined;
-  const own = { ...reading, ...dataSettingsOf(init), inherits };
+  const { trainedOn = paths } = init;
+  const own = { ...reading, ...dataSettingsOf(init) };
   removeOnceRead(directory);
   const corpus =
     paths.length > 0
@@ -103,7 +97,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
       : undefined;
   let planned: PlannedText | undefined;
   try {
-    planned = corpus && planText(corpus, { ...init, isInherited: inherits !== undefined });
+    planned = corpus && planText(corpus, init);
   } catch (error) {
     corpus?.close();
     throw error;
@@ -135,7 +129,6 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
       ...settings,
       paths: from,
       isEvaluationSet: !shareFiles(from, trainedOn),
-      inherits: shareFiles(from, trainedOn) ? inherits : () => isInherited(from),
     };
     if (part === 'held-out') {
       const { heldOut, training, close } =
@@ -151,7 +144,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
 
   const counted = unit !== undefined && corpus?.unitCount && { unitCount: { unit, ...corpus.unitCount } };
   const units = corpus?.units && {
-    ...textUnits(planned?.training ?? corpus.training, corpus.units, { context, ignored }),
+    ...textUnits(corpus.training, corpus.units, { context, ignored }),
     largestGroup: largestGroupOf(unit, corpus.unitCount),
   };
 
@@ -200,10 +193,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
       const longest = isWhole ? Math.min(modelContext ?? 0, evaluationContextMax) : 0;
       const conversationContext = Math.max(context, longest);
       const text = await measured(request);
-      const stream = isInherited(request.data ?? paths)
-        ? withLongInWindows(text.stream, { context: conversationContext, ignored, unit })
-        : text.stream;
-      return batchesOf({ ...text, stream }, { ...request, context, conversationContext, ignored });
+      return batchesOf(text, { ...request, context, conversationContext, ignored });
     },
     async examples(request, order) {
       const { stream, training, close } = await measured(request);
@@ -229,13 +219,7 @@ export const textReader: SampleReader<SettingsOf<'text'>> = {
     // With privacy units a sample must depend on its own unit alone, and the amount of data must decide nothing.
     const studies = from.loss?.studyMaterial && from.unit === undefined;
     return withCheckedSamples(
-      studies
-        ? await withStudyMaterial(data, {
-            ...from,
-            context,
-            keeps: keptFilesIn(join(from.directory, 'texts')),
-          })
-        : data,
+      studies ? await withStudyMaterial(data, { ...from, context }) : data,
       from.rules,
       from.onSkipped,
     );

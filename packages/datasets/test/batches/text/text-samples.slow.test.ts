@@ -241,7 +241,7 @@ test('readTextData learns prompts where asked, but not beside a masked answer, a
   assert.deepEqual(predicted.sort(), ['Ada.', 'Good.']);
 });
 
-test('readTextData cuts inherited conversations that exceed the context into windows, also within privacy units', async (t) => {
+test('readTextData refuses conversations that all exceed the context, also within privacy units', async (t) => {
   const paths = [
     fileOf(
       t,
@@ -250,13 +250,6 @@ test('readTextData cuts inherited conversations that exceed the context into win
   ];
   for (const unit of [undefined, 'row']) {
     await assert.rejects(read(t, paths, { unit }), /Nothing to train on/);
-    const data = await read(t, paths, { unit, inherited: paths });
-    assert.match(String(data.report?.training?.warnings), /cut into windows/);
-    const inputs = emptyInputs(1);
-    await (unit
-      ? data.units().fill(0, inputs, 0, () => 0.5)
-      : data.source({ seed: '', position: 0 }).fill(inputs));
-    assert.match(textsOf(inputs)[1], /Bec|of/);
   }
 });
 

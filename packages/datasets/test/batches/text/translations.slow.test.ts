@@ -14,9 +14,9 @@ import {
   tmxOf,
 } from '../../../../documents/test/translations/samples.ts';
 import { readCorpus, type TextCorpus, type TextFiles } from '../../../src/batches/text/corpus.ts';
-import { readTextData } from '../../../src/batches/text/text-samples.ts';
 import { eraseRemoved } from '../../../src/corpus/erase-removed.ts';
 import type { TokenStream } from '../../../src/sampling/token-stream.ts';
+import { releasedCorpusOf } from '../../corpus/released-corpus.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
@@ -96,7 +96,7 @@ test('a unit field groups translations, and a budget knows them by the text that
   const folder = folderOf(t, { 'a.csv': csvOf([['patient', 'text', 'translation'], ...rows]) });
   const languages = { text: 'en', translation: 'de' };
   const now = await corpusOf(t, folder, { unit: 'patient', languages });
-  const before = await corpusOf(t, folder, { unit: 'patient', keeps: () => true });
+  const before = await corpusOf(t, folder, { unit: 'patient', field: 'text' });
   assert.deepEqual([now.unitCount?.units, now.unitCount?.largest, before.unitCount?.largest], [20, 6, 3]);
   assert.deepEqual(now.units?.marks, before.units?.marks);
   assert.ok(new Set(before.units?.contents).isSubsetOf(new Set(now.units?.contents)));
@@ -107,7 +107,8 @@ const srtOf = (text: string): string => `1\n00:00:01,000 --> 00:00:02,000\n${tex
 test('subtitles keep the privacy marks that they had as plain text', async (t) => {
   const folder = folderOf(t, Object.fromEntries(pairsOf(20).map(([en], at) => [`${at}.srt`, srtOf(en)])));
   const now = await corpusOf(t, folder, { unit: 'document' });
-  const before = await corpusOf(t, folder, { unit: 'document', keeps: () => true });
+  const before = await releasedCorpusOf(t, folder);
+  t.after(() => before.close());
   assert.deepEqual(
     [now, before].map(({ training }) => textOf(training).includes('-->')),
     [false, true],
@@ -135,59 +136,6 @@ test('evaluation sets and sketches have the texts of earlier releases', async (t
   );
   assert.deepEqual(texts, [...pairs.map(([en]) => en), ...whole]);
   assert.match(reasons.join(), /^a spreadsheet: save/);
-});
-
-test('a peer keeps reading its files as it did before an upgrade, and new ones as translations', async (t) => {
-  for (const unit of [undefined, 'document']) {
-    const [folder, directory] = [folderOf(t, earlier), temporaryFolder(t)];
-    const store = join(directory, 'texts');
-    const before = await corpusOf(t, folder, { unit, keeps: () => true }, store);
-    // As version 0.8.0 left them.
-    for (const name of unit ? ['unit-tokens'] : ['tokens', 'few-tokens']) {
-      const index = join(store, name, 'index.jsonl');
-      writeFileSync(
-        index,
-        readFileSync(index, 'utf8')
-          .replace(/"version":\d+/, '"version":4')
-          .replaceAll('"isKept":true,', ''),
-      );
-    }
-    // That version skipped these.
-    writeFileSync(
-      join(folder, 'salaries.xlsx'),
-      foldersOf(pairs).find((files) => 'a.xlsx' in files)['a.xlsx'],
-    );
-    writeFileSync(join(folder, 'skipped.csv'), csvOf([['en', 'de'], ...pairs]));
-    const start = async () => {
-      const data = await readTextData({
-        paths: [folder],
-        directory,
-        splitSeed: 'run',
-        tokenizer: byteTokenizer,
-        context: 24,
-        batch: 2,
-        ignored: undefined,
-        unit,
-      });
-      const marks = data.units?.().marks;
-      data.close?.();
-      return { ...data.report, marks };
-    };
-    for (const _ of [1, 2]) {
-      const { formats, bytes, warnings, marks } = await start();
-      assert.deepEqual(
-        [Object.keys(formats ?? {}), bytes, marks],
-        [['table', 'text'], before.report?.bytes, before.units?.marks],
-      );
-      assert.equal(warnings?.filter((warning) => /as before the upgrade/.test(warning)).length, 5);
-      await eraseRemoved(store);
-    }
-    writeFileSync(join(folder, 'new.tmx'), tmxOf(pairs));
-    assert.deepEqual(
-      (await start()).translations?.map(({ path }) => path),
-      [join(folder, 'new.tmx')],
-    );
-  }
 });
 
 test('the cache of an aligned file follows its partner, and is erased with it', async (t) => {

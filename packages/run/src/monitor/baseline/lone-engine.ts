@@ -1,9 +1,17 @@
 /** An engine that trains on a peer's data outside its run: for the local-only baseline, and for the personal model. */
 import type { Cid, RunConfig } from '@murmuration/base';
-import { originOf, skippedRoundsOf } from '@murmuration/base';
+import { originOf, patternsOf, skippedRoundsOf } from '@murmuration/base';
 import type { EngineInit, EngineState } from '@murmuration/engine';
 import { createFullEngine, type FullEngine } from '@murmuration/engine';
-import { checkLeftOut, engineInitOf, type PeerConfig, parsePeerConfig, savedConfig } from '@murmuration/peer';
+import {
+  checkDoubts,
+  checkLeftOut,
+  engineInitOf,
+  type PeerConfig,
+  parsePeerConfig,
+  savedConfig,
+  skippedFiles,
+} from '@murmuration/peer';
 import { genesisBlockId } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { RunError } from '../../errors.ts';
@@ -46,7 +54,18 @@ export async function openLoneEngine(
 ): Promise<{ readonly engine: FullEngine; readonly state: EngineState }> {
   const graph = otherGraph ?? (await store.getBlob(run.model.graph));
   if (!graph) throw noData(store.directory);
-  const lone = { ...config, privacy: null, trainer: null, device: 'cpu', threads, niceness } as const;
+  const earlier = await skippedFiles(store, config);
+  checkDoubts(earlier);
+  const patterns = patternsOf({ exclude: earlier.skipped }, config);
+  const lone = {
+    ...config,
+    ...patterns,
+    privacy: null,
+    trainer: null,
+    device: 'cpu',
+    threads,
+    niceness,
+  } as const;
   const engine = await createFullEngine({
     ...engineInitOf({ run, runId, graph }, store, lone),
     ...own,

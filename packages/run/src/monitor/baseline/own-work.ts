@@ -46,10 +46,7 @@ export class OwnWorkReader {
     const { run, runId, store, first, last } = stored;
     // A peer that came late, or slept for long, lacks the rounds before.
     const from = Math.max(this.#round + 1, (runId === store.runId && store.firstHeight()) || first + 1);
-    const entries =
-      from > last
-        ? []
-        : (store.chainEntries ?? store.entries)(from, Math.min(entriesAtOnce, last - from + 1));
+    const entries = from > last ? [] : store.chainEntries(from, Math.min(entriesAtOnce, last - from + 1));
     // An external trainer may take more tokens in a step than the baseline does.
     const stepsOf = ({ steps, tokens }: Contribution): number =>
       Math.max(steps, Math.round(tokens / tokensPerStep(run)));

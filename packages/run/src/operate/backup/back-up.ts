@@ -189,7 +189,7 @@ export async function backUp(options: BackupOptions): Promise<Backup> {
   checkSurvivesUpdate(file);
   return readStore(directory, async (store) => {
     const facts = await factsOf(store, keyOnly);
-    const next = { ...facts, runs: store.lineage?.().map(({ runId }) => runId) ?? [] };
+    const next = { ...facts, runs: store.lineage().map(({ runId }) => runId) };
     await checkTarget(file, next, replaces);
     await writeWhole(file, async (path) => {
       const handle = await open(path, 'wx', 0o600);

@@ -88,7 +88,7 @@ export async function restore({ file, directory, signal }: RestoreOptions): Prom
     await unpack(reader, workplace);
     if (facts.kind === 'key') await saveChoices(workplace, facts);
     const isAlone = facts.kind === 'whole' && (await readStore(workplace, isOnlyMember));
-    if (isAlone || (facts.kind === 'key' && facts.runId)) await noteGaps(workplace, facts);
+    if (facts.kind === 'whole' || facts.runId) await completeRecords(workplace, facts, isAlone);
     const { noteRestored } = await import('@murmuration/peer');
     noteRestored(workplace);
     checkPlace(place);
@@ -105,13 +105,18 @@ export async function restore({ file, directory, signal }: RestoreOptions): Prom
   }
 }
 
-/** The original may have made further choices, and certified further rounds, after the backup. */
-async function noteGaps(directory: string, { kind, choices }: BackupFacts): Promise<void> {
-  const { noteBackup, recordChoices } = await import('@murmuration/peer');
+/** A backup may have an earlier format. The original may have made further choices, and certified further rounds, after the backup. */
+async function completeRecords(
+  directory: string,
+  { kind, choices }: BackupFacts,
+  isAlone: boolean,
+): Promise<void> {
+  const { noteBackup, recordChoices, upgrade } = await import('@murmuration/peer');
   const store = openStore({ directory });
   try {
+    upgrade(store);
     if (kind === 'key') recordChoices(store, { ...choices, unknown: 0 });
-    else noteBackup(store);
+    else if (isAlone) noteBackup(store);
   } finally {
     store.close();
   }

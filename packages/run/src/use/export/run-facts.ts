@@ -127,7 +127,7 @@ async function keptFacts(
     const recorded = recordedRound(store, height);
     if (!recorded) return {};
     const { runId, stateRoot } = recorded;
-    const past = needsTotals ? store.pastRounds?.().find(({ round }) => round === height) : undefined;
+    const past = needsTotals ? store.pastRounds().find(({ round }) => round === height) : undefined;
     if (!past?.state) return { runId, stateRoot };
     const { members, guests, tokens } = readLedgerState(past.state);
     const peers = [...members, ...guests].filter((peer) => peer.tokens > 0).length;
