@@ -79,31 +79,33 @@ virtualTest('private pairs are recognized whichever columns are read', async (t)
     );
 });
 
-virtualTest('named columns follow their data, and only unrelated data drop them', async (t) => {
-  await prepare(t);
-  const first = await beginningWith({ ...request, field: 'category' });
-  assert.match(first, /^\w+$/);
-  assert.equal(await beginningWith({ data: ['train.csv'] }), first);
-  renameSync('train.csv', 'moved.csv');
-  assert.equal((await describeTexts({ paths: ['moved.csv'], directory: 'peer' })).beginning, first);
-  assert.equal(await beginningWith({ data: ['moved.csv'] }), first);
+virtualTest(
+  'named columns follow their data, and the owner chooses again for data that lack them',
+  async (t) => {
+    await prepare(t);
+    const first = await beginningWith({ ...request, field: 'category' });
+    assert.match(first, /^\w+$/);
+    assert.equal(await beginningWith({ data: ['train.csv'] }), first);
+    renameSync('train.csv', 'moved.csv');
+    assert.equal((await describeTexts({ paths: ['moved.csv'], directory: 'peer' })).beginning, first);
+    assert.equal(await beginningWith({ data: ['moved.csv'] }), first);
 
-  await backUp({ directory: 'peer', file: 'key.murmur', keyOnly: true });
-  await restore({ directory: 'copy', file: 'key.murmur' });
-  assert.equal(readStore('copy', savedConfig).field, 'category');
+    await backUp({ directory: 'peer', file: 'key.murmur', keyOnly: true });
+    await restore({ directory: 'copy', file: 'key.murmur' });
+    assert.equal(readStore('copy', savedConfig).field, 'category');
 
-  writeTable('raw.csv', 'text,ward');
-  await assert.rejects(beginningWith({ data: ['raw.csv'] }), { code: 'restriction-lapsed' });
-  writeTable('renamed.csv', 'story,ward', 'train.csv');
-  await assert.rejects(beginningWith({ data: ['renamed.csv'] }), { code: 'restriction-lapsed' });
-  writeTable('other.csv', 'story,ward');
-  assert.match(await beginningWith({ data: ['other.csv'] }), / /);
-  copyFileSync('moved.csv', 'copy.csv');
-  assert.equal(await beginningWith({ data: ['copy.csv'] }), first);
-  assert.equal(await beginningWith({ data: ['moved.csv'] }), first);
-  assert.match(await beginningWith({ field: null }), / /);
-  assert.match(await beginningWith({ data: ['moved.csv'] }), / /);
-});
+    writeTable('raw.csv', 'text,ward');
+    await assert.rejects(beginningWith({ data: ['raw.csv'] }), { code: 'restriction-lapsed' });
+    writeTable('renamed.csv', 'story,ward', 'train.csv');
+    await assert.rejects(beginningWith({ data: ['renamed.csv'] }), { code: 'restriction-lapsed' });
+    writeTable('other.csv', 'story,ward');
+    await assert.rejects(beginningWith({ data: ['other.csv'] }), { code: 'restriction-lapsed' });
+    assert.match(await beginningWith({ data: ['other.csv'], field: null }), / /);
+    assert.equal(await beginningWith({ data: ['moved.csv'] }), first);
+    assert.match(await beginningWith({ field: null }), / /);
+    assert.match(await beginningWith({ data: ['moved.csv'] }), / /);
+  },
+);
 
 virtualTest('a failed start saves a column that the data have, and no misspelled one', async (t) => {
   await prepare(t);
@@ -128,7 +130,8 @@ virtualTest('a pair and a speaker follow their data, and a column does not pass 
     text,
   }));
   writeFileSync('chat.json', JSON.stringify({ name: 'A', type: 'personal_chat', id: 0, messages }));
-  const ofOwner = await beginningWith({ data: ['chat.json'] });
+  await assert.rejects(beginningWith({ data: ['chat.json'] }), { code: 'restriction-lapsed' });
+  const ofOwner = await beginningWith({ data: ['chat.json'], field: null });
   assert.match(ofOwner, /^user: swift/);
   const ofOther = await beginningWith({ speaker: 'A' });
   assert.notEqual(ofOther, ofOwner);

@@ -1,6 +1,6 @@
 /**
- * Named columns and speakers leave the others out, so they follow their data. A start on other paths drops them only if
- * the new data have neither what was named nor what was left out, and they return when the earlier data do.
+ * Named columns and speakers leave the others out, so they stay. If new data lack them, the owner chooses again, and the
+ * earlier choice returns with its paths.
  * `languages`, `sentMail` and `contactDetails` suit any data, since they concern only the files that they fit. They stay until they are removed.
  */
 
@@ -13,7 +13,7 @@ import {
   textSettingsOf,
   withHint,
 } from '@murmuration/base';
-import { DocumentsError, findTexts, isWithin, shownNamesMax, surveyFiles } from '@murmuration/documents';
+import { DocumentsError, findTexts, isWithin, surveyFiles } from '@murmuration/documents';
 import type { Settings } from '@murmuration/store';
 import { earlierColumnsMax, previewBytesMax } from '../defaults.ts';
 import { getJson, putJson } from '../json-settings.ts';
@@ -28,7 +28,6 @@ export interface FollowedColumns {
   readonly columns?: Pick<Chosen, keyof TextSettings>;
   /** Why the owner must choose again. */
   readonly problem?: string;
-  readonly notice?: string;
 }
 
 const setting = 'earlier-columns';
@@ -38,7 +37,8 @@ const namedIn = (chosen: Chosen): TextSettings =>
 
 const hasColumns = (chosen: Chosen): boolean => Object.keys(namedIn(chosen)).length > 0;
 
-const areAlike = (one: string, other: string): boolean =>
+/** Whether two paths may name the same data, or a part of them. */
+export const areAlike = (one: string, other: string): boolean =>
   basename(one) === basename(other) || isWithin(one, other) || isWithin(other, one);
 
 /** The saved choice, and those before it. */
@@ -78,61 +78,22 @@ async function survey(chosen: Chosen): Promise<Survey | undefined> {
   }
 }
 
-/** Why the named columns or the speaker do not suit the data. Data that are too large to tell keep them. */
-async function misfitsOf(
-  chosen: Chosen,
-): Promise<{ misfits: Survey['left']; fitsSome: boolean; isSure: boolean }> {
+/** The files that the named columns or the speaker do not suit. Data that are too large to tell keep them. */
+async function misfitsOf(chosen: Chosen): Promise<{ misfits: Survey['left']; fitsSome: boolean }> {
   const { read = [], left = [], unchecked = [] } = (await survey(chosen)) ?? {};
-  const plain = chosen.field ? await survey({ ...chosen, field: null }) : undefined;
-  const chats = [...(plain?.read ?? []), ...(plain?.left ?? [])].filter(({ speakers }) => speakers);
-  const misread = chats
-    .filter(({ path }) => read.some((file) => file.path === path && !file.speakers))
+  const plain = await survey({ ...chosen, field: null, promptField: null, answerField: null, speaker: null });
+  const candidates = [...(plain?.read ?? []), ...(plain?.left ?? [])];
+  const misread = candidates
+    .filter(({ path, speakers }) => speakers && read.some((file) => file.path === path && !file.speakers))
     .map(({ path }) => ({ path, reason: "a chat, in which the chosen column selects everybody's messages" }));
+  const suits = ({ speakers, columns }: (typeof candidates)[number]): unknown =>
+    speakers ? chosen.speaker : columns && (chosen.field ?? chosen.answerField);
   const fitsSome =
     unchecked.length > 0 ||
-    read.some(({ path, format, speakers }) =>
-      speakers
-        ? chosen.speaker
-        : (chosen.field ?? chosen.answerField) &&
-          /^(table|JSON|Parquet)/.test(format) &&
-          !misread.some((chat) => chat.path === path),
-    );
-  const lacking = fitsSome ? [] : left.filter(({ reason }) => /^no (field|speaker) "/.test(reason));
-  return { misfits: [...misread, ...lacking], fitsSome, isSure: unchecked.length === 0 };
-}
-
-/** Whether the misfits, whose reasons list their columns or speakers, are known to have none that `earlier` left out. */
-async function areUnrelated(misfits: Survey['left'], earlier: Chosen): Promise<boolean> {
-  const old = await survey(earlier);
-  if (!old?.read.length || old.unchecked.length > 0) return false;
-  const withheld = old.read.flatMap(({ unread = [], speakers }) => speakers?.names ?? unread);
-  const lists = misfits.map(({ reason }) => reason.split('there are: ')[1] ?? '');
-  // A reason shortens a long list, and conceals a doubtful header.
-  if (lists.some((list) => list.length >= shownNamesMax || /\bcolumn \d/.test(list))) return false;
-  const offered = lists.join();
-  const names = new Set([...old.read, ...old.left].map(({ path }) => basename(path)));
-  if (misfits.some(({ path }) => names.has(basename(path)))) return false;
-  const beginningsOf = async (chosen: Chosen): Promise<Set<string>> =>
-    new Set((await survey(chosen))?.read.map(({ beginning }) => beginning));
-  const beginnings = await beginningsOf({ data: misfits.map(({ path }) => path) });
-  for (const field of new Set(withheld)) {
-    if (offered.toLowerCase().includes(field.replace(/\..*/, '').toLowerCase())) return false;
-    // The column may have been renamed.
-    if (
-      !beginnings.isDisjointFrom(await beginningsOf({ data: earlier.data, exclude: earlier.exclude, field }))
-    )
-      return false;
-  }
-  return true;
-}
-
-/** The latest choice whose columns or speaker the data have. */
-async function fittingChoice(choices: readonly Chosen[], files: Chosen): Promise<Chosen | undefined> {
-  for (const [choice = {}] of Map.groupBy(choices, (each) => JSON.stringify(namedIn(each))).values()) {
-    const { fitsSome, isSure } = await misfitsOf({ ...files, ...namedIn(choice) });
-    if (fitsSome && isSure) return choice;
-  }
-  return undefined;
+    read.some((file) => suits(file) && !file.languages && !misread.some(({ path }) => path === file.path));
+  const suited = new Set(candidates.filter(suits).map(({ path }) => path));
+  const lacking = fitsSome ? [] : left.filter(({ path }) => suited.has(path));
+  return { misfits: [...misread, ...lacking], fitsSome };
 }
 
 /** For a start with the given settings, whose paths are absolute. */
@@ -155,7 +116,6 @@ export async function followColumns(
   const earlier =
     choices.find(({ data }) => data?.some((path) => added.includes(path))) ??
     choices.find(({ data }) => data?.some((path) => added.some((other) => areAlike(path, other)))) ??
-    (await fittingChoice(choices, { data: added, ...patterns })) ??
     // The home screen withdraws the saved data before it starts on others.
     (saved.data?.length || !hasColumns(saved) ? saved : (choices[1] ?? saved));
   const columns = columnsOf(earlier);
@@ -163,18 +123,8 @@ export async function followColumns(
   const keepsData = added.length < (given.data?.length ?? 0);
   if (keepsData && hasColumns(columnsOf(saved)) && !isDeepStrictEqual(columns, columnsOf(saved)))
     return { columns, problem: askAgain(`${added.join(', ')} had other ones than the present data`) };
-  const { misfits, fitsSome } = await misfitsOf({ ...given, ...patterns, ...columns });
-  const [first] = misfits;
-  if (!first) return { columns };
-  if (!fitsSome && (await areUnrelated(misfits, earlier)))
-    return {
-      columns: columnsOf({}),
-      notice: withHint(
-        'Note: the new data lack the saved columns or speaker, so their text is detected',
-        'Check it with `murmur data show`.',
-      ),
-    };
-  return { columns, problem: askAgain(`${first.path} has ${first.reason}`) };
+  const [first] = (await misfitsOf({ ...given, ...patterns, ...columns })).misfits;
+  return first ? { columns, problem: askAgain(`${first.path} has ${first.reason}`) } : { columns };
 }
 
 const askAgain = (cause: string): string =>

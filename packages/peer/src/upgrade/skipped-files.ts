@@ -1,6 +1,6 @@
 /** Compares a peer's data with its `EarlierFiles`. What was skipped becomes an ordinary exclusion; in doubt the owner decides. */
 import { existsSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { type DataSettings, dataSettingsOf, patternsOf, withHint } from '@murmuration/base';
 import {
   DocumentsError,
@@ -13,6 +13,7 @@ import {
 } from '@murmuration/documents';
 import type { Store } from '@murmuration/store';
 import { PeerError } from '../errors.ts';
+import { areAlike } from '../files/saved-columns.ts';
 import type { PeerComponents } from '../peer.ts';
 import { type PeerConfigInput, saveConfig, savedConfig } from '../peer-config.ts';
 import { type EarlierFiles, earlierFilesOf, keysOf, recordEarlierFiles } from './earlier-files.ts';
@@ -34,9 +35,6 @@ const isTable = (path: string): boolean => isSpreadsheet(path) || /\.([ct]sv|tab
 const hasRecords = (path: string): boolean =>
   isTable(path) || /\.(jsonl?|ndjson|parquet)(\.\w+)?$/i.test(path);
 const isInArchive = (path: string): boolean => /\.zip[\\/]/i.test(path);
-
-const areAlike = (one: string, other: string): boolean =>
-  basename(one) === basename(other) || isWithin(one, other) || isWithin(other, one);
 
 /** The files at a path, without those that `opens` accepts and that have no text. A locked one may have some. */
 async function filesAt(

@@ -156,7 +156,7 @@ export async function reviewStart(
   directory: string,
   { onProgress, onRead, onQuestions }: ReviewListeners,
 ): Promise<StartReview> {
-  const { columns, problem, notice } = await columnsFor(peerInitOf(requestOf(given, { directory })).config);
+  const { columns, problem } = await columnsFor(peerInitOf(requestOf(given, { directory })).config);
   const reading = { ...columns, ...given.reading };
   const exclude = await followedExclusions(given, settledConfig(requestOf(given, { directory })));
   const form = { ...given, reading, ...(exclude && { exclude }) };
@@ -176,7 +176,7 @@ export async function reviewStart(
             onQuestions?.({ ...questions, reading }),
           );
     const guessed = await read(seemsSpeech);
-    const notices = [problem, notice].filter((text) => text !== undefined);
+    const notices = problem ? [problem] : [];
     const request: PeerRequest = {
       ...requestOf(form, { directory, privacy }),
       onProgress: (progress) =>

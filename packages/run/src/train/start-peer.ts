@@ -128,9 +128,8 @@ export async function columnsFor(config: PeerConfigInput): Promise<FollowedColum
 /** With the saved columns and speaker that apply to its data. Also throws `PeerError` `restriction-lapsed`. */
 export async function settledInitOf(request: PeerRequest): Promise<PeerInit> {
   const init = peerInitOf(request);
-  const { columns, problem, notice } = init.config.data ? await columnsFor(init.config) : {};
+  const { columns, problem } = init.config.data ? await columnsFor(init.config) : {};
   if (problem) throw new PeerError(problem, { code: 'restriction-lapsed' });
-  if (notice) notify(request, notice);
   return { ...init, config: { ...init.config, ...columns } };
 }
 
