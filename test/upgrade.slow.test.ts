@@ -77,24 +77,6 @@ test('the upgrade of every released directory records what readers infer, and ch
   }
 });
 
-/** Upgrades a directory and excludes what it skipped, in a process that is killed after its `argv[3]`th write. */
-const crashing = `
-  import { savedConfig } from '${import.meta.resolve('../packages/peer/src/peer-config.ts')}';
-  import { excludeSkipped } from '${import.meta.resolve('../packages/peer/src/upgrade/skipped-files.ts')}';
-  import { upgrade } from '${import.meta.resolve('../packages/peer/src/upgrade/upgrade.ts')}';
-  import { openStore } from '${import.meta.resolve('@murmuration/store')}';
-  const store = openStore({ directory: process.argv[1] });
-  let left = Number(process.argv[3]);
-  for (const name of ['putRetention', 'putSetting', 'raiseFormat', 'atomically']) {
-    const write = store[name];
-    store[name] = (...values) => {
-      write(...values);
-      if (--left === 0) process.kill(process.pid, 'SIGKILL');
-    };
-  }
-  upgrade(store);
-  await excludeSkipped(store, { ...savedConfig(store), data: [process.argv[2]] }, false, {});`;
-
 test('a kill after any write of the upgrade loses nothing', (t) => {
   const at = unpack(t, 'd680f812/chat-lora');
   writeFileSync(at('data/pairs.csv'), table);
@@ -103,11 +85,9 @@ test('a kill after any write of the upgrade loses nothing', (t) => {
   for (let writes = 1; ; writes++) {
     const directory = at(`killed-${writes}`);
     cpSync(at('peer'), directory, { recursive: true });
-    const options = ['--conditions=murmuration-source', '--input-type=module', '-e', crashing];
-    const { status, signal, stderr } = spawnSync(process.execPath, [
-      ...options,
-      ...[directory, at('data'), `${writes}`],
-    ]);
+    const script = join(import.meta.dirname, 'releases/killed-upgrade.ts');
+    const words = ['--conditions=murmuration-source', script, directory, at('data'), `${writes}`];
+    const { status, signal, stderr } = spawnSync(process.execPath, words);
     const left = readStore(directory, recordsOf);
     assert.deepEqual(left.choices, choices);
     assert.deepEqual(

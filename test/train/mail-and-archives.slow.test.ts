@@ -51,7 +51,7 @@ virtualTest(
     writeFileSync('b.csv', ['text', ...linesOf('b', 25)].join('\n'));
     writeFileSync('all.mbox', mailboxOf('Sent', 20) + mailboxOf('Inbox', 15));
     await readWith({ ...request, ...lasting, data: ['a.csv'], field: 'story' });
-    assert.equal((await readWith({ data: ['b.csv'] })).documents, 25);
+    assert.equal((await readWith({ data: ['b.csv'], field: null })).documents, 25);
     assert.deepEqual([readStore('peer', savedConfig).field, lastingIn('peer')], [null, lasting]);
     assert.equal((await describeTexts({ paths: ['all.mbox'], directory: 'peer' })).documents, 35);
     assert.equal((await readWith({ data: ['all.mbox'] })).documents, 35);

@@ -64,7 +64,7 @@ virtualTest('named columns are saved, apply to test data, and are replaced as a 
     /^user: \w+\s+assistant/,
   );
   assert.doesNotMatch(await beginningWith({ field: 'text' }), /assistant/);
-  assert.ok(!('answerField' in readStore('peer', savedConfig)));
+  assert.equal(readStore('peer', savedConfig).answerField, null);
 });
 
 virtualTest('private pairs are recognized whichever columns are read', async (t) => {

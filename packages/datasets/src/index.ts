@@ -45,7 +45,7 @@ export { createCorpus } from './corpus/create-corpus.ts';
 export { createUnitCorpus } from './corpus/create-unit-corpus.ts';
 export { encodeConversation } from './corpus/encoded.ts';
 export { eraseRemoved } from './corpus/erase-removed.ts';
-export { filesRead } from './corpus/files-read.ts';
+export { filesRead, isEarlierCache } from './corpus/files-read.ts';
 export { createPace } from './corpus/reading-pace.ts';
 export { UnitCounter } from './corpus/unit-counter.ts';
 export { evaluationContextMax, heldOutShare, notableClippedShare } from './defaults.ts';

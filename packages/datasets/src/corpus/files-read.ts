@@ -60,3 +60,11 @@ export function filesRead(directory: string): readonly ReadFile[] | undefined {
   const indexes = storeNames.map((name) => join(directory, name, 'index.jsonl'));
   return indexes.some(existsSync) ? filesIn([join(directory, earlierName), ...indexes]) : undefined;
 }
+
+/** Whether version 0.8.0 or earlier began this cache. Version 0.9.0 marked the files that it went on reading or skipping as before. */
+export const isEarlierCache = (directory: string): boolean =>
+  existsSync(join(directory, 'kept-files.json')) ||
+  [earlierName, ...storeNames.map((name) => join(name, 'index.jsonl'))]
+    .map((name) => join(directory, name))
+    .filter(existsSync)
+    .some((index) => /^\{"version":[0-5]\b|"isKept":true/.test(readFileSync(index, 'utf8')));

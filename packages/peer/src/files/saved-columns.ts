@@ -91,7 +91,7 @@ async function misfitsOf(chosen: Chosen): Promise<{ misfits: Survey['left']; fit
   const fitsSome =
     unchecked.length > 0 ||
     read.some((file) => suits(file) && !file.languages && !misread.some(({ path }) => path === file.path));
-  const suited = new Set(candidates.filter(suits).map(({ path }) => path));
+  const suited = new Set(candidates.filter((file) => file.speakers ?? suits(file)).map(({ path }) => path));
   const lacking = fitsSome ? [] : left.filter(({ path }) => suited.has(path));
   return { misfits: [...misread, ...lacking], fitsSome };
 }

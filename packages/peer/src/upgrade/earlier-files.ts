@@ -3,10 +3,9 @@
  * may rely on that. Only its token cache tells which, and the next reading replaces that cache. The data themselves may
  * have moved or be unplugged, so the record lasts until a start has found them.
  */
-import { hash } from 'node:crypto';
-import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { filesRead } from '@murmuration/datasets';
+import { sha256 } from '@murmuration/base';
+import { filesRead, isEarlierCache } from '@murmuration/datasets';
 import type { FileMark } from '@murmuration/documents';
 import type { Store } from '@murmuration/store';
 import { getJson, putJson } from '../json-settings.ts';
@@ -30,13 +29,8 @@ const setting = 'earlier-files';
 
 /** A file is known at its place, and by name and size after a move. These are digests, since backups contain the settings. */
 export const keysOf = ({ path, size }: FileMark): string[] =>
-  [path, `${basename(path)}/${size}`].map((key) => hash('sha256', key, 'base64').slice(0, 12));
-
-/** Version 0.9.0 raised the cache's version to 6, and marked what it went on reading or skipping as before. */
-const isEarlierCache = (texts: string): boolean =>
-  existsSync(join(texts, 'kept-files.json')) ||
-  globSync(['*/index.jsonl', 'read-earlier.jsonl'], { cwd: texts }).some((index) =>
-    /^\{"version":[0-5]\b|"isKept":true/.test(readFileSync(join(texts, index), 'utf8')),
+  [path, `${basename(path)}/${size}`].map((key) =>
+    Buffer.from(sha256(Buffer.from(key))).toString('base64', 0, 9),
   );
 
 function inferred(store: Store): EarlierFiles | undefined {

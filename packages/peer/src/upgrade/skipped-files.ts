@@ -1,10 +1,10 @@
 /** Compares a peer's data with its `EarlierFiles`. What was skipped becomes an ordinary exclusion; in doubt the owner decides. */
-import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type DataSettings, dataSettingsOf, patternsOf, withHint } from '@murmuration/base';
 import {
   DocumentsError,
   type FileMark,
+  isPresent,
   isUnread,
   isWithin,
   type ReadFile,
@@ -85,7 +85,7 @@ async function compare({ paths, settled, read }: EarlierFiles, chosen: Chosen): 
       .find((share) => share !== undefined);
   const isKnown = (file: FileMark): boolean => shareOf(file) !== undefined;
   const isOpen = ({ path }: FileMark): boolean => !settled.some((done) => isWithin(path, done));
-  const mayHaveMoved = paths.some((path) => !existsSync(path));
+  const mayHaveMoved = paths.some((path) => !isPresent(path));
   const [skipped, doubtful, compared]: [string[], string[], string[]] = [[], [], []];
   let hasMoved = false;
   for (const root of (chosen.data ?? []).map((path) => resolve(path))) {
@@ -146,7 +146,7 @@ export async function excludeSkipped(
   const reason = 'an earlier version did not train on it, so it is saved as --exclude';
   if (path) components.onEvent?.({ kind: 'files-skipped', count: files.skipped.length, path, reason });
   const settled = [...earlier.settled, ...compared];
-  const isReplaced = (old: string): boolean => hasMoved && !existsSync(old) && !chosen.data?.includes(old);
+  const isReplaced = (old: string): boolean => hasMoved && !isPresent(old) && !chosen.data?.includes(old);
   const paths = earlier.paths.filter(
     (old) => !isReplaced(old) && !settled.some((root) => isWithin(old, root)),
   );
