@@ -87,7 +87,7 @@ test('a reader that follows the model does not fall back to the checkpoint when 
   assert.equal(common.newest().height, round);
   const other = openStore({ directory });
   t.after(() => other.close());
-  assert.equal(common.newest({ mayLag: true }).height, round);
+  assert.equal(common.newest().height, round);
 });
 
 test('a restored backup exports the last certified round', async () => {

@@ -10,7 +10,7 @@ import { hashBytes } from '@murmuration/store';
 import { hear, nothingHeard } from '../../packages/page/browser/connection.ts';
 import { Updates } from '../../packages/page/src/updates.ts';
 import { verifyAmendments } from '../../packages/run/src/audit/verify-amendments.ts';
-import { readAlone } from '../../packages/run/src/monitor/baseline/alone-file.ts';
+import { readAlone } from '../../packages/run/src/personal/baseline/alone-file.ts';
 import { until } from '../until.ts';
 import { virtualTest } from '../virtual-test.ts';
 import { amendableRun, inStore } from './amended-run.ts';

@@ -118,11 +118,8 @@ export { stopPeer } from './operate/stop-peer.ts';
 export { type WithdrawOptions, withdrawFromReplay } from './operate/withdraw.ts';
 export { withdrawClassSums } from './operate/withdraw-sums.ts';
 
-// Monitor: status, warnings, and a local-only baseline.
+// Monitor: status and warnings.
 
-export { trainAlone } from './monitor/baseline/open-alone.ts';
-export type { Comparison, SetCurves } from './monitor/baseline/set-curves.ts';
-export type { AloneNews, AloneResult, TrainAloneOptions } from './monitor/baseline/train-alone.ts';
 export { type BestRound, bestRound } from './monitor/best-round.ts';
 export type { Finding } from './monitor/findings.ts';
 export { pictureOf, stallIn, statusOf, watchRun } from './monitor/open-watch.ts';
@@ -133,7 +130,9 @@ export type { LearningCurves, RunPicture, RunWatch, WatchedPeer } from './monito
 
 // Personal: the shared model after local fine-tuning, and whether joining paid off.
 
-export { compareModels, trainPersonal } from './personal/open-personal.ts';
+export type { Comparison, SetCurves } from './personal/baseline/set-curves.ts';
+export type { AloneNews, AloneResult, TrainAloneOptions } from './personal/baseline/train-alone.ts';
+export { compareModels, trainAlone, trainPersonal } from './personal/open-personal.ts';
 export type {
   CompareOptions,
   ModelComparison,
@@ -233,12 +232,10 @@ export type { AskedTable } from './review/questions.ts';
 export type { ReviewedFile } from './review/review-files.ts';
 export type { ReviewQuestions, StartReview } from './review/review-start.ts';
 export type { Reading, StartForm } from './review/start-form.ts';
-export { startPeer } from './train/open-training.ts';
-export { savedData } from './train/saved-data.ts';
+export { savedData, startPeer } from './train/open-training.ts';
 export { resultSections } from './use/all-sites/result-sections.ts';
 export { checkMayExport } from './use/export/exported-state.ts';
-export { metricRows } from './use/metrics-in-words.ts';
-export { driftInWords, outcomeRows } from './use/outcome-in-words.ts';
+export { driftInWords, metricRows, outcomeRows } from './use/metrics-in-words.ts';
 export { temperatureDefault } from './use/use-model.ts';
 
 /** They load the runtime. */

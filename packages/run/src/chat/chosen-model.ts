@@ -30,18 +30,8 @@ export const generationThreads = (): number => Math.max(1, Math.floor(navigator.
 
 /** Throws `RunError` `bad-option`, and as `openNewestModel` and `openRoutedModel`. */
 export async function openChosenModel(choice: ModelChoice, polling?: Polling): Promise<NewestModel> {
-  const {
-    directory,
-    model,
-    part,
-    best,
-    round,
-    personal,
-    exact,
-    threads = generationThreads(),
-    onProgress,
-    signal,
-  } = choice;
+  const { directory, model, part, best, round, personal, exact, onProgress, signal } = choice;
+  const { threads = generationThreads(), staysOnline = false } = choice;
   signal?.throwIfAborted();
   if (!Number.isInteger(threads) || threads < 1)
     throw badOption(`threads: must be a whole number of at least 1, got ${threads}`);
@@ -56,11 +46,10 @@ export async function openChosenModel(choice: ModelChoice, polling?: Polling): P
   }
   if (directory === undefined)
     throw badOption('Cannot open a model: none is named. Pass `directory` or `model`.');
-  const { hasParts } = await partOperations();
+  const { hasParts, openRoutedModel } = await partOperations();
   if (part === undefined && (best || personal || round !== undefined || !(await hasParts(directory))))
     return followModel({ directory }, { best, round, personal, exact, threads }, polling);
-  const { routeModel } = await import('../parts/routed-model.ts');
   const onDownload = (name: string, share: number): void =>
     onProgress?.({ kind: 'downloading', name, share });
-  return routeModel({ directory, part, exact, threads, onDownload }, choice);
+  return openRoutedModel({ directory, part, exact, threads, onDownload, staysOnline, signal });
 }

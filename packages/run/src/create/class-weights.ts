@@ -1,5 +1,7 @@
 /** From class weights by name to a weighted loss, for every kind of classifier. */
+
 import { classIndexer, classNamesOf, isMultiLabel, namesInWords, samplesSchema } from '@murmuration/base';
+import { classesOf, withClassWeights } from '@murmuration/graph';
 import type { RunModel } from '@murmuration/peer';
 import { badOption, type RunError } from '../errors.ts';
 import type { NamedWeights } from './settings.ts';
@@ -9,7 +11,6 @@ export const weightsRefusal = (problem: string): RunError =>
 
 /** The names of a classifier's classes, or their indices if the run has none. Throws `RunError` for other models. */
 export async function weightedClassesOf({ graph, data }: RunModel): Promise<readonly string[]> {
-  const { classesOf } = await import('@murmuration/graph');
   const samples = data.kind === 'table' || data.kind === 'arrays' ? samplesSchema.parse(data) : undefined;
   if (samples && isMultiLabel(samples))
     throw weightsRefusal('the run predicts several labels. Remove the option.');
@@ -23,7 +24,6 @@ export async function weightedClassesOf({ graph, data }: RunModel): Promise<read
 
 /** Throws `RunError` `bad-option`. */
 export async function withNamedWeights(model: RunModel, named: NamedWeights | 'balanced'): Promise<RunModel> {
-  const { withClassWeights } = await import('@murmuration/graph');
   const classes = await weightedClassesOf(model);
   if (named === 'balanced')
     throw weightsRefusal(

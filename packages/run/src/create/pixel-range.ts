@@ -1,5 +1,7 @@
 /** The pixel range of a new run. It never depends on the founder's data: other peers may have other images. */
+
 import { type PixelRange, pixelRangeKey, pixelRangeSchema } from '@murmuration/base';
+import { frozenOf, parametersOf } from '@murmuration/graph';
 import type { RunModel } from '@murmuration/peer';
 import { badOption } from '../errors.ts';
 
@@ -17,7 +19,6 @@ export async function withPixelRange(model: RunModel, given: PixelRange | undefi
   const { data, graph } = model;
   if (data.kind === 'arrays') {
     const { pictureInputOf } = await import('@murmuration/datasets');
-    const { frozenOf, parametersOf } = await import('@murmuration/graph');
     const weights = new Set([...parametersOf(graph), ...frozenOf(graph)].map(({ name }) => name));
     if (graph.graph.inputs.some((input) => !weights.has(input.name) && pictureInputOf(input)))
       return { ...model, data: { ...data, pixelRange: given ?? exportedRange(model) ?? 'per-image' } };

@@ -1,5 +1,7 @@
 /** All peers see a run's settings without noise, so none may be derived from private data. */
+
 import { dataSettingsOf } from '@murmuration/base';
+import { declaresSchema, sharesRecords } from '@murmuration/datasets';
 import { whyDataAreProtected, whyPolicyProtects } from '@murmuration/peer';
 import { badOption } from '../errors.ts';
 import { settledDataPaths } from './data-paths.ts';
@@ -28,7 +30,6 @@ export async function whyExampleIsPrivate(
   paths: readonly string[],
   request: Request,
 ): Promise<string | undefined> {
-  const { sharesRecords } = await import('@murmuration/datasets');
   const { data } = request;
   const reason = data && (await whyPrivate(request));
   const unit = privacyUnitOf(request);
@@ -39,7 +40,6 @@ export async function whyExampleIsPrivate(
 
 /** The path of `--schema`, if that is an example table and no declared schema. */
 export async function exampleTableOf({ schema }: Request): Promise<string | undefined> {
-  const { declaresSchema } = await import('@murmuration/datasets');
   const [file] = schema === undefined ? [] : settledDataPaths([schema], '--schema');
   return file === undefined || (await declaresSchema(file)) ? undefined : file;
 }

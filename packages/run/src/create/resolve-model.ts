@@ -1,4 +1,6 @@
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isCheckpoint, modelNameOf, readConfig, readModelHeader } from '@murmuration/models';
 import { checkModelSize, type ModelUse } from '../prepare/model-size.ts';
 import { roleIn } from './machine-check.ts';
 import type { Following } from './progress.ts';
@@ -54,7 +56,6 @@ export async function resolveModel(
   use: ModelUse | 'tokenizer',
   following: Following,
 ): Promise<ResolvedModel> {
-  const { isCheckpoint, modelNameOf, readModelHeader } = await import('@murmuration/models');
   const path = existsSync(nameOrPath) ? nameOrPath : await download(nameOrPath, use, following);
   const name = modelNameOf(path);
   if (use !== 'tokenizer' && use.kind === 'training' && isCheckpoint(path))
@@ -73,4 +74,16 @@ export async function resolveModelOptions<
     ...(tokenizer &&
       tokenizer !== 'bytes' && { tokenizer: (await resolveModel(tokenizer, 'tokenizer', following)).path }),
   };
+}
+
+/** The `config.json` of a model, or an empty one. It is downloaded only if `mayDownload`. */
+export async function configOf(
+  { model, signal }: Request,
+  mayDownload: () => boolean,
+): Promise<ReturnType<typeof readConfig>> {
+  if (model === undefined) return {};
+  const file = join(model, 'config.json');
+  if (existsSync(model)) return existsSync(file) ? readConfig(file, model) : {};
+  const { findConfig } = await import('@murmuration/models/hub');
+  return (await findConfig(model, { mayDownload, signal })) ?? {};
 }

@@ -1,4 +1,5 @@
 import type { Trainable, TrainingRequest } from '@murmuration/graph';
+import { isCheckpoint } from '@murmuration/models';
 import { type Overrides, withoutUnset } from '@murmuration/recipe';
 import { badOption } from '../errors.ts';
 import type { RunSettings } from './settings.ts';
@@ -32,7 +33,6 @@ export async function knownOf<Options extends TrainingOptions>(
   file: string,
   options: Options,
 ): Promise<Options> {
-  const { isCheckpoint } = await import('@murmuration/models');
   return isCheckpoint(file)
     ? { samples: 'text', loss: { kind: 'cross-entropy' }, tokenizer: file, ...options }
     : options;

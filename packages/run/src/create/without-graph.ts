@@ -1,6 +1,8 @@
 /** A run of a safetensors folder that only attached jobs can train, since the peer has no graph of its architecture. */
+
 import { statSync } from 'node:fs';
 import type { FactError } from '@murmuration/base';
+import { openGraphless } from '@murmuration/models';
 import { badOption } from '../errors.ts';
 import type { ChosenModel } from './choose-model.ts';
 import { notify } from './progress.ts';
@@ -54,7 +56,6 @@ export async function modelWithoutGraph(request: Request): Promise<ChosenModel> 
     throw badOption(
       `Cannot use ${flagOf(stray)} with --samples own: attached jobs have their own model code, optimizer and data. Omit it.`,
     );
-  const { openGraphless } = await import('@murmuration/models');
   const { graph, parameters } = openGraphless(folder);
   if (!request.samples)
     notify(

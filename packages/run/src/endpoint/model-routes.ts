@@ -9,15 +9,14 @@ import {
   sendEvents,
 } from '@murmuration/system/web';
 import type { Tokenizer } from '@murmuration/tokenizer';
+import type { NewestModel } from '../use/newest-model.ts';
 import { type AnswerForm, chatForm, completionForm } from './answers/answer-form.ts';
-import type { Answered } from './answers/answer-order.ts';
-import { answerOrder } from './answers/answer-order.ts';
+import { type Answered, answerOrder } from './answers/answer-order.ts';
 import { checkName, namesOf } from './answers/model-name.ts';
 import type { Reply } from './answers/reply.ts';
 import { createStreamedReply } from './answers/streamed-reply.ts';
 import { createWaitingLine } from './answers/waiting-line.ts';
 import { createWholeReply } from './answers/whole-reply.ts';
-import type { NewestModel } from './newest-model.ts';
 import { readChatRequest } from './requests/chat-request.ts';
 import { readCompletionRequest } from './requests/completion-request.ts';
 import type { Order } from './requests/order.ts';

@@ -1,8 +1,7 @@
 import type { PeerId, RunConfig } from '@murmuration/base';
-import { readLedgerState, type WeighedDelta, weighEntries } from '@murmuration/protocol';
+import { lowerMedian, readLedgerState, type WeighedDelta, weighEntries } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
-import { lowerMedian } from './round-time.ts';
 
 /** What the ledger says of a peer that took part in certified rounds. */
 export interface Participant {

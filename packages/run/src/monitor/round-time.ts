@@ -1,6 +1,8 @@
 /** How long a round takes, and what follows from that for the end of the run. */
+
 import type { RunConfig } from '@murmuration/base';
 import type { RoundMetrics } from '@murmuration/peer';
+import { lowerMedian } from '@murmuration/protocol';
 import { stalledMinMs, stalledRounds } from './findings.ts';
 
 /** When the run ends. */
@@ -14,9 +16,6 @@ export interface Estimate {
 
 /** Rounds that come faster were certified long before: the peer catches up. Older releases did not mark those. */
 const roundMinMs = 20;
-
-export const lowerMedian = (values: readonly number[]): number | undefined =>
-  values.toSorted((a, b) => a - b)[(values.length - 1) >> 1];
 
 /**
  * The mean of the rounds that this peer saw from beginning to end: without the time in which it was down or caught up

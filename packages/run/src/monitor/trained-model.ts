@@ -1,4 +1,6 @@
 import { hasGivenWeights, type RunConfig, tokenizerFileOf } from '@murmuration/base';
+import { readModel } from '@murmuration/graph';
+import { constantWeightsIn, originIn } from '@murmuration/models';
 import type { Store } from '@murmuration/store';
 
 /** Which model a run trains. */
@@ -37,8 +39,6 @@ function modelOfSettings(run: RunConfig): TrainedModel {
 export async function modelOf(run: RunConfig, store: Pick<Store, 'getBlob'>): Promise<TrainedModel> {
   const model = modelOfSettings(run);
   if (!model.isPretrained) return model;
-  const { constantWeightsIn, originIn } = await import('@murmuration/models');
-  const { readModel } = await import('@murmuration/graph');
   try {
     const bytes = await store.getBlob(run.model.graph);
     if (!bytes) return model;

@@ -1,9 +1,10 @@
 /** What keeps the model from learning, though rounds are certified. */
+
 import type { PeerId } from '@murmuration/base';
 import { bestOf, type MeasuredRound } from '@murmuration/peer';
+import { lowerMedian } from '@murmuration/protocol';
 import { type CertifiedDelta, roundsPerDelta } from './participants.ts';
 import type { PeerState } from './peer-states.ts';
-import { lowerMedian } from './round-time.ts';
 
 /** `slow`: it makes few deltas; `late`: most of them expire before a round takes them; `distrusted`: clipping or scores. */
 type LowWeightCause = 'guest' | 'slow' | 'late' | 'distrusted';

@@ -18,10 +18,9 @@ import {
 } from '@murmuration/peer';
 import type { Store } from '@murmuration/store';
 import type { RunEvaluations } from '../audit/evaluations-of.ts';
-import { editionIn } from '../parts/edition-in.ts';
-import type { EditionReport } from '../parts/edition-report.ts';
+import { type EditionReport, editionIn } from '../parts/edition-report.ts';
+import { heldPointsMax, type SetCurves, SetCurvesReader } from '../personal/baseline/set-curves.ts';
 import { runOf } from '../run-of.ts';
-import { heldPointsMax, type SetCurves, SetCurvesReader } from './baseline/set-curves.ts';
 import type { Finding } from './findings.ts';
 import { bagOfWordsWarnings, outcomeWarnings } from './outcome-warnings.ts';
 import { longConversations, type OwnData, ownDataOf } from './own-data.ts';

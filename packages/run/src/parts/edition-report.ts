@@ -1,12 +1,13 @@
 /** An edition as people see it: its parts, who keeps them, and what the whole weighs. */
 import { type Cid, frozenBytes, type PeerId } from '@murmuration/base';
 import {
-  type Catalog,
+  Catalog,
   editionOf,
   type KnownKeeper,
   linkAddresses,
   modelSecretOf,
   type PartState,
+  savedKeepers,
 } from '@murmuration/peer';
 import { formatRunWord } from '../join/link-word.ts';
 
@@ -72,3 +73,21 @@ export function reportOf(catalog: Catalog, keepers: readonly Omit<KnownKeeper, '
     })),
   };
 }
+
+function reading<Result>(directory: string, read: (catalog: Catalog) => Result): Result | undefined {
+  const catalog = Catalog.open(directory);
+  try {
+    return catalog && read(catalog);
+  } finally {
+    catalog?.close();
+  }
+}
+
+/** The edition as the directory has it, without any connection. Its keepers are known while its peer runs. */
+export const editionIn = (directory: string, isRunning: boolean): Omit<EditionReport, 'link'> | undefined =>
+  reading(directory, (catalog) => {
+    const { link: _, ...report } = reportOf(catalog, isRunning ? savedKeepers(catalog) : []);
+    return report;
+  });
+
+export const modelLinkIn = (directory: string): string | undefined => reading(directory, modelLinkOf);

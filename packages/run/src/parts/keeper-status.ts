@@ -3,8 +3,7 @@ import { existsSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Catalog } from '@murmuration/peer';
 import { processUsing } from '@murmuration/store';
-import { editionIn } from './edition-in.ts';
-import type { EditionReport } from './edition-report.ts';
+import { type EditionReport, editionIn } from './edition-report.ts';
 
 interface KeeperStatus {
   /** The process that uses the directory. */

@@ -11,13 +11,19 @@ import {
   type ListedPart,
   measuredRounds,
 } from '@murmuration/peer';
-import { partsMax, signOffer } from '@murmuration/protocol';
-import { openSentBook, openStore, readStore, type Store } from '@murmuration/store';
+import { checkOffer, type Offer, partsMax, signOffer } from '@murmuration/protocol';
+import {
+  hashBytes,
+  openSentBook,
+  openStore,
+  readStore,
+  type Store,
+  verifySignature,
+} from '@murmuration/store';
 import { proveUpTo } from '../audit/prove-share.ts';
 import { badOption } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { openCommonModel } from '../use/open-model.ts';
-import { foundedPart } from './founded-part.ts';
 import { type PartsAccess, type PartsPlace, waitFor, withParts } from './parts-access.ts';
 
 /** The options of `offerPart`, which publishes or withdraws a part. */
@@ -53,6 +59,27 @@ function checkFounder({ partOf, founders, name }: RunConfig, { identity, directo
     throw badOption(
       `Only a founder of ${name} can offer or withdraw it, and ${directory} belongs to a peer that joined. Ask the founder.`,
     );
+}
+
+/** The settings of the part that a directory's key has founded, from its offer. Throws `RunError` `bad-option`. */
+async function foundedPart(catalog: Catalog, { identity, directory, runId }: Store): Promise<RunConfig> {
+  const listed = catalog.parts().filter((part) => part.runId === (runId ?? part.runId));
+  // A stranger's part can name any key as a founder.
+  const signed = listed.filter(({ founder }) => founder === identity.peer);
+  const founded: Offer[] = [];
+  for (const part of signed.length > 0 ? signed : listed) {
+    const bytes = await catalog.store.getBlob(part.offer);
+    const offer = bytes && checkOffer(bytes, catalog.trunk, { hash: hashBytes, verify: verifySignature });
+    if (offer?.run.founders.includes(identity.peer)) founded.push(offer);
+  }
+  const offered = founded.filter(({ state }) => state);
+  const found = offered[0] ?? founded[0];
+  if (found && offered.length <= 1) return found.run;
+  throw badOption(
+    found
+      ? `Cannot choose a part: the key in ${directory} has founded ${offered.map(({ run }) => run.name).join(' and ')}. Run \`murmur join\` there with the link of one, and try again.`
+      : `Nothing to withdraw: no keeper that is online has a part that the key in ${directory} has founded. Restore a backup of the founder, and pass the link of a running keeper.`,
+  );
 }
 
 /** A withdrawal would publish a part that nobody knows of, and a full catalog would drop an offer. */

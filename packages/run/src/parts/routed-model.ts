@@ -57,10 +57,12 @@ class RoutedModel implements NewestModel {
     return editionOf(access.catalog).parts.filter(({ runId }) => runId !== common.runId);
   }
 
+  #namesWith(offered: readonly { readonly name: string }[]): readonly string[] {
+    return [...new Set([...(this.#own ? [this.#own] : []), ...offered.map(({ name }) => name), trunkName])];
+  }
+
   parts(): readonly string[] {
-    return [
-      ...new Set([...(this.#own ? [this.#own] : []), ...this.#offered().map(({ name }) => name), trunkName]),
-    ];
+    return this.#namesWith(this.#offered());
   }
 
   async newest({ part = this.#fixed, text }: PartWish = {}): Promise<ReadyModel> {
@@ -91,10 +93,7 @@ class RoutedModel implements NewestModel {
   /** A text that is too short to tell stays with the part that answered last. */
   async #fitting(text: string): Promise<string> {
     const { access, common, model } = this.#components;
-    const available = this.#offered().filter((part) => access.isAvailable(part));
-    const names = [
-      ...new Set([...(this.#own ? [this.#own] : []), ...available.map(({ name }) => name), trunkName]),
-    ];
+    const names = this.#namesWith(this.#offered().filter((part) => access.isAvailable(part)));
     const tokens = encodePrompt(common.tokenizer, text.slice(-routedText.characters)).slice(
       -Math.min(routedText.tokens, model.context),
     );
@@ -132,27 +131,21 @@ class RoutedModel implements NewestModel {
   }
 }
 
-interface Opening {
+export interface RouteOptions
+  extends PartsPlace,
+    Pick<PartWish, 'part'>,
+    Pick<NewestModelOptions, 'threads' | 'exact'> {
+  /** Follows new offers until it is closed, as by default. Otherwise the parts are downloaded at once. */
   readonly staysOnline?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
-
-export type RouteOptions = PartsPlace &
-  Pick<PartWish, 'part'> &
-  Pick<NewestModelOptions, 'threads' | 'exact'>;
 
 /**
  * Opens a model in which all offered parts can answer, and downloads them when they are needed. `part` answers unless a
  * request names another; without it, the one that fits the text. Throws as `PartsAccess.open` and `openNewestModel`.
  */
-export const openRoutedModel = (options: RouteOptions): Promise<NewestModel> =>
-  routeModel(options, { staysOnline: true });
-
-export async function routeModel(
-  options: RouteOptions,
-  { staysOnline, signal }: Opening,
-): Promise<NewestModel> {
-  const { directory, part, threads = 1, exact = false } = options;
+export async function openRoutedModel(options: RouteOptions): Promise<NewestModel> {
+  const { directory, part, threads = 1, exact = false, staysOnline = true, signal } = options;
   const access = await PartsAccess.open(options, { isAsked: false });
   let common: CommonModel | undefined;
   let routed: RoutedModel | undefined;

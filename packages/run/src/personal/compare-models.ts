@@ -8,7 +8,7 @@ import { agreedModel, personalFolder, personalModelCaveat } from '@murmuration/p
 import type { LocalModel } from '@murmuration/system';
 import { generationThreads } from '../chat/chosen-model.ts';
 import { RunError } from '../errors.ts';
-import { baselineCheckpoints } from '../monitor/baseline/train-alone.ts';
+import { baselineCheckpoints } from './baseline/train-alone.ts';
 import { compared, comparedSamplesMin } from './defaults.ts';
 import { bytesOf, load } from './fine-tune.ts';
 import { gainOver, meanLoss, verdictOf } from './paired-difference.ts';

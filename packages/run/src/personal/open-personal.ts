@@ -1,4 +1,6 @@
-/** What trains a personal model is loaded on first use. */
+/** What trains a personal model or its baseline is loaded on first use. */
+
+import type { AloneResult, TrainAloneOptions } from './baseline/train-alone.ts';
 import type { CompareOptions, ModelComparison, PersonalModel, PersonalOptions } from './personal.ts';
 
 /**
@@ -15,3 +17,14 @@ export const trainPersonal = async (options: PersonalOptions): Promise<PersonalM
  */
 export const compareModels = async (options: CompareOptions): Promise<ModelComparison> =>
   (await import('./compare-models.ts')).compareModels(options);
+
+/**
+ * Trains a local-only baseline with the same amount of work that the peer has contributed, for comparison with the
+ * shared model. It follows a running peer, and a later call resumes. Throws `RunError` `no-store` if the directory has
+ * no run, `no-data` if the peer has no training data, `StoreError` `locked` if another process is training the
+ * baseline, and engine errors.
+ */
+export async function trainAlone(options: TrainAloneOptions): Promise<AloneResult> {
+  const { trainBeside } = await import('./baseline/train-alone.ts');
+  return trainBeside(options);
+}

@@ -2,18 +2,26 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { dataSettingsOf, EngineError, encodeCbor, fineTunesText, sha256 } from '@murmuration/base';
+import {
+  dataSettingsOf,
+  EngineError,
+  encodeCbor,
+  fineTunesText,
+  isMultiLabel,
+  sha256,
+} from '@murmuration/base';
 import { dataRevision } from '@murmuration/documents';
 import type { FullEngine } from '@murmuration/engine';
+import { classesOf, readModel, withOnlyClasses, writeModel } from '@murmuration/graph';
 import { ledgerOf, personalFolder } from '@murmuration/peer';
 import { type Recipe, recipeOf } from '@murmuration/recipe';
 import { lockFolder, type Store, StoreError } from '@murmuration/store';
 import { type LocalModel, localModelAt, readVector, recordLocalModel, removeTree } from '@murmuration/system';
 import { generationThreads } from '../chat/chosen-model.ts';
 import { badOption, RunError } from '../errors.ts';
-import { type LonePeer, lonePeerOf, openLoneEngine } from '../monitor/baseline/lone-engine.ts';
+import { countClasses } from '../prepare/count-classes.ts';
+import { type LonePeer, lonePeerOf, openLoneEngine } from './baseline/lone-engine.ts';
 import { type FineTuneInit, fineTune, personalRunOf } from './fine-tune.ts';
-import { graphForOwnClasses } from './own-classes.ts';
 import type { PersonalOptions } from './personal.ts';
 
 /** Raise it when the same inputs give another model, so that stored ones are outdated. */
@@ -48,6 +56,17 @@ function nameTrainingData(error: unknown): never {
     { code: 'bad-file' },
     { cause: error },
   );
+}
+
+/** A graph that leaves the classes of other sites alone. Nothing unless a classifier's data lack a class. */
+async function graphForOwnClasses({ store, run, config }: LonePeer): Promise<Uint8Array | undefined> {
+  const { data } = run;
+  const bytes = (data.kind === 'table' || data.kind === 'arrays') && (await store.getBlob(run.model.graph));
+  const graph = bytes && readModel(bytes);
+  if (!graph || !(classesOf(graph) || isMultiLabel(data))) return undefined;
+  const counts = await countClasses({ graph, data }, config.data, dataSettingsOf(config));
+  const isPresent = counts.map((count) => count > 0);
+  return isPresent.includes(false) ? writeModel(withOnlyClasses(graph, isPresent)) : undefined;
 }
 
 export class Workshop {

@@ -1,9 +1,11 @@
 /** The language models that Hugging Face's libraries, Ollama and LM Studio have downloaded to this machine. */
+
 import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { entriesBelow, languageModelSizeAt, modelNameOf, ollamaModelsIn } from '@murmuration/models';
 import { cachedSnapshots, hubSettings } from '@murmuration/models/hub';
+import { answerOf } from '@murmuration/system';
 
 export interface ModelOnDisk {
   /** For display: `qwen3:0.6b`. */
@@ -29,16 +31,8 @@ const ollamaServiceFolders = [
   '/var/snap/ollama/common/models',
 ];
 
-function attempt<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
-
 const textOf = (path: string): string | undefined =>
-  attempt(() => (statSync(path).isFile() ? readFileSync(path, 'utf8').trim() : undefined));
+  answerOf(() => (statSync(path).isFile() ? readFileSync(path, 'utf8').trim() : undefined));
 
 const ggufsIn = (folder: string): readonly Candidate[] =>
   entriesBelow(folder, 1)
@@ -48,7 +42,7 @@ const ggufsIn = (folder: string): readonly Candidate[] =>
 function ofHuggingFace(): readonly Candidate[] {
   return entriesBelow(hubSettings().cache, 1).flatMap((folder) => {
     const name = /^models--(.+)$/.exec(basename(folder))?.[1]?.replace('--', '/');
-    const snapshots = name === undefined ? undefined : attempt(() => cachedSnapshots(name));
+    const snapshots = name === undefined ? undefined : answerOf(() => cachedSnapshots(name));
     return snapshots?.flatMap((path) => [{ name: name as string, path }, ...ggufsIn(path)]) ?? [];
   });
 }
@@ -65,7 +59,7 @@ function ofLmStudio(): readonly Candidate[] {
   return [textOf(join(homedir(), '.lmstudio-home-pointer')) || [], usual]
     .flat()
     .flatMap((home): unknown[] => [
-      attempt(() => JSON.parse(textOf(join(home, 'settings.json')) ?? '').downloadsFolder),
+      answerOf(() => JSON.parse(textOf(join(home, 'settings.json')) ?? '').downloadsFolder),
       join(home, 'models'),
     ])
     .flatMap((folder) => (typeof folder === 'string' && folder ? entriesBelow(resolve(folder), 2) : []))
@@ -89,7 +83,7 @@ export async function modelsOnDisk(): Promise<readonly ModelOnDisk[]> {
   const found: ModelOnDisk[] = [];
   for (const [source, candidatesOf] of sources) {
     const own: ModelOnDisk[] = [];
-    for (const { name, path } of attempt(candidatesOf)?.slice(0, examinedMax) ?? []) {
+    for (const { name, path } of answerOf(candidatesOf)?.slice(0, examinedMax) ?? []) {
       if (own.length === listedMax) break;
       if (otherPurposes.test(name) || own.some((model) => model.path === path || model.name === name))
         continue;

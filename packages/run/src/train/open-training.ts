@@ -1,5 +1,6 @@
 /** The entry points of training. Their code is loaded on the first call: most programs and commands do not need it. */
 
+import { replacingFields, type TextSettings, textSettingsOf } from '@murmuration/base';
 import type { JoinPlan, Peer } from '@murmuration/peer';
 import type { PeerRequest, TrainRequest } from '../create/request.ts';
 import { badOption } from '../errors.ts';
@@ -46,4 +47,16 @@ export async function join(link: string | RunLink, request: PeerRequest): Promis
   const parsed = await runLinkOf(link);
   const { invitation: _, ...shared } = parsed;
   return { link: formatRunWord(shared), peer: await startPeer(request, parsed) };
+}
+
+/** What a data directory's peer reads, and how, if it is started with the given settings. */
+export async function savedData(
+  directory: string,
+  given: TextSettings,
+): Promise<{ readonly paths: readonly string[]; readonly settings: TextSettings }> {
+  const saved = (await import('./start-peer.ts')).savedIn(directory);
+  return {
+    paths: saved.data ?? [],
+    settings: textSettingsOf({ ...saved, ...given, ...replacingFields(given) }),
+  };
 }

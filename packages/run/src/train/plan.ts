@@ -26,9 +26,8 @@ import { idleMemorize } from './memorizing-notices.ts';
 import { planWarnings } from './plan-warnings.ts';
 import { checkAdapterOverrides, plannedRecipe } from './planned-recipe.ts';
 import { balancedWeights } from './recipes/balanced-weights.ts';
-import { maskedRecipe } from './recipes/masked.ts';
 import type { PlanFacts } from './recipes/plan-facts.ts';
-import { checkSitesModel, checkSitesRequest, studyOf } from './recipes/sites.ts';
+import { checkSitesModel, checkSitesRequest, maskedRecipe, studyOf } from './recipes/sites.ts';
 import { termsOf, withBestRound } from './recipes/terms.ts';
 import { type TaskName, taskNameOf, tasks } from './tasks/tasks.ts';
 

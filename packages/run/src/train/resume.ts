@@ -2,11 +2,19 @@
 
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { foldName, isMultiLabel, type RunConfig, type SettingsOf } from '@murmuration/base';
+import {
+  type ClassMap,
+  foldName,
+  isMultiLabel,
+  isNeutralClass,
+  type RunConfig,
+  type SettingsOf,
+} from '@murmuration/base';
 import { declaresSchema, readSchema, type TableSchema } from '@murmuration/datasets';
 import { columnKeyOf } from '@murmuration/documents';
-import { checkRunPlan } from '@murmuration/peer';
+import { checkRunPlan, savedConfig } from '@murmuration/peer';
 import { overridesIn } from '@murmuration/recipe';
+import { readStore } from '@murmuration/store';
 import { notify } from '../create/progress.ts';
 import { isSetting, nameOfLabels, type Request } from '../create/request.ts';
 import { flagOf } from '../create/settings.ts';
@@ -15,7 +23,6 @@ import { settingsOf } from '../run-of.ts';
 import { isBaseModel } from './base-model.ts';
 import { runNameOf, type TrainingPlan } from './plan.ts';
 import { isLink } from './recipes/choose-trunk.ts';
-import { resumedClassMap } from './recipes/rare-classes.ts';
 import { schemaWishOf } from './recipes/table-schema.ts';
 
 function hasModel(run: RunConfig, { directory, model, name, part }: Request): boolean {
@@ -62,6 +69,27 @@ async function hasSchema(run: RunConfig, request: Request): Promise<boolean> {
   if (reading) return isDeepStrictEqual(new Set(ours?.keys()), new Set(theirs?.keys()));
   const present = [...given.columns, ...given.leftOut].map(({ name }) => foldName(name));
   return new Set(ours?.keys()).isSubsetOf(new Set(present));
+}
+
+/** 0.7.0 gave a class of few patients a neutral name in the run, and only the founder's saved class map has its own. */
+
+const mappedName = (name: string, map: ClassMap = {}): string =>
+  Object.entries(map).find(([label]) => foldName(label) === foldName(name))?.[1] ?? name;
+
+/** Applies `first`, and then `second`. */
+const chainedMaps = (first: ClassMap, second: ClassMap): ClassMap => ({
+  ...second,
+  ...Object.fromEntries(Object.entries(first).map(([label, name]) => [label, mappedName(name, second)])),
+});
+
+/** A request's map replaces the saved one, but the command that created a run must also resume it. */
+function resumedClassMap({ directory, classMap }: Request): ClassMap | undefined {
+  if (!classMap) return undefined;
+  return readStore(directory, (store) => {
+    const saved = Object.entries(savedConfig(store).classMap ?? {});
+    const neutral = saved.filter(([, name]) => isNeutralClass(name));
+    return neutral.length > 0 ? chainedMaps(classMap, Object.fromEntries(neutral)) : undefined;
+  });
 }
 
 /** What the request asks for that this run is not. */

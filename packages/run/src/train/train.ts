@@ -1,19 +1,23 @@
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { dataSettingsOf } from '@murmuration/base';
+import { surveyTexts } from '@murmuration/documents';
 import {
   checkCertificate,
   checkCombination,
   checkHostData,
   checkMemorize,
+  checkPatterns,
   checkTrainer,
   type Peer,
   parsePeerConfig,
+  settledPatterns,
 } from '@murmuration/peer';
 import { overridesIn } from '@murmuration/recipe';
 import { checkSurvivesUpdate } from '@murmuration/store';
 import { removeTree } from '@murmuration/system';
-import { withoutRepeats } from '../create/progress.ts';
+import { notify, withoutRepeats } from '../create/progress.ts';
 import {
   checkedRequest,
   isSetting,
@@ -29,8 +33,7 @@ import { firstRendezvous } from './first-rendezvous.ts';
 import { planNewRun, type TrainingPlan } from './plan.ts';
 import { withDeclaredSchema } from './recipes/table-schema.ts';
 import { planResumedRun } from './resume.ts';
-import { peerInitOf, startPeer, withFinish } from './start-peer.ts';
-import { withFindings } from './survey-data.ts';
+import { peerInitOf, savedIn, settledInitOf, startPeer, withFinish } from './start-peer.ts';
 
 /** A running peer, and the link of its run. */
 export interface Job {
@@ -67,6 +70,23 @@ async function resumed(request: Request): Promise<TrainingPlan | undefined> {
   for (const check of [checkHostData, checkTrainer, checkCombination, checkMemorize])
     check(parsePeerConfig(config));
   return undefined;
+}
+
+/** Adds to the plan of a dry run what its peer would find in the text. */
+async function withFindings(plan: TrainingPlan, request: PeerRequest): Promise<TrainingPlan> {
+  const { kind } = plan.run.data;
+  checkPatterns(kind, request);
+  if (kind !== 'text') return plan;
+  const [saved, { config }] = [savedIn(request.directory), await settledInitOf(request)];
+  const settings = { ...saved, ...config, ...settledPatterns(config, saved) };
+  if (settings.role === 'observer') return plan;
+  const { warnings = [], ...found } = await surveyTexts(
+    settings.data ?? [],
+    dataSettingsOf(settings),
+    settings.privacy?.unit,
+  );
+  for (const warning of warnings) notify(request, `Warning: ${warning}`);
+  return { ...plan, ...found };
 }
 
 export async function planTraining({ onPlan: _, ...given }: TrainOptions): Promise<TrainingPlan> {

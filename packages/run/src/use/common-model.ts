@@ -9,8 +9,7 @@ import {
   tokenizerFileOf,
   withHint,
 } from '@murmuration/base';
-import type { CommonState, StoredModel } from '@murmuration/engine';
-import { openStoredModel } from '@murmuration/engine';
+import { type CommonState, openStoredModel, type StoredModel } from '@murmuration/engine';
 import type { Model } from '@murmuration/graph';
 import { type Checkpoint, checkpointIn, mergePart } from '@murmuration/models';
 import {
@@ -58,11 +57,11 @@ export interface CommonModel {
   readonly tokenizer: Tokenizer;
   /**
    * The newest certified round whose deltas are on the disk, or the one that it was opened for. A later call applies
-   * only the rounds since. `mayLag` has no effect; `modelPart` replaces the choice that it was opened with.
+   * only the rounds since. `modelPart` replaces the choice that it was opened with.
    */
-  newest(how?: { readonly mayLag?: boolean } & Pick<StateChoice, 'modelPart'>): CertifiedModel;
+  newest(how?: Pick<StateChoice, 'modelPart'>): CertifiedModel;
   /** Makes `newest` return the best round if the run has since converged on one. */
-  refresh?(): Promise<void>;
+  refresh(): Promise<void>;
   /** The model before the first round: the pretrained weights, or the random initialization. */
   base(): CertifiedModel;
   close(): void;

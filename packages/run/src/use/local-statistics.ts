@@ -1,3 +1,4 @@
+import { parametersOf, readModel } from '@murmuration/graph';
 import { readStore } from '@murmuration/store';
 import { runOf } from '../run-of.ts';
 
@@ -6,7 +7,6 @@ import { runOf } from '../run-of.ts';
  * export different models for one state root. Throws as `settingsOf`.
  */
 export async function hasLocalStatistics(directory: string): Promise<boolean> {
-  const { parametersOf, readModel } = await import('@murmuration/graph');
   const { certifiesStatistics } = await import('@murmuration/training');
   return readStore(directory, async (store) => {
     const { run } = await runOf(store);

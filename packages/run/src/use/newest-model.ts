@@ -13,6 +13,7 @@ import {
   openCheckpoint,
   type Values,
 } from '@murmuration/models';
+import type { StateChoice } from '@murmuration/peer';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import {
   createRememberingModel,
@@ -30,15 +31,9 @@ import { createCachedModel } from './quantized-cache.ts';
 export type ModelPlace = { readonly directory: string } | { readonly file: string };
 
 /** The options of `openNewestModel`. */
-export interface NewestModelOptions {
+export interface NewestModelOptions extends Pick<StateChoice, 'best' | 'round' | 'personal'> {
   /** CPU threads; 1 by default. */
   readonly threads?: number;
-  /** With a data directory: uses the best round so far instead of the latest. */
-  readonly best?: boolean | undefined;
-  /** This certified round instead of the newest; 0 is the initial model. */
-  readonly round?: number | undefined;
-  /** With a data directory: its personal model, as `trainPersonal` stored it last. */
-  readonly personal?: boolean | undefined;
   /**
    * Disables quantization. By default, large models' frozen matrices use 8 bits, which generates nearly twice as fast
    * but can change the output.
@@ -165,7 +160,7 @@ class FollowedModel implements NewestModel {
   async #look(): Promise<ReadyModel> {
     const now = performance.now();
     if (this.#ready && now - this.#lookedMs < this.#how.lookEveryMs) return this.#ready;
-    await this.#common.refresh?.();
+    await this.#common.refresh();
     const state = this.#common.newest();
     this.#lookedMs = now;
     // An amendment reuses the numbers of the rounds that it abandons.

@@ -4,11 +4,11 @@ import type { ClassMap, FileSettings, TextSettings } from '@murmuration/base';
 import type { MeasuredPart } from '@murmuration/datasets';
 import type { Evaluation, GeneratedAnswers, Recitation } from '@murmuration/engine';
 import type { OfflineRun, StateChoice } from '@murmuration/peer';
-import type { ModelPlace, NewestModel } from './newest-model.ts';
+import type { ModelPlace, NewestModel, NewestModelOptions } from './newest-model.ts';
 import { openNewestModel } from './open-model.ts';
 
 /** The options of `evaluate` for the model in a data directory. */
-export interface EvaluateOptions extends TextSettings, FileSettings {
+export interface EvaluateOptions extends TextSettings, FileSettings, Omit<StateChoice, 'release'> {
   readonly directory: string;
   /** Files or folders of samples: one result each. */
   readonly data: readonly string[];
@@ -17,14 +17,6 @@ export interface EvaluateOptions extends TextSettings, FileSettings {
    * results are comparable across runs.
    */
   readonly part?: MeasuredPart;
-  /** The best round so far instead of the newest. */
-  readonly best?: boolean | undefined;
-  /** This certified round instead of the newest; 0 is the initial model. */
-  readonly round?: number | undefined;
-  /** The personal model, as `trainPersonal` stored it last. */
-  readonly personal?: boolean | undefined;
-  /** Of a model with parts: the part to measure, whose weights the directory has. */
-  readonly modelPart?: string | undefined;
   readonly threads?: number;
   /** Conversations to answer, and passages of each side to test for recitation: 64 unless given, at most 1,024. 0 skips both, and `bitsPerByteBefore`. */
   readonly examples?: number | undefined;
@@ -78,21 +70,16 @@ export interface EvaluatedData extends Evaluation, Partial<SpeechFigures> {
 export const temperatureDefault = 0.8;
 
 /** The options of `generate`. */
-export type GenerateOptions = ModelPlace & {
-  readonly prompt?: string;
-  /** The maximum output length in bytes; 200 by default. */
-  readonly bytes?: number;
-  /** 0 is greedy decoding; 0.8 by default. */
-  readonly temperature?: number;
-  /** The same seed gives the same text. */
-  readonly seed?: string;
-  /** With a data directory: uses the best round so far instead of the latest. */
-  readonly best?: boolean | undefined;
-  /** This certified round instead of the newest; 0 is the initial model. */
-  readonly round?: number | undefined;
-  /** Disables the 8-bit quantization of large matrices. */
-  readonly exact?: boolean | undefined;
-};
+export type GenerateOptions = ModelPlace &
+  Pick<NewestModelOptions, 'best' | 'round' | 'exact'> & {
+    readonly prompt?: string;
+    /** The maximum output length in bytes; 200 by default. */
+    readonly bytes?: number;
+    /** 0 is greedy decoding; 0.8 by default. */
+    readonly temperature?: number;
+    /** The same seed gives the same text. */
+    readonly seed?: string;
+  };
 
 export async function withOffline<T>(
   options: Pick<EvaluateOptions, 'directory' | 'threads' | 'classMap' | keyof FileSettings> &
@@ -124,11 +111,8 @@ export async function generateWith(
 
 /** Generates and returns a language model's continuation of a prompt. The peer may be running. */
 export async function generate(options: GenerateOptions): Promise<string> {
-  const model = await openNewestModel(options, {
-    best: options.best,
-    round: options.round,
-    exact: options.exact,
-  });
+  const { best, round, exact } = options;
+  const model = await openNewestModel(options, { best, round, exact });
   try {
     return (await generateWith(model, options)).text;
   } finally {

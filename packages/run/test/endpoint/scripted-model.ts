@@ -8,7 +8,7 @@ import {
   WriterError,
   type Written,
 } from '@murmuration/training';
-import type { ModelNow, NewestModel } from '../../src/endpoint/newest-model.ts';
+import type { NewestModel, ReadyModel } from '../../src/use/newest-model.ts';
 
 /** Bytes as tokens, with a form for conversations: `user: …`, a line each. */
 export const chatTokenizer: Tokenizer = {
@@ -95,7 +95,7 @@ export function createScriptedModel({
     get written() {
       return letters;
     },
-    async newest(): Promise<ModelNow> {
+    async newest(): Promise<ReadyModel> {
       return { writer, tokenizer, round: this.round, stateRoot: '0123456789abcdef'.repeat(4) };
     },
   };

@@ -1,7 +1,7 @@
 /** What becomes of an order: it waits for its turn, and then the newest model writes. */
 import { randomUUID } from 'node:crypto';
+import type { NewestModel, ReadyModel } from '../../use/newest-model.ts';
 import { choicesTogether } from '../defaults.ts';
-import type { ModelNow, NewestModel } from '../newest-model.ts';
 import type { Order } from '../requests/order.ts';
 import { checkName, fullNameOf, namesOf, partIn } from './model-name.ts';
 import type { AnswerHead, Reply, Usage } from './reply.ts';
@@ -22,7 +22,7 @@ export interface Answered extends Usage {
   readonly bytes: number;
 }
 
-const headOf = (prefix: string, name: string, now: ModelNow): AnswerHead => ({
+const headOf = (prefix: string, name: string, now: ReadyModel): AnswerHead => ({
   id: `${prefix}${randomUUID().replaceAll('-', '')}`,
   created: Math.floor(Date.now() / 1_000),
   model: fullNameOf(name, now),

@@ -1,17 +1,19 @@
-/** Which new runs can have secure aggregation. */
+/** Which new runs can have secure aggregation, and what it changes. Sites add their gradients at every step, so no client drift needs correcting. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SettingsOf } from '@murmuration/base';
 import {
   isMultiLabel,
   maskedParametersMax,
   maskedTraffic,
+  type SettingsOf,
   type StudySettings,
   usualStudyOf,
 } from '@murmuration/base';
 import { checkOwnSites, type RunModel, readPolicy, sizesOfModel, studyOfPlan } from '@murmuration/peer';
+import { maskedDeltas, mergedRounds } from '@murmuration/recipe/presets';
 import { problemOfQueries } from '@murmuration/secure';
 import type { Request } from '../../create/request.ts';
+import type { TaskSettings } from '../../create/settings.ts';
 import { badOption } from '../../errors.ts';
 import { peerOf } from '../../operate/peer-of.ts';
 
@@ -71,3 +73,31 @@ export function checkSitesModel(
       `${problem}. Declare fewer columns or categories with --schema${study?.plan ? ', or shorten the plan' : ''}.`,
     );
 }
+
+/** What secure aggregation changes in a recipe. Sites add their gradients at every step, so no client drift needs correcting. */
+
+const merged = (rounds: number): number => Math.ceil(rounds / mergedRounds);
+
+/** The same steps and schedule in fewer rounds. */
+function inLongerRounds({
+  steps = 1,
+  rounds,
+  warmupRounds = 8,
+  openEnded,
+  trusted,
+}: TaskSettings): TaskSettings {
+  const floorRound = openEnded?.kind === 'cosine' && openEnded.floorRound;
+  return {
+    steps: mergedRounds * steps,
+    ...(rounds && !trusted?.earlyStopping && { rounds: merged(rounds) }),
+    warmupRounds: merged(warmupRounds),
+    ...(floorRound && { openEnded: { ...openEnded, floorRound: merged(floorRound) } }),
+  };
+}
+
+/** A language model keeps its rounds, whose steps take far longer than consensus. */
+export const maskedRecipe = ({ shift: _, ...recipe }: TaskSettings, isOfText: boolean): TaskSettings => ({
+  ...recipe,
+  ...maskedDeltas,
+  ...(!isOfText && inLongerRounds(recipe)),
+});

@@ -1,5 +1,3 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { weightsSeedOf } from '@murmuration/base';
 import { mayHoldImages } from '@murmuration/datasets';
 import type { Trainable } from '@murmuration/graph';
@@ -10,13 +8,12 @@ import {
   isImageModel,
   openCheckpoint,
   preprocessingOf,
-  readConfig,
 } from '@murmuration/models';
 import { freshNonce, type RunModel } from '@murmuration/peer';
 import { encoderDefaults, imageEncoderPresets, imageFeatureScaleMax } from '@murmuration/recipe/presets';
 import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
-import { resolveModel, trainingUse } from '../../create/resolve-model.ts';
+import { configOf, resolveModel, trainingUse } from '../../create/resolve-model.ts';
 import { withAdapterOverrides } from '../../create/training-request.ts';
 import { badOption } from '../../errors.ts';
 import { trainableClassifier } from '../../prepare/classifier-from-encoder.ts';
@@ -27,15 +24,12 @@ import { supervisedRecipe } from '../recipes/supervised.ts';
 import type { PreparedTask, Task } from './task.ts';
 
 /** The model's `config.json` decides. It is downloaded for that only if the request could be about images. */
-async function matches({ model, label, classes, data = [], signal }: Request): Promise<boolean> {
-  if (model === undefined) return false;
-  const file = join(model, 'config.json');
-  if (existsSync(model)) return existsSync(file) && isImageModel(readConfig(file, model));
-  const { findConfig } = await import('@murmuration/models/hub');
+async function matches(request: Request): Promise<boolean> {
+  const { label, classes, data = [] } = request;
   const mayDownload = (): boolean =>
     label === undefined &&
     (classes !== undefined || data.some((path) => /\.[ct]sv$/i.test(path) || mayHoldImages(path, false)));
-  return isImageModel((await findConfig(model, { mayDownload, signal })) ?? {});
+  return isImageModel(await configOf(request, mayDownload));
 }
 
 /** Noise grows with the number of parameters, so a private run trains no convolutions. */

@@ -1,5 +1,3 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { conflictIn, unpredicted, weightsSeedOf, withHint } from '@murmuration/base';
 import { findClips, holdsClips, noClips, readClips, spreadOver } from '@murmuration/datasets';
 import { countOf } from '@murmuration/graph';
@@ -7,7 +5,6 @@ import {
   type Checkpoint,
   isSpeechModel,
   openCheckpoint,
-  readConfig,
   speechGraphOf,
   vocabularyOf,
 } from '@murmuration/models';
@@ -19,7 +16,7 @@ import { generationThreads } from '../../chat/chosen-model.ts';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
-import { resolveModel, trainingUse } from '../../create/resolve-model.ts';
+import { configOf, resolveModel, trainingUse } from '../../create/resolve-model.ts';
 import { withAdapterOverrides } from '../../create/training-request.ts';
 import { badOption } from '../../errors.ts';
 import { trainableModel } from '../../prepare/classifier-from-encoder.ts';
@@ -27,13 +24,10 @@ import { weightsOf } from '../recipes/supervised.ts';
 import type { PreparedTask, Task } from './task.ts';
 
 /** The model's `config.json` decides. It is downloaded for that only if the request could be about speech. */
-async function matches({ model, data = [], signal }: Request): Promise<boolean> {
-  if (model === undefined) return false;
-  const file = join(model, 'config.json');
-  if (existsSync(model)) return existsSync(file) && isSpeechModel(readConfig(file, model));
-  const { findConfig } = await import('@murmuration/models/hub');
+async function matches(request: Request): Promise<boolean> {
+  const { model = '', data = [] } = request;
   const mayDownload = (): boolean => /whisper/i.test(model) || holdsClips(data);
-  return isSpeechModel((await findConfig(model, { mayDownload, signal })) ?? {});
+  return isSpeechModel(await configOf(request, mayDownload));
 }
 
 /** Some clips from all over the data. */

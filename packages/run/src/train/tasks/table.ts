@@ -1,12 +1,12 @@
 import { classNamesOf, createRandom, namesInWords, type SettingsOf, weightsSeedOf } from '@murmuration/base';
-import type { TableSchema } from '@murmuration/datasets';
-import { hasClearEvent } from '@murmuration/datasets';
+import { hasClearEvent, type TableSchema } from '@murmuration/datasets';
 import { prepareTraining, tableHeadOf, tableNetwork } from '@murmuration/graph';
-import { freshNonce } from '@murmuration/peer';
+import { checkPlan, freshNonce } from '@murmuration/peer';
 import { exampleTableOf } from '../../create/private-data.ts';
 import { notify } from '../../create/progress.ts';
 import { labelInNameMax, type Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
+import { withDuration } from '../../prepare/with-duration.ts';
 import { tableRecipe } from '../recipes/table.ts';
 import { checkTable, schemaOf } from '../recipes/table-schema.ts';
 import type { PreparedTask, Task } from './task.ts';
@@ -21,7 +21,7 @@ async function checkEvent(request: Request, data: SettingsOf<'table'>): Promise<
 }
 
 /** `adapt` changes the settings that the schema gives. */
-export async function prepareTable(
+async function prepareTable(
   request: Request,
   adapt: (data: SettingsOf<'table'>, leftOut: TableSchema['leftOut']) => SettingsOf<'table'>,
 ): Promise<PreparedTask> {
@@ -72,4 +72,19 @@ export async function prepareTable(
 export const table: Task = {
   matches: ({ model, label, schema }) => model === undefined && (label ?? schema) !== undefined,
   prepare: (request) => prepareTable(request, (data) => data),
+};
+
+export const survival: Task = {
+  matches: ({ duration, horizon }) => (duration ?? horizon) !== undefined,
+  async prepare(request) {
+    if (request.duration === undefined || !table.matches(request))
+      throw badOption(
+        'Cannot train a survival model: it needs an event and a duration, and no base model. ' +
+          'Use murmur train --data FILE --label EVENT --duration TIME.',
+      );
+    const allowsCompeting = request.plan !== undefined && !checkPlan(request.plan).training;
+    return prepareTable(request, (data, leftOut) =>
+      withDuration(data, leftOut, { ...request, allowsCompeting }, (warning) => notify(request, warning)),
+    );
+  },
 };

@@ -7,8 +7,7 @@ import { onnx } from './onnx.ts';
 import { part } from './part.ts';
 import { pretrain } from './pretrain.ts';
 import { speech } from './speech.ts';
-import { survival } from './survival.ts';
-import { table } from './table.ts';
+import { survival, table } from './table.ts';
 
 /** A request gets the first task that matches. The last matches all. */
 export const tasks = {

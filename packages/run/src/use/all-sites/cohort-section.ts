@@ -1,7 +1,9 @@
 /** Table 1. A column has one set of levels throughout, so no margin gives a suppressed count away. */
+
 import { type Cohort, sumOver, type TableOne } from '@murmuration/secure';
 import { suppressed } from '../eval/cohort-table.ts';
 import { shownPatientsMin, summarizedPatientsMin } from '../eval/defaults.ts';
+import { whole } from '../metrics-in-words.ts';
 import {
   indent,
   levelInWords,
@@ -12,7 +14,6 @@ import {
   type Section,
   sentences,
   sharesInWords,
-  whole,
 } from './section.ts';
 
 type Column = Cohort['columns'][number];

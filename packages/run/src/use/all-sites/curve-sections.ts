@@ -1,15 +1,7 @@
 import { type Cohort, mergedUntil, type SurvivalCurves, sumOver } from '@murmuration/secure';
 import { suppressed } from '../eval/cohort-table.ts';
-import {
-  indent,
-  isSmall,
-  levelInWords,
-  pInWords,
-  rareNote,
-  type Section,
-  sentences,
-  whole,
-} from './section.ts';
+import { whole } from '../metrics-in-words.ts';
+import { indent, isSmall, levelInWords, pInWords, rareNote, type Section, sentences } from './section.ts';
 import { type Series, survivalPlot } from './survival-plot.ts';
 
 /**

@@ -1,6 +1,7 @@
 import { type Cohort, sumOver } from '@murmuration/secure';
+import { whole } from '../metrics-in-words.ts';
 import type { AllSitesResults } from './results.ts';
-import { indent, isSmall, type Section, sentences, whole } from './section.ts';
+import { indent, isSmall, type Section, sentences } from './section.ts';
 
 export function exclusionsSection(
   { exclusions, patientColumn, hasUndeclaredPatients }: AllSitesResults,

@@ -1,7 +1,8 @@
 import { baselineWarning, describeMetrics } from '@murmuration/base/metrics';
 import type { Cohort } from '@murmuration/secure';
 import { preciseSamplesMin, summarizedPatientsMin } from '../eval/defaults.ts';
-import { isSmall, type Section, sentences, whole } from './section.ts';
+import { whole } from '../metrics-in-words.ts';
+import { isSmall, type Section, sentences } from './section.ts';
 
 type Metrics = NonNullable<Section['metrics']> & { readonly round?: number };
 

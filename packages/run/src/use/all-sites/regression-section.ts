@@ -1,4 +1,5 @@
 import type { Cohort, StudyModel } from '@murmuration/secure';
+import { whole } from '../metrics-in-words.ts';
 import {
   type Effect,
   indent,
@@ -8,7 +9,6 @@ import {
   rounded,
   type Section,
   sentences,
-  whole,
 } from './section.ts';
 
 type Coefficient = StudyModel['coefficients'][number];

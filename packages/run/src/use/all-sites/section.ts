@@ -29,8 +29,6 @@ export interface Section {
 
 export const indent = '  ';
 
-export const whole = (count: number): string => count.toLocaleString('en');
-
 export const rounded = (value: number, digits = 4): string =>
   value !== 0 && (Math.abs(value) < 1e-3 || Math.abs(value) >= 1e7)
     ? value.toExponential(2)

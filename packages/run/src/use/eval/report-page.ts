@@ -1,11 +1,11 @@
 /** The page of `eval --report`, after TRIPOD's items on participants and performance. It quotes no cell and no folder. */
+
 import { basename, resolve } from 'node:path';
 import type { RunConfig } from '@murmuration/base';
 import { baselineWarning, type Curve, describeMetrics, drawCurve } from '@murmuration/base/metrics';
-import type { TableReport } from '@murmuration/datasets';
-import { notableClippedShare } from '@murmuration/datasets';
+import { notableClippedShare, type TableReport } from '@murmuration/datasets';
 import type { MetricsReport } from '@murmuration/peer';
-import { metricRows } from '../metrics-in-words.ts';
+import { metricRows, whole } from '../metrics-in-words.ts';
 import type { EvaluatedData } from '../use-model.ts';
 import { cohortTable, countsInWords, suppressionNote } from './cohort-table.ts';
 import { preciseSamplesMin } from './defaults.ts';
@@ -26,7 +26,6 @@ export interface Study {
   readonly results: readonly ReportedData[];
 }
 
-const whole = (count: number): string => count.toLocaleString('en');
 const heading = (text: string): Markup => h('h3', {}, text);
 export const note = (text: string): Markup => h('p', { class: 'note' }, text);
 export const cautions = (...texts: readonly (string | false | undefined)[]): readonly Markup[] =>

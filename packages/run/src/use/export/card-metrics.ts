@@ -18,7 +18,6 @@ export interface CardMetrics {
  */
 export async function cardMetrics({ run, store, engine, round }: OfflineRun): Promise<CardMetrics> {
   const peer = await import('@murmuration/peer');
-  const { protectedAmong } = await import('@murmuration/peer');
   if (round === 0 || peer.hasHadPrivacy(store) || run.privacy?.asked || run.sites) return {};
   const saved = peer.savedConfig(store);
   const { data = [], evaluate = [] } = saved;
@@ -31,7 +30,7 @@ export async function cardMetrics({ run, store, engine, round }: OfflineRun): Pr
     if (kept) metrics.push({ ...named, ...kept });
     if (kept || reports.length === 0) continue;
     const samples = set ? { data: [set.path], part: 'all' as const } : { data, part: 'held-out' as const };
-    if (await protectedAmong(store, samples.data, dataSettingsOf(saved))) continue;
+    if (await peer.protectedAmong(store, samples.data, dataSettingsOf(saved))) continue;
     const found = await engine
       .evaluate({ ...dataSettingsOf(saved), ...samples, bytesMax: peer.measuredBytes(store) })
       .catch(() => undefined);

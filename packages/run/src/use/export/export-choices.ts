@@ -3,6 +3,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { taskTraitsOf } from '@murmuration/base';
+import { adaptersOf, readModel } from '@murmuration/graph';
+import { ggufDescriptionOf, hasGgufForm, modelTypeOf } from '@murmuration/models';
 import { readStore } from '@murmuration/store';
 import { runOf } from '../../run-of.ts';
 import type { SaveModelOptions } from './save-model.ts';
@@ -22,9 +24,6 @@ export async function exportKindsOf(
     if (!task.generates) return kinds;
     const graph = await store.getBlob(run.model.graph);
     if (!graph) return undefined;
-    const { adaptersOf } = await import('@murmuration/graph');
-    const { hasGgufForm, modelTypeOf } = await import('@murmuration/models');
-    const { readModel } = await import('@murmuration/graph');
     const model = readModel(graph);
     const type = modelTypeOf(model);
     if (type === undefined) return [];
@@ -43,7 +42,6 @@ export async function exportKindsOf(
 
 /** The round of the model that `saveModel` wrote to a folder or GGUF file; `undefined` for anything else. */
 export async function exportedRound(path: string): Promise<number | undefined> {
-  const { ggufDescriptionOf } = await import('@murmuration/models');
   try {
     const round = statSync(path).isFile()
       ? Number(/^Round (\d+) of the Murmuration run /.exec(ggufDescriptionOf(path) ?? '')?.[1])

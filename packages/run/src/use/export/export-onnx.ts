@@ -4,10 +4,13 @@ import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { taskTraitsOf, textColumnOf, tokenizerFileOf } from '@murmuration/base';
 import type { ExportOptions } from '@murmuration/engine';
+import { readModel } from '@murmuration/graph';
+import { classifierTokenizerFiles, tokenizerFiles, withSpecialTokens } from '@murmuration/models';
 import type { OfflineRun } from '@murmuration/peer';
 import { writeWholeFile } from '@murmuration/system';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { noteFile } from '../../audit/note-file.ts';
+import { checkHasGraph, settingsOf } from '../../run-of.ts';
 import { withOffline } from '../use-model.ts';
 import { writeCardFile } from './card-file.ts';
 import { cardMetrics } from './card-metrics.ts';
@@ -49,8 +52,6 @@ async function tokenizerIn(
   const { file, bytes: _, ...marks } = named;
   const [bytes, graph] = await Promise.all([store.getBlob(file), store.getBlob(model.graph)]);
   if (!bytes || !graph) return [];
-  const { classifierTokenizerFiles, tokenizerFiles, withSpecialTokens } = await import('@murmuration/models');
-  const { readModel } = await import('@murmuration/graph');
   const source = withSpecialTokens({ file: bytes, ...marks }, readModel(graph));
   const column = textColumnOf(data);
   const files = column ? classifierTokenizerFiles(source, column.context) : tokenizerFiles(source);
@@ -92,7 +93,6 @@ export async function exportModel({
   await checkMayExport(directory, file, { best, release, round, modelPart, personal, allowUnprotected });
   checkOwnFiles(directory, [file, `${file}_data`]);
   const { checkOnnxFileFits } = await import('./export-room.ts');
-  const { checkHasGraph, settingsOf } = await import('../../run-of.ts');
   // Opening the engine has the better message for a folder without a run.
   const run = await settingsOf(directory).catch(() => undefined);
   if (run) checkHasGraph(run);

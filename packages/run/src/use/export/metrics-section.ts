@@ -3,13 +3,12 @@
 import { describeMetrics } from '@murmuration/base/metrics';
 import type { MetricsReport } from '@murmuration/peer';
 import { shownPatientsMin } from '../eval/defaults.ts';
-import { metricRows } from '../metrics-in-words.ts';
+import { metricRows, whole } from '../metrics-in-words.ts';
 import type { MeasuredMetrics } from './card-metrics.ts';
 import { inMarkdown, markdownTable } from './markdown.ts';
 
 type Classification = NonNullable<MetricsReport['classification']>;
 
-const whole = (count: number): string => count.toLocaleString('en');
 const decimal = (value: number | null | undefined): string => value?.toFixed(3) ?? '–';
 
 function errorsText({ classes, confusion, precision, recall, topConfusions }: Classification): string {

@@ -1,4 +1,5 @@
 /** The page that Hugging Face shows of a model: what it is, and how anybody can check where it comes from. */
+
 import { imageResizeInWords, pixelRangeInWords } from '@murmuration/base';
 import type { Origin } from '@murmuration/models';
 import type { NamedResult } from '@murmuration/protocol';
@@ -6,7 +7,7 @@ import type { PastAmendment } from '../../audit/amendments-of.ts';
 import type { ReleasedRound, StateEvaluation } from '../../audit/evaluations-of.ts';
 import { limitInWords, valueInWords } from '../../audit/result-in-words.ts';
 import { outcomeWarnings } from '../../monitor/outcome-warnings.ts';
-import { outcomeRows } from '../outcome-in-words.ts';
+import { outcomeRows, whole } from '../metrics-in-words.ts';
 import { inMarkdown } from './markdown.ts';
 import { metricsSection } from './metrics-section.ts';
 import type { RunFacts } from './run-facts.ts';
@@ -40,18 +41,11 @@ const codeOf = (character: string): string => `\\u${character.charCodeAt(0).toSt
 /** A text in YAML: quoted as in JSON, and nothing in it that YAML refuses or takes for the end of a line. */
 const inYaml = (text: string): string =>
   JSON.stringify(text.toWellFormed()).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]/gu, (found) =>
-    [...Array(found.length).keys()].map((at) => codeOf(found.charAt(at))).join(''),
+    found.split('').map(codeOf).join(''),
   );
 
 const isRepository = (name: string | undefined): name is string =>
   name !== undefined && /^[\w-][\w.-]*\/[\w.-]+$/.test(name);
-
-const relations: Readonly<Record<FolderKind, string>> = {
-  transformers: 'finetune',
-  peft: 'adapter',
-  onnx: 'finetune',
-  ollama: 'finetune',
-};
 
 const libraries: Readonly<Record<FolderKind, string>> = {
   transformers: 'transformers',
@@ -73,7 +67,10 @@ function headOf({ kind, origin = {}, classifies, language, isOpaque }: CardInit)
     ...line('license_name', licenseName),
     ...line('license_link', licenseLink),
     ...(isRepository(repository)
-      ? [...line('base_model', repository), ...line('base_model_relation', relations[kind])]
+      ? [
+          ...line('base_model', repository),
+          ...line('base_model_relation', kind === 'peft' ? 'adapter' : 'finetune'),
+        ]
       : []),
     `library_name: ${libraries[kind]}`,
     ...(isOpaque
@@ -140,9 +137,6 @@ print(tokenizer.decode(model.generate(**text, max_new_tokens=40)[0]))
 \`\`\``;
 }
 
-const counted = (count: number, one: string, several: string): string =>
-  `${count.toLocaleString('en')} ${count === 1 ? one : several}`;
-
 function originText({ kind, origin }: CardInit): string {
   const name = origin?.name ?? origin?.repository;
   if (name === undefined) return '';
@@ -182,7 +176,7 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
   const hasUndone = facts.amendments?.some((one) => one.back !== null && one.round > from);
   const since = from > 1 ? ` since round ${from}` : '';
   const ofLedger = (count: number): string | undefined =>
-    from > Math.max(1, round) ? undefined : count.toLocaleString('en') + since;
+    from > Math.max(1, round) ? undefined : whole(count) + since;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['run', `\`${runId}\``],
     ['columns', facts.columns?.map(({ name, type }) => `${inMarkdown(name)} (${type})`).join(', ')],
@@ -199,7 +193,7 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
       facts.hasClassSums &&
         "linear discriminant analysis of the sites' noisy class sums; fine-tuning only where no site had differential privacy",
     ],
-    ['certified rounds', `${round.toLocaleString('en')} of ${rounds.toLocaleString('en')}`],
+    ['certified rounds', `${whole(round)} of ${whole(rounds)}`],
     ...(facts.amendments ?? []).map(amendmentRow),
     ['training peers', ofLedger(peers)],
     [`certified ${unit}${hasUndone ? ', with undone rounds' : ''}`, ofLedger(tokens)],
@@ -209,9 +203,7 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
     ],
     [
       'validation loss',
-      heldOut &&
-        `${lossText(heldOut.loss, unit)} after round ` +
-          `${heldOut.round.toLocaleString('en')}, on ${validation}`,
+      heldOut && `${lossText(heldOut.loss, unit)} after round ` + `${whole(heldOut.round)}, on ${validation}`,
     ],
     ...outcomeRows(facts.outcome),
     ...outcomeWarnings(facts.outcome, true).map(({ kind }) => ['**warning**', warnings[kind]] as const),
@@ -242,7 +234,7 @@ function trainingTable({ facts, storage }: Pick<CardInit, 'facts' | 'storage'>):
 function measuredText({ evaluated, release }: StateEvaluation, round: number): string {
   if (!evaluated) return 'The model was not evaluated at or before this round.';
   if (evaluated.round !== round)
-    return `This round was not evaluated. Members of the run evaluated round ${evaluated.round.toLocaleString('en')}:`;
+    return `This round was not evaluated. Members of the run evaluated round ${whole(evaluated.round)}:`;
   return release?.isAgreed === false
     ? "The founders who signed this release evaluated it on the run's evaluation sets:"
     : "Members evaluated this model on the run's evaluation sets and agreed on the results:";
@@ -296,7 +288,7 @@ const trainedText = ({ peers, holds, personal }: RunFacts): string =>
   holds === 'trunk'
     ? 'that is the shared trunk of a Murmuration model, without any of its parts'
     : peers > 0
-      ? `trained by ${counted(peers, 'peer', 'peers')} with Murmuration (peer-to-peer federated ` +
+      ? `trained by ${whole(peers)} ${peers === 1 ? 'peer' : 'peers'} with Murmuration (peer-to-peer federated ` +
         `training)${personal ? ", then fine-tuned on one peer's data" : ''}. No peer uploaded its files`
       : 'to be trained with Murmuration (peer-to-peer federated training)';
 

@@ -92,7 +92,9 @@ async function notesOf(
   run: RunConfig,
   height: number,
 ): Promise<Pick<RunFacts, 'heldOut' | 'memorized' | 'outcome' | 'rounds' | 'evaluation'>> {
-  const { hasHadPrivacy, knownEnd, measuredRounds } = await import('@murmuration/peer');
+  const { hasHadPrivacy, knownEnd, measuredRounds, outcomeOf, pastChoices } = await import(
+    '@murmuration/peer'
+  );
   return readStore(directory, async (store) => {
     const heldOut =
       hasHadPrivacy(store) || run.sites
@@ -100,7 +102,6 @@ async function notesOf(
         : measuredRounds(store).findLast(({ round }) => round <= height);
     const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
     const evaluation = stateEvaluation(store, run, height);
-    const { outcomeOf, pastChoices } = await import('@murmuration/peer');
     const outcome =
       hasHadPrivacy(store) || run.privacy?.asked || run.sites ? undefined : outcomeOf(store, height);
     const memorized = run.data.kind === 'text' ? hasMemorized(pastChoices(store), height) : undefined;

@@ -3,7 +3,24 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { taskKindOf, taskTraitsOf, textColumnOf } from '@murmuration/base';
-import type { Checkpoint, SaveGgufOptions } from '@murmuration/models';
+import {
+  byteTokenizerSource,
+  type Checkpoint,
+  carriedFilesOf,
+  hasPart,
+  type SaveGgufOptions,
+  saveAdapters,
+  saveClassifier,
+  saveFolder,
+  saveGguf,
+  saveGgufAdapters,
+  saveGraphless,
+  saveOllama,
+  saveOnnx,
+  saveWhisper,
+  saveWhisperSettings,
+  withSpecialTokens,
+} from '@murmuration/models';
 import { noteFile } from '../../audit/note-file.ts';
 import { badOption, RunError } from '../../errors.ts';
 import type { CertifiedModel, CommonModel } from '../common-model.ts';
@@ -64,7 +81,6 @@ async function checkpointOf(
   state: CertifiedModel,
   kind: SaveModelOptions['kind'],
 ): Promise<Checkpoint> {
-  const { byteTokenizerSource, hasPart, withSpecialTokens } = await import('@murmuration/models');
   if (run.data.kind === 'own' && kind !== 'transformers')
     throw refused('Cannot export this format: the run has no graph. Export a folder, without options.');
   if (!taskTraitsOf(run.data).exports.includes(kind))
@@ -129,16 +145,6 @@ async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
     language,
     files,
   } = saving;
-  const {
-    saveAdapters,
-    saveClassifier,
-    saveFolder,
-    saveOllama,
-    saveOnnx,
-    saveGraphless,
-    saveWhisper,
-    saveWhisperSettings,
-  } = await import('@murmuration/models');
   const { name, runId: run, round, stateRoot } = facts;
   await writeWholeFolder(path, { name, run, round, stateRoot }, async (folder) => {
     const { origin, preprocessor } = checkpoint;
@@ -172,7 +178,6 @@ async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
 }
 
 async function saveToFile(kind: FileKind, saving: Saving): Promise<void> {
-  const { saveGguf, saveGgufAdapters } = await import('@murmuration/models');
   const save = kind === 'gguf' ? saveGguf : saveGgufAdapters;
   await writeWhole(saving.path, (file) => save(file, saving.checkpoint, ggufOptionsOf(saving)));
 }
@@ -216,7 +221,6 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
     if (usual) checkWeightsFit(path, checkpoint, kind === 'onnx' ? usual : (storage ?? usual), smaller);
     const ofRun = await runFactsOf(directory, common, state);
     const facts = options.personal ? personalFacts(ofRun) : { ...ofRun, ...measured };
-    const { carriedFilesOf } = await import('@murmuration/models');
     const files = common.run.data.kind === 'own' ? carriedFilesOf(common.stored.model) : undefined;
     const { data } = common.run;
     const language = data.kind === 'speech' ? data.language : undefined;

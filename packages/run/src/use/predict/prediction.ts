@@ -1,5 +1,7 @@
+import type { StateChoice } from '@murmuration/peer';
+
 /** The options of `predict`. */
-export interface PredictOptions {
+export interface PredictOptions extends Pick<StateChoice, 'best' | 'round' | 'personal'> {
   readonly directory: string;
   /** Tables, images, recordings, or folders of them. They need no labels. */
   readonly data: readonly string[];
@@ -9,12 +11,6 @@ export interface PredictOptions {
   readonly field?: string | undefined;
   /** Columns whose values are right, although they are far from what the schema expects. */
   readonly confirmScale?: readonly string[] | undefined;
-  /** The best round so far instead of the newest. */
-  readonly best?: boolean | undefined;
-  /** This certified round instead of the newest; 0 is the initial model. */
-  readonly round?: number | undefined;
-  /** The personal model, as `trainPersonal` stored it last. */
-  readonly personal?: boolean | undefined;
   readonly threads?: number;
 }
 

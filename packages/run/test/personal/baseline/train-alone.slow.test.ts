@@ -6,7 +6,7 @@ import { createPeer, textModel } from '@murmuration/peer';
 import { openStore } from '@murmuration/store';
 import { virtualTest } from '../../../../../test/virtual-test.ts';
 import { type AloneNews, found, removeFolder, trainAlone, watchRun } from '../../../src/index.ts';
-import { OwnWorkReader } from '../../../src/monitor/baseline/own-work.ts';
+import { OwnWorkReader } from '../../../src/personal/baseline/own-work.ts';
 
 /** All that the peer's engine and ledger hold. */
 const contentsOf = (directory: string): string =>

@@ -11,7 +11,7 @@ import {
   parseAlone,
   readAlone,
   writeAlone,
-} from '../../../src/monitor/baseline/alone-file.ts';
+} from '../../../src/personal/baseline/alone-file.ts';
 
 const lines: readonly AloneLine[] = [
   { round: 2, steps: 10, norm: 1 },

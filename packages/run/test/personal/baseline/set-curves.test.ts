@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../../../test/properties.ts';
-import { comparisonOf, thinned } from '../../../src/monitor/baseline/set-curves.ts';
+import { comparisonOf, thinned } from '../../../src/personal/baseline/set-curves.ts';
 
 test('comparisonOf takes the common model as it was before the peer worked again', () => {
   const common = [2, 7, 12].map((round) => ({ round, loss: 10 - round / 2 }));
