@@ -1,4 +1,4 @@
-/** Release 0.8.0, built from git and installed with its own dependencies, trains with this version over sockets. */
+/** Release 0.9.0, built from git and installed with its own dependencies, trains with this version over sockets. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -10,11 +10,11 @@ import { temporaryFolder } from './temporary-folder.ts';
 
 const tiny = '--width 16 --layers 1 --heads 1 --context 32 --rounds 8 --min-peers 2'.split(' ');
 
-test('0.8.0 and this version train one model, whichever of them founds the run', {
+test('0.9.0 and this version train one model, whichever of them founds the run', {
   timeout: 1_800_000,
 }, async (t) => {
   const folder = temporaryFolder(t);
-  const released = installRelease(folder, 'cf2d5aa2');
+  const released = installRelease(folder, '001c173b');
   function start(command: string, name: string, ...words: string[]) {
     const data = join(folder, `${name}.txt`);
     writeFileSync(data, Array.from({ length: 2_000 }, (_, at) => `${name} counts ${at * at}.\n\n`).join(''));

@@ -1,6 +1,6 @@
 /** Offers of parts whose ledgers a production replica wrote, without any training. */
 import { createRandom, nameBlob, runIdOf, vectorBytes } from '@murmuration/base';
-import { createShareProver, signOffer, type Trunk } from '@murmuration/protocol';
+import { LedgerProver, signOffer, type Trunk } from '@murmuration/protocol';
 import {
   type BusPeer,
   createBus,
@@ -45,7 +45,7 @@ export function offerOf(
   bus.round();
   bus.wait(5_000);
   const [{ key, ledger }] = bus.peers as [BusPeer];
-  const prover = createShareProver(bus, key.components);
+  const prover = new LedgerProver(bus, key.components);
   for (const { bytes } of ledger) prover.take(bytes);
   const { peer: founder, components } = signer ?? key;
   const terms = { run: bus.run, founder, number, proof: withdraws ? null : prover.prove(), loss: null };

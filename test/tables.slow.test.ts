@@ -3,14 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import {
-  createRandom,
-  decodeRunConfig,
-  encodeCbor,
-  parseRunConfig,
-  peerIdOf,
-  type SettingsOf,
-} from '@murmuration/base';
+import { createRandom, decodeRunConfig, encodeCbor, peerIdOf, type SettingsOf } from '@murmuration/base';
 import { noteProtected } from '@murmuration/budget';
 import { createInput, encodeTable } from '@murmuration/datasets';
 import { type Model, prepareTraining, tableNetwork, withRawColumns, writeModel } from '@murmuration/graph';
@@ -225,7 +218,6 @@ test('a run reads the columns of describeTable as they were inferred, and declar
       founders,
       model: { graph, parameters, data },
     });
-    assert.deepEqual(parseRunConfig({ ...run, protocol: 6, data }), run);
     if (!schema) assert.throws(() => decodeRunConfig(encodeCbor({ ...run, data })), /reading/);
     return run;
   }

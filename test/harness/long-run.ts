@@ -117,7 +117,7 @@ class WrittenRun implements LongRun {
           this.#contributions(height, this.peers.slice(0, 2)),
           nowMs - (rounds - height) * roundMs,
         );
-      this.#store.resetLedger(this.round + 1);
+      this.#store.pruneEntries(0, this.round + 1, []);
       if (this.round > 0) this.#store.putState(this.round, encodeState(this.#state));
       while (this.round < rounds) this.#certify(nowMs - (rounds - this.round - 1) * roundMs);
     });

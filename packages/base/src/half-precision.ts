@@ -6,7 +6,7 @@ const [number, bits] = ((buffer) => [new Float32Array(buffer), new Uint32Array(b
 /** The largest number of half precision. */
 export const halfMax = 65_504;
 
-/** The bits of the nearest number of half precision, the even one of two. */
+/** The bits of the nearest number of half precision, the even one of two. It rounds to float32 first, which `Float16Array` does not. */
 export function toHalf(value: number): number {
   number[0] = value;
   const sign = ((bits[0] as number) >>> 16) & 0x8000;
@@ -21,11 +21,8 @@ export function toHalf(value: number): number {
 }
 
 /** Each number in half precision. */
-export function toHalves(values: Float32Array): Uint16Array {
-  const halves = new Uint16Array(values.length);
-  for (let i = 0; i < values.length; i++) halves[i] = toHalf(values[i] as number);
-  return halves;
-}
+export const toHalves = (values: Float32Array): Uint16Array =>
+  new Uint16Array(new Float16Array(values).buffer);
 
 let numbers: Float32Array | undefined;
 
@@ -41,8 +38,5 @@ export function halfPrecision(): Float32Array {
 export const fromHalf = (half: number): number => halfPrecision()[half] as number;
 
 /** The numbers that words of 16 bits mean. */
-export function fromHalves(halves: Uint16Array): Float32Array {
-  const values = new Float32Array(halves.length);
-  for (let i = 0; i < halves.length; i++) values[i] = fromHalf(halves[i] as number);
-  return values;
-}
+export const fromHalves = ({ buffer, byteOffset, length }: Uint16Array): Float32Array =>
+  new Float32Array(new Float16Array(buffer, byteOffset, length));

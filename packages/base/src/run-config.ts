@@ -5,8 +5,7 @@ import { FactError } from './errors.ts';
 import { problemBetween } from './run-checks.ts';
 import { type RunConfig, runConfigSchema } from './run-schema.ts';
 import { sampleKindOf } from './sample-kinds.ts';
-import { withColumnsReading } from './table-codes.ts';
-import { fineTuningVersion, otherFormat, protocolVersion, thisRelease, trustedVersion } from './version.ts';
+import { otherFormat, thisRelease } from './version.ts';
 
 /** A run's settings cannot be used. */
 export class RunConfigError extends FactError<
@@ -51,17 +50,8 @@ export const describeIssues = (error: z.ZodError, checked?: unknown): string =>
 
 /** Validates a run's settings; throws `RunConfigError` that names each bad key. */
 export function parseRunConfig(value: unknown): RunConfig {
-  const { data, protocol } = (value ?? {}) as { data?: { columns: object[] }; protocol?: unknown };
-  const table = Array.isArray(data?.columns) ? withColumnsReading(data) : data;
-  if (table === data) return parseExactly(value);
-  // A program that names the first format of tables cannot know that inferred columns need the next.
-  const format = protocol === trustedVersion ? fineTuningVersion : protocol;
-  return parseExactly({ ...(value as object), data: table, protocol: format });
-}
-
-function parseExactly(value: unknown): RunConfig {
   const format = (value as { protocol?: unknown } | null)?.protocol;
-  if (typeof format === 'number' && (format < protocolVersion || format > thisRelease.runFormat))
+  if (typeof format === 'number' && (format < 1 || format > thisRelease.runFormat))
     throw new RunConfigError(otherFormat('This run', format, thisRelease.runFormat), {
       code: 'unknown-version',
       format,
@@ -92,7 +82,7 @@ export const encodeRunConfig = (run: RunConfig): Uint8Array => encodeCbor(run);
 export function decodeRunConfig(bytes: Uint8Array): RunConfig {
   const value = decodeCbor(bytes);
   try {
-    return parseExactly(value);
+    return parseRunConfig(value);
   } catch (error) {
     if (!(error instanceof RunConfigError) || error.code !== 'invalid') throw error;
     throw new RunConfigError(

@@ -1,16 +1,5 @@
 import { hasDigestLists } from './blob.ts';
 import type { RunConfig, RunConfigInput } from './run-schema.ts';
-import {
-  bestRoundVersion,
-  claimsVersion,
-  fineTuningVersion,
-  protocolVersion,
-  scalesVersion,
-  sparesVersion,
-  strangersVersion,
-  studyVersion,
-  trustedVersion,
-} from './version.ts';
 
 /** What decides about the format of a run. */
 type FormatSettings = {
@@ -58,17 +47,20 @@ const isLaterTable = (data: FormatSettings['data']): boolean =>
   ((data.reading ?? data.patient ?? data.survival) !== undefined ||
     [data.label, ...data.columns].some((column) => 'missing' in column || 'nonnegative' in column));
 
-/** The format that a run is founded with: that of the newest thing in its settings. */
+/**
+ * The format of a run: that of the newest thing in its settings, as docs/protocol/README.md lists them. A higher one will
+ * not do: a peer of 0.9.0 refuses it, and the id of an amended run follows from this number (R602).
+ */
 export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
-  if (settings.aggregation?.clipHistory || 'restoreBest' in Object(settings.trusted)) return bestRoundVersion;
-  if ('pixelRange' in Object(settings.data) || 'ordered' in Object(settings.study)) return scalesVersion;
-  if ('resize' in Object(settings.data) || 'multiLabel' in Object(settings.data)) return scalesVersion;
-  if (settings.data?.kind === 'table' && 'multiLabel' in settings.data.label) return scalesVersion;
-  if (settings.recipe || settings.probe || settings.seed !== undefined) return scalesVersion;
-  if ((settings.delta?.k ?? 0) > earlierKMax || settings.data?.kind === 'own') return scalesVersion;
-  if (settings.data?.kind === 'speech') return scalesVersion;
-  if (settings.study) return studyVersion;
-  if (settings.fineTuning || settings.aggregation?.weights === 'samples') return fineTuningVersion;
+  if (settings.aggregation?.clipHistory || 'restoreBest' in Object(settings.trusted)) return 10;
+  if ('pixelRange' in Object(settings.data) || 'ordered' in Object(settings.study)) return 9;
+  if ('resize' in Object(settings.data) || 'multiLabel' in Object(settings.data)) return 9;
+  if (settings.data?.kind === 'table' && 'multiLabel' in settings.data.label) return 9;
+  if (settings.recipe || settings.probe || settings.seed !== undefined) return 9;
+  if ((settings.delta?.k ?? 0) > earlierKMax || settings.data?.kind === 'own') return 9;
+  if (settings.data?.kind === 'speech') return 9;
+  if (settings.study) return 8;
+  if (settings.fineTuning || settings.aggregation?.weights === 'samples') return 7;
   const { spares, privacy, scores, evaluation, trusted, partOf, delta, data, initial } = settings;
   if (
     settings.sites ||
@@ -77,7 +69,7 @@ export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
     isLaterTable(data) ||
     'alwaysOn' in Object(trusted)
   )
-    return fineTuningVersion;
+    return 7;
   const { rule = 'mean', before, liars, weights } = settings.aggregation ?? {};
   const hasNames = data?.kind === 'table' || (data?.kind === 'arrays' && data.classes !== undefined);
   if (
@@ -89,9 +81,9 @@ export function formatFor(settings: FormatSettings): RunConfig['protocol'] {
     initial?.random ||
     isLarge(settings)
   )
-    return trustedVersion;
+    return 6;
   const isForStrangers = rule !== 'mean' || [before, liars, weights, scores, evaluation].some(Boolean);
-  if (isForStrangers) return strangersVersion;
-  if (privacy) return claimsVersion;
-  return spares ? sparesVersion : protocolVersion;
+  if (isForStrangers) return 5;
+  if (privacy) return 4;
+  return spares ? 3 : 1;
 }

@@ -9,17 +9,6 @@ import { probeSchema } from './probe-settings.ts';
 import { runSamplesSchema } from './sample-kinds.ts';
 import { cid, count, largeCount, peerId } from './schemas.ts';
 import { studySchema } from './study-settings.ts';
-import {
-  bestRoundVersion,
-  claimsVersion,
-  fineTuningVersion,
-  protocolVersion,
-  scalesVersion,
-  sparesVersion,
-  strangersVersion,
-  studyVersion,
-  trustedVersion,
-} from './version.ts';
 
 /** The largest κ: of 256 equal contributions it makes the mean over all. */
 export const kappaMax = 16;
@@ -150,17 +139,7 @@ const followsSchema = z.strictObject({
 
 export const runConfigSchema = z.strictObject({
   /** The format of the run. A setting that is added, taken away or means something else makes a new one. */
-  protocol: z.literal([
-    protocolVersion,
-    sparesVersion,
-    claimsVersion,
-    strangersVersion,
-    trustedVersion,
-    fineTuningVersion,
-    studyVersion,
-    scalesVersion,
-    bestRoundVersion,
-  ]),
+  protocol: z.literal([1, 3, 4, 5, 6, 7, 8, 9, 10]),
   /** 128 random bits in hex: two runs with the same settings are still two runs. */
   nonce: z.string().regex(/^[0-9a-f]{32}$/, 'expected 32 hex digits'),
   /**

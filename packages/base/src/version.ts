@@ -22,35 +22,8 @@ export const otherFormat = (what: string, needed: number, known: number): string
   `${what} needs format ${needed}, but murmur ${thisRelease.version} has format ${known}. ` +
   (needed > known ? 'Update murmur.' : 'Use the version that created it.');
 
-/** The format that runs are founded with. They need a later one once they have something that came with it. */
-export const protocolVersion = 1;
-
-/** The format that runs with spare keys are founded with. */
-export const sparesVersion = 3;
-
-/** The format that runs are founded with in which peers say what they promise to the people in their data. */
-export const claimsVersion = 4;
-
-/**
- * The format that runs are founded with that are open to strangers: by another rule than the mean, by weights, scores or
- * evaluations.
- */
+/** From this run format on, contributions carry testimony: weights, scores and evaluations. */
 export const strangersVersion = 5;
 
-/**
- * The format of trusted runs, in which guests count as much as members, and which can stop early; and of
- * runs that share running statistics, name their classes, train on tables, train a part of a model or have more than 2 GB of weights.
- */
+/** From this run format on, a block has room for several deltas of any size. */
 export const trustedVersion = 6;
-
-/** The format of runs that fine-tune with replay and study material, or that weight peers by their samples. */
-export const fineTuningVersion = 7;
-
-/** The format of runs with a `study`: exact sums over the tables of several sites. */
-export const studyVersion = 8;
-
-/** The format of runs with a seed, a recipe, a probe, speech, k above 1,024, scaled images of more than 8 bits, several labels for a sample, or a study with ordered levels. */
-export const scalesVersion = 9;
-
-/** The format of runs that end on their best round, or whose history of norms is clipped. */
-export const bestRoundVersion = 10;

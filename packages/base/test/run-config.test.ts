@@ -22,7 +22,6 @@ import {
   runDigest,
   runIdOf,
   sha256,
-  sparesVersion,
   thisRelease,
   tokensPerStep,
   unitOf,
@@ -153,7 +152,7 @@ test('parseRunConfig refuses spares that could not stand in for a founder, or wo
   const [one, two] = keys;
   const [a, b] = founders;
   const withSpares = (founders: unknown, spares: unknown, quorum = 'crash'): unknown =>
-    parseRunConfig({ ...input, protocol: sparesVersion, invitationSignatures: 1, founders, spares, quorum });
+    parseRunConfig({ ...input, protocol: 3, invitationSignatures: 1, founders, spares, quorum });
   assert.throws(() => withSpares([a, b], [b]), invalid('spares', 'none of them a founder'));
   assert.throws(() => withSpares([a], [one, two]), invalid('spares', 'at most 1', 2));
   assert.throws(() => withSpares([a], [one]), invalid('spares', '3 to 64', 'crash', 2));
@@ -164,10 +163,7 @@ test('parseRunConfig refuses spares that could not stand in for a founder, or wo
     () => parseRunConfig({ ...input, spares: [one] }),
     invalid('protocol', '3, as the newest', 1),
   );
-  assert.throws(
-    () => parseRunConfig({ ...input, protocol: sparesVersion }),
-    invalid('protocol', '1, as the newest', 3),
-  );
+  assert.throws(() => parseRunConfig({ ...input, protocol: 3 }), invalid('protocol', '1, as the newest', 3));
   withSpares([a, b], [one]);
   withSpares([a, b], [one, two], 'byzantine');
 });
@@ -302,7 +298,7 @@ test('parseRunConfig accepts every kind of data, optimizer and schedule, and wha
   const moments = { beta1: 0.9, beta2: 0.95, epsilon: 1e-8 };
   const variants: Partial<RunConfigInput>[] = [
     { data: { kind: 'arrays' }, initial },
-    { protocol: sparesVersion, founders: founders.slice(0, 2), spares: founders.slice(2) },
+    { protocol: 3, founders: founders.slice(0, 2), spares: founders.slice(2) },
     { model: { ...exampleRun.model, frozen: { tensors: exampleRun.model.graph, values: 7 } } },
     { model: { ...exampleRun.model, frozen: { tensors: exampleRun.model.graph, values: 7, bytes: 12 } } },
     ...[

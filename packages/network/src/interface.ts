@@ -103,7 +103,7 @@ export interface Network {
   /** Multiaddrs of this run's peers, to save for the next start. */
   knownAddresses(): string[];
   /** Dials these multiaddrs as it does `knownAddresses`; what is no multiaddr is ignored. */
-  dialKnown?(addresses: readonly string[]): void;
+  dialKnown(addresses: readonly string[]): void;
   /**
    * Gossip to the run's topic, to nobody if nobody is connected; own messages do not come back. Rejects with
    * `NetworkError` `too-long` above 16 KiB.
@@ -171,7 +171,7 @@ export interface Network {
     options?: { readonly signal?: AbortSignal },
   ): Promise<{ readonly height: number; readonly steps: readonly Uint8Array[] } | undefined>;
   /**
-   * Exchanges notices with a peer. Throws `NetworkError` `unavailable` (also if the peer does not support notices),
+   * Exchanges notices with a peer. Throws `NetworkError` `unavailable`,
    * `bad-message`, `timeout`, `aborted`.
    */
   exchangeNotices(peer: PeerId): Promise<void>;

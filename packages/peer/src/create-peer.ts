@@ -85,7 +85,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     directory,
     blobBytesMax: config.archive ? Number.POSITIVE_INFINITY : config.blobBytesMax,
   });
-  const store = loggedCalls(opened, 'peer:store', /^(put|forget|reset|adopt|renew)/);
+  const store = loggedCalls(opened, 'peer:store', /^(put|forget|adopt|renew)/);
   const save = (change: Partial<PeerConfigInput>): void => saveConfig(store, change);
   let peer: RunningPeer | undefined;
   let withdraw: (() => void) | undefined;

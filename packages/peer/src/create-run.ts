@@ -35,7 +35,7 @@ import { byteTokenizer, specialTokensMetadata, type TokenizerSource } from '@mur
 import { checkParameterCount, momentCount, sharedOf, statisticsLayersOf } from '@murmuration/training';
 import { toString as toText } from 'uint8arrays/to-string';
 import { afterHold, defaultPools, positionsOf } from './founding/pool-settings.ts';
-import type { RunModel, UnstoredRunModel } from './founding/run-model.ts';
+import type { RunModel } from './founding/run-model.ts';
 import { type RunWeights, sizesOfWeights, weightsOf } from './founding/run-weights.ts';
 import { snapshotInterval } from './snapshot-interval.ts';
 
@@ -177,12 +177,8 @@ function nameFrozen(
   return bytes === frozenBytes(named) ? named : { ...named, bytes };
 }
 
-type AnyRunOptions = Omit<RunOptions, 'model'> & { readonly model: RunModel | UnstoredRunModel };
-
 /** Makes a run: its settings, its id, and the blobs that its first peer serves. Throws `RunConfigError`. */
-export function createRun(
-  options: Omit<RunOptions, 'model'> & { readonly model: RunModel | UnstoredRunModel },
-): CreatedRun {
+export function createRun(options: RunOptions): CreatedRun {
   const weights = weightsOf(options.model, weightsSeedOf(options, options.nonce));
   const loaded = new Map<Cid, Uint8Array>();
   function load(source: BlobSource): Cid {
@@ -220,7 +216,7 @@ export function draftRun(options: RunOptions): RunDraft {
 
 /** The run of weights with these names, θ₀'s first, and its other blobs. */
 function runAround(
-  options: AnyRunOptions,
+  options: RunOptions,
   weights: RunWeights,
   names: readonly (Cid | undefined)[],
 ): CreatedRun {

@@ -17,8 +17,7 @@ export { checkCertificate } from '@murmuration/network';
 export type { AuditedOpening, Checkpoint, LedgerEntry, LedgerFault, Role } from '@murmuration/protocol';
 export type { Store } from '@murmuration/store';
 export type { DeviceChoice, DeviceWish, TimeUse } from '@murmuration/training';
-export { type Commands, writeCommand } from './commands/commands.ts';
-export { readWish, writeSigned, writeWantedEnd, writeWish } from './commands/shorthands.ts';
+export { type Commands, readWish, writeCommand } from './commands/commands.ts';
 export { announceAt } from './connecting/announce-at.ts';
 export { type LinkAddresses, type LinkAddressOptions, linkAddresses } from './connecting/link-addresses.ts';
 export { usualPort } from './connecting/listen-addresses.ts';
@@ -47,7 +46,7 @@ export type { NamedPeer, PeerStatus, TrainerStatus } from './events/peer-status.
 export { lastStatus, type SavedStatus } from './events/saved-status.ts';
 export { fetchRun } from './fetching/fetch-run.ts';
 export { type PathModelConfig, pathModel } from './founding/path-model.ts';
-export type { RunModel, UnstoredRunModel } from './founding/run-model.ts';
+export type { RunModel } from './founding/run-model.ts';
 export { sizesOfModel } from './founding/run-weights.ts';
 export { blocksAfter, isCertified, LedgerFollower } from './ledger/blocks-after.ts';
 export { type LedgerSource, openStoredLedger } from './ledger/ledger-source.ts';

@@ -274,7 +274,6 @@ export class RunningPeer implements Peer {
       rest: this.#limits,
       data: this.#data,
       history: this.#history,
-      releases: this.#releases,
       status: this.#status,
     });
     await this.#run.open(this.#init);

@@ -4,7 +4,7 @@ import { createRandom } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
 import { virtualTest } from '../../../test/virtual-test.ts';
 import { patienceRounds } from '../src/defaults.ts';
-import { writeWantedEnd } from '../src/index.ts';
+import { writeCommand } from '../src/index.ts';
 import { bestOf, measuredRounds } from '../src/measured-rounds.ts';
 import { createStage } from './stage.ts';
 
@@ -17,7 +17,7 @@ virtualTest('a founder that sees no progress lets the run end, and may let it go
   await until(() => peer.status().phase === 'ended');
   const { round, rounds } = peer.status();
   assert.equal(round, rounds);
-  writeWantedEnd(run.store(0), { rounds: round + 12, number: 1 });
+  writeCommand(run.store(0), 'ending', { rounds: round + 12, number: 1 });
   await hasEndedAt(round + 12);
   await peer.stop();
 

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { decodeRunConfig, nameVector, type PeerId } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
 import { virtualTest } from '../../../test/virtual-test.ts';
-import { createPeer, knownEnd, measuredRounds, openOffline, writeWantedEnd } from '../src/index.ts';
+import { createPeer, knownEnd, measuredRounds, openOffline, writeCommand } from '../src/index.ts';
 import { endWithoutProgress } from '../src/session/run-end.ts';
 import { createStage } from './stage.ts';
 import { loopback } from './tiny-run.ts';
@@ -45,7 +45,7 @@ test('a run that has ended goes on, with an engine that had no process', { timeo
   await Promise.all([first.hasEndedAt(3), second.hasEndedAt(3)]);
   await first.until(() => first.peer.status().memory.engine > 0);
   await first.until(() => first.peer.status().memory.engine === 0);
-  writeWantedEnd(run.store(1), { rounds: 8, number: 0 });
+  writeCommand(run.store(1), 'ending', { rounds: 8, number: 0 });
   await Promise.all([first.hasEndedAt(8), second.hasEndedAt(8)]);
   assert.equal(first.peer.status().stateRoot, second.peer.status().stateRoot);
   assert.equal(first.peer.status().rounds, 8);

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { openStore } from '@murmuration/store';
 import { virtualTest } from '../../../test/virtual-test.ts';
-import { measuredCurve, measuredRounds, writeWantedEnd } from '../src/index.ts';
+import { measuredCurve, measuredRounds, writeCommand } from '../src/index.ts';
 import { createStage } from './stage.ts';
 
 function curvesIn(directory: string, set?: string) {
@@ -42,7 +42,7 @@ virtualTest(
 
     const second = await start({ data: [writeLines(join(run.store(0), '..', 'new.txt'), 'line')] });
     await second.hasEndedAt(9);
-    writeWantedEnd(run.store(0), { rounds: 14, number: 0 });
+    writeCommand(run.store(0), 'ending', { rounds: 14, number: 0 });
     await second.until(() => second.peer.status().heldOut?.round === 14);
     await second.peer.stop();
     const changed = curvesIn(run.store(0));

@@ -228,8 +228,6 @@ export const certificatesMax = 16;
 export const foundersMax = 64;
 /** Heights are below that: a run's end, too. */
 export const heightMax: number = 2 ** 31;
-/** The format of runs that came with changes of their end. */
-export const endingFormat = 2;
 /** The height of records that are never forgotten. */
 export const forever: number = 2 * heightMax;
 /**

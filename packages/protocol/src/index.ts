@@ -30,7 +30,6 @@ export type {
 export { keepAtMost } from './collections.ts';
 export { meanLoss, saidLoss } from './contribution-loss.ts';
 export {
-  endingFormat,
   improvingHeights,
   normHistory,
   offerBytesMax,
@@ -59,7 +58,7 @@ export { readLastRound } from './ledger/read-last-round.ts';
 export { checkReceiptProof, encodeReceiptProof, type ProvenReceipts } from './ledger/receipt-proof.ts';
 export type { ChangeKind } from './ledger/roster-change.ts';
 export { checkShareProof, type Share } from './ledger/share-proof.ts';
-export { createShareProver, EpochSteps, LedgerProver } from './ledger/share-prover.ts';
+export { EpochSteps, LedgerProver } from './ledger/share-prover.ts';
 export { scoredHeight, scoredPlaces, scoreOf, standingFactor, withAuthors } from './ledger/standings.ts';
 export { encodeState } from './ledger/state-bytes.ts';
 export { storedBase } from './ledger/stored-base.ts';

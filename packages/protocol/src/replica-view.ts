@@ -1,4 +1,3 @@
-import { endingFormat } from './defaults.ts';
 import { hasConverged } from './ledger/convergence.ts';
 import { totalOf } from './ledger/sample-counts.ts';
 import type { ReplicaView } from './machine/interface.ts';
@@ -82,7 +81,6 @@ export function viewOf(machine: Machine): RosterView {
       !machine.speech.stop &&
       head.height < end.rounds &&
       isIntroduced(machine),
-    format: Math.max(machine.rules.run.protocol, end.number > 0 ? endingFormat : 0),
     end,
     endings: [...machine.work.endings.values()].map(({ ending: { founder, number, rounds } }) => ({
       founder,

@@ -5,9 +5,9 @@ import {
   checkShareProof,
   createAudit,
   createOpening,
-  createShareProver,
   type DurableRecord,
   firstEntryOf,
+  LedgerProver,
   openCheckpoint,
   type Report,
   readLedgerEntry,
@@ -168,7 +168,7 @@ test('newcomers begin at a checkpoint above the end that the settings name, and 
   bus.wait(60_000);
   assert.equal(newcomer.replica.view.final.height, 14);
   assert.equal(newcomer.replica.view.phase, 'ended');
-  const prover = createShareProver({ run, runId }, key.components);
+  const prover = new LedgerProver({ run, runId }, key.components);
   for (const entry of ledger) assert.equal(prover.take(entry.bytes), undefined);
   const share = checkShareProof(prover.prove(key.peer), key.components);
   assert.deepEqual([share.height, hex(share.stateRoot)], [14, hex(newcomer.replica.view.final.stateRoot)]);

@@ -1,7 +1,6 @@
 /** One value of everything that is signed, sent or stored, made from fixed keys, as the bytes of this release. */
 import {
   cidOf,
-  claimsVersion,
   decodeCbor,
   encodeCbor,
   encodeRunConfig,
@@ -9,15 +8,14 @@ import {
   type RunConfig,
   runDigest,
   runIdOf,
-  sparesVersion,
   strangersVersion,
   trustedVersion,
 } from '@murmuration/base';
 import {
   createInvitation,
   createOpening,
-  createShareProver,
   genesisBlockId,
+  LedgerProver,
   parseOpening,
   signExclusion,
   signInvitation,
@@ -211,7 +209,7 @@ function changingBytes({ first, rules }: Chain, rekey: RekeyRequest) {
 function ledgerBytes(chain: Chain) {
   const { first, rules, headerBytes, state, record } = chain;
   const ledgerEntry = encodeEntry(rules.runDigest, record, certificateOf(chain));
-  const prover = createShareProver(rules, first.components);
+  const prover = new LedgerProver(rules, first.components);
   const fault = prover.take(ledgerEntry);
   if (fault) throw new Error(fault.reason);
   return {
@@ -243,7 +241,7 @@ export function endingFixture(): Record<string, string> {
 /** What came with format 3: one of two founders reopens its run with a spare key. */
 export function sparesFixture(): Record<string, string> {
   const [first, second, spare] = [1, 2, 3].map(createKey) as [Key, Key, Key];
-  const run = createRun([first.peer, second.peer], { protocol: sparesVersion, spares: [spare.peer] });
+  const run = createRun([first.peer, second.peer], { protocol: 3, spares: [spare.peer] });
   const runId = runIdOf(run);
   const { hash, verify } = first.components;
   const rules = { run, runId, runDigest: runDigest(runId), hash, verify };
@@ -267,7 +265,7 @@ export function sparesFixture(): Record<string, string> {
 export function claimsFixture(): Record<string, string> {
   const key = createKey(1);
   const runOf = (asked: NonNullable<RunConfig['privacy']>['asked']): RunConfig =>
-    createRun([key.peer], { protocol: claimsVersion, privacy: { asked } });
+    createRun([key.peer], { protocol: 4, privacy: { asked } });
   const run = runOf({ epsilon: 8, delta: 1e-6, unit: 'patient' });
   const base = genesisBlockId(runIdOf(run));
   const blob = cidOf(Uint8Array.of(1, 2, 3));

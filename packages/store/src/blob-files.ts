@@ -1,6 +1,5 @@
 /** Blobs of any size that come from files. Nothing here holds more of a file than a few chunks. */
 import { type FileHandle, open } from 'node:fs/promises';
-import { join } from 'node:path';
 import {
   type BlobManifest,
   blobChunkBytes,
@@ -9,11 +8,10 @@ import {
   digestLength,
   nameChunks,
 } from '@murmuration/base';
-import { removeFile, whenFree } from '@murmuration/system';
+import { whenFree } from '@murmuration/system';
 import type { Blobs } from './blobs.ts';
 import { isLost } from './checked-read.ts';
 import { hashReadBytes } from './defaults.ts';
-import { linkOrCopy } from './durable-file.ts';
 import { StoreError, storeErrorOf } from './errors.ts';
 import { hashBytes } from './identity.ts';
 
@@ -63,8 +61,6 @@ export interface ImportInit extends HashOptions {
   readonly path: string;
   /** Its size and digests, if whoever wrote it has computed them. Default: the file is hashed. */
   readonly manifest?: BlobManifest | undefined;
-  /** Leaves the file in place, and takes a hard link to it. Default: the file is moved. */
-  readonly keepsSource?: boolean;
 }
 
 /**
@@ -76,20 +72,13 @@ export interface ImportInit extends HashOptions {
  * store.blobPath(cid); // where the file is now
  */
 export async function importBlob(
-  store: Pick<Blobs, 'pinBlob' | 'adoptSnapshot'> & { readonly directory: string },
+  store: Pick<Blobs, 'pinBlob' | 'adoptSnapshot'>,
   init: ImportInit,
 ): Promise<Cid> {
   const manifest = init.manifest ?? (await hashFile(init.path, init));
   const { cid } = nameChunks(manifest, hashBytes);
   store.pinBlob(cid);
-  const path = init.keepsSource
-    ? await linkOrCopy(init.path, join(store.directory, 'blobs', cid))
-    : init.path;
-  try {
-    await store.adoptSnapshot({ ...manifest, path, height: 0, tensors: cid });
-  } finally {
-    if (init.keepsSource) removeFile(path);
-  }
+  await store.adoptSnapshot({ ...manifest, path: init.path, height: 0, tensors: cid });
   return cid;
 }
 

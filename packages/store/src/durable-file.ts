@@ -2,7 +2,7 @@
  * How a file comes to be: written beside its place under a temporary name, flushed, renamed into place, and the folder
  * flushed. A crash leaves either no file, or the whole one, or a temporary file that the next start removes.
  */
-import { copyFile, type FileHandle, link, open, realpath } from 'node:fs/promises';
+import { copyFile, type FileHandle, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import {
   flushFile as flush,
@@ -52,17 +52,6 @@ export async function copyDurably(path: string, target: string): Promise<string>
   } catch (error) {
     removeFile(temporary);
     throw storeErrorOf(error, target);
-  }
-}
-
-/** A hard link to a file under a temporary name beside `target`, or a copy where no link is possible. */
-export async function linkOrCopy(path: string, target: string): Promise<string> {
-  const temporary = temporaryName(target);
-  try {
-    await link(await realpath(path), temporary);
-    return temporary;
-  } catch {
-    return copyDurably(path, target);
   }
 }
 

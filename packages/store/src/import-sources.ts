@@ -44,7 +44,7 @@ async function stream(
  * all are written. Throws `StoreError`, and what a source throws.
  */
 export async function importSources(
-  store: Parameters<typeof importBlob>[0],
+  store: Parameters<typeof importBlob>[0] & { readonly directory: string },
   sources: readonly ImportedSource[],
   { signal, onProgress }: HashOptions = {},
 ): Promise<readonly Cid[]> {

@@ -52,11 +52,6 @@ export interface Entries {
   /** Of an amended run without entries: that of its genesis. */
   lastHeight(): number | undefined;
   /**
-   * After an install: the next entry will be that of `nextHeight`. Entries from there on are dropped, and earlier ones
-   * too if they end before.
-   */
-  resetLedger(nextHeight: number): void;
-  /**
    * Lets the ledger begin at `firstHeight`, and removes the entries between `above` and it. Those of stored snapshots and
    * of the `kept` heights can still be read singly.
    */
@@ -103,9 +98,6 @@ export interface Ledger extends Records, Entries, Settings, Metrics, Lineage {
    */
   atomically<T>(work: () => T): T;
 }
-
-const equal = (a: Uint8Array, b: Uint8Array): boolean =>
-  a.length === b.length && a.every((byte, index) => byte === b[index]);
 
 /** For LIMIT, where a negative number would mean all. */
 const rowsAtMost = (count: number): number =>
@@ -195,14 +187,6 @@ function entriesIn(database: Database): Omit<Entries, 'putState' | 'state'> {
         putFact(database, 'firstHeight', first);
         putFact(database, 'nextHeight', first);
       }),
-    resetLedger: (nextHeight) =>
-      database.atomically(() => {
-        const last = lastHeight();
-        if (last !== undefined && last + 1 < nextHeight)
-          database.run('DELETE FROM entries WHERE height > ?', floor());
-        else database.run('DELETE FROM entries WHERE height >= ?', nextHeight);
-        putFact(database, 'nextHeight', nextHeight);
-      }),
   };
 }
 
@@ -289,7 +273,7 @@ function putEntry(database: Database, { height, bytes }: StoredEntry, last: numb
       expected: next,
       height,
     });
-  if (!equal(there as Uint8Array, bytes))
+  if (Buffer.compare(there as Uint8Array, bytes) !== 0)
     throw new StoreError(`Another ledger entry is already certified at height ${height}.`, {
       code: 'conflict',
       height,

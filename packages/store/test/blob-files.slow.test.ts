@@ -1,14 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  closeSync,
-  existsSync,
-  openSync,
-  readdirSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, existsSync, openSync, statSync, truncateSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import {
@@ -51,16 +42,6 @@ test('importBlob moves a file without a copy, under the name that its bytes have
     assert.equal(statSync(store.blobPath(cid) as string).ino, ino);
     assert.equal(Buffer.compare((await store.getBlob(cid)) as Uint8Array, bytes), 0);
   }
-});
-
-test('importBlob links a file that must stay, also twice', async (t) => {
-  const { store, path } = openTemporary(t);
-  writeFileSync(path, bytesOf(3 * blobChunkBytes));
-  await importBlob(store, { path, keepsSource: true });
-  const cid = await importBlob(store, { path, keepsSource: true });
-  assert.equal(statSync(store.blobPath(cid) as string).ino, statSync(path).ino);
-  assert.equal(statSync(path).nlink, 2);
-  assert.deepEqual(readdirSync(join(store.directory, 'blobs')), [cid.slice(-2)]);
 });
 
 test('an imported blob is never pruned, and leaves half of the limit to deltas', async (t) => {

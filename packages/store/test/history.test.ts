@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
 import { cidOf, nameBlob } from '@murmuration/base';
 import { thinByAge } from '../src/history.ts';
@@ -46,7 +47,9 @@ test('thinByAge leaves no gap above four times its age, over 16,000 snapshots', 
 test('adoptSnapshot keeps older snapshots with their entries, within the limit', async (context) => {
   const store = await storeWith(context, 20);
   assert.ok(filesOf(store) > 5 && filesOf(store) < 10, `${roundsOf(store)}`);
-  store.resetLedger(100);
+  const database = new DatabaseSync(join(store.directory, 'ledger.sqlite'));
+  database.exec('DELETE FROM entries');
+  database.close();
   const [{ entry, state }] = store.pastRounds();
   assert.deepEqual([...entry, ...state], [1, 0, 1]);
   store.limitHistory(2.5 * size);

@@ -100,7 +100,7 @@ test('everyEntry gives all entries in order, from the first one or from a height
   const store = openStore({ directory: temporaryFolder(context) });
   context.after(() => store.close());
   assert.deepEqual([...store.everyEntry()], []);
-  store.resetLedger(10);
+  store.pruneEntries(0, 10, []);
   store.atomically(() => {
     for (let height = 10; height < 1_000; height++) store.putEntry({ height, bytes: bytesOf(height % 256) });
   });
@@ -120,15 +120,11 @@ test('everyEntry gives all entries in order, from the first one or from a height
   assert.deepEqual([...store.everyEntry(9)], [], 'a height that is not there');
 });
 
-test('resetLedger keeps what connects, drops the rest, and fixes the next height also over a restart', (context) => {
+test('pruneEntries fixes the next height, also over a restart', (context) => {
   const directory = temporaryFolder(context);
   let store = openStore({ directory });
   for (const height of [1, 2, 3]) store.putEntry({ height, bytes: bytesOf(height) });
-  store.resetLedger(4);
-  assert.equal(store.lastHeight(), 3);
-  store.resetLedger(3);
-  assert.equal(store.lastHeight(), 2);
-  store.resetLedger(65);
+  store.pruneEntries(0, 65, []);
   assert.equal(store.lastHeight(), undefined);
   store.close();
   store = openStore({ directory });

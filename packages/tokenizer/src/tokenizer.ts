@@ -8,8 +8,6 @@ export interface Tokenizer {
   /** Come before and after a stretch of text whose surroundings are elsewhere (or held out), if there are such. */
   readonly begin: number | undefined;
   readonly end: number | undefined;
-  /** @deprecated Only `byteTokenizer` has one. Pad with `writeRows`, which masks the targets instead. */
-  readonly padding?: number | undefined;
   /** Of a text, or of its bytes in UTF-8; without `begin` and `end`. */
   encode(text: string | Uint8Array): TokenIds;
   /** The text of tokens; special ones vanish, bytes that are not UTF-8 become U+FFFD. */
@@ -70,13 +68,11 @@ const begin = 256;
 const end = 257;
 const byteCount = 256;
 
-/** Every byte is a token. 260 tokens: the bytes, `begin`, `end`, `padding`, and one that nothing uses. */
+/** Every byte is a token. 260 tokens: the bytes, `begin`, `end`, and two that nothing uses. */
 export const byteTokenizer = {
   vocabulary: 260,
   begin,
   end,
-  /** @deprecated Pad with `writeRows`, which masks the targets instead. */
-  padding: 258,
   encode: (text) => (typeof text === 'string' ? new TextEncoder().encode(text) : text),
   decode: (tokens) =>
     new TextDecoder().decode(

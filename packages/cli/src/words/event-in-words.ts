@@ -236,9 +236,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
     case 'end-wanted':
       return `${event.founder}, a founder, proposes to end the run at round ${event.rounds}; more founders must agree: \`murmur extend --rounds ${event.rounds}\``;
     case 'end-stays':
-      return event.peers.length > 0
-        ? `the run still ends at round ${event.rounds} until enough members support the change: ${event.peers.join(', ')} must update murmur`
-        : `the founders have moved the end of the run to round ${event.rounds}, which cancels your request for round ${event.wanted}: run \`murmur extend\` again if you still want it`;
+      return `the founders have moved the end of the run to round ${event.rounds}, which cancels your request for round ${event.wanted}: run \`murmur extend\` again if you still want it`;
     case 'end-moved':
       return `the founders have moved the end of the run to round ${event.rounds}`;
     case 'measuring':

@@ -26,10 +26,9 @@ export const reviewInWords = (review: AmendmentPlan): string =>
 function consentInWords(changes: AmendmentPlan['changes']): string | false {
   if (changes.some(({ follow }) => follow === 'consent'))
     return 'Each peer that trains stops until its owner agrees with `murmur amend --accept`.';
-  const has = (pattern: RegExp): boolean => changes.some(({ setting }) => pattern.test(setting));
   return (
-    has(/^(founders|spares|aggregation\.weights|pools\.anonymousShare)$/) &&
-    `Peers follow by themselves. Only those of version 0.7.0${has(/^founders$/) ? ', and a volunteer that becomes a founder,' : ''} wait for \`murmur amend --accept\`.`
+    changes.some(({ setting }) => setting === 'founders') &&
+    'Peers follow by themselves. Only a volunteer that becomes a founder waits for `murmur amend --accept`.'
   );
 }
 

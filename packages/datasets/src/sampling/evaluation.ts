@@ -2,7 +2,7 @@ import { evaluatedSpansMin } from '../defaults.ts';
 import { DataError } from '../errors.ts';
 import { planSamples, type SamplePlan } from './sample-plan.ts';
 import { checkShape, writeRows } from './sampler.ts';
-import { asTokenStream, type TokenRecord, type TokenStream, unlearned } from './token-stream.ts';
+import { type TokenStream, unlearned } from './token-stream.ts';
 
 /** Shape of the windows, and how much of the text they cover. */
 export interface EvaluationOptions {
@@ -91,10 +91,9 @@ function* interleaved(left: Generator<Rows, void>, right: Generator<Rows, void>)
  * Bits per byte of a text: Σ meanLoss · predicted ÷ ln 2 ÷ Σ bytes.
  */
 export function* evaluationWindows(
-  source: TokenStream | TokenRecord,
+  stream: TokenStream,
   options: EvaluationOptions,
 ): Generator<EvaluationWindow> {
-  const stream = asTokenStream(source);
   const { context, batch, bytesMax = Number.POSITIVE_INFINITY, ignored } = options;
   checkShape({ context, batch });
   if (stream.length < 2 || stream.bytes < 1)

@@ -1,7 +1,7 @@
 import { createPermutation, createRandom } from '@murmuration/base';
 import { DataError } from '../errors.ts';
 import { learnedLength, planSamples, type SamplePlan } from './sample-plan.ts';
-import { asTokenStream, type TokenRecord, type TokenStream, unlearned } from './token-stream.ts';
+import { type TokenStream, unlearned } from './token-stream.ts';
 
 /** ONNX int64 or int32 values. */
 export type TokenArray = BigInt64Array | Int32Array;
@@ -135,8 +135,7 @@ function shortText(text: SamplePlan['text'], { context, ignored }: SamplerOption
  * leaves out less than two windows at the ends. A window without a token to predict is passed over. Where the sampler
  * stands is one number. Throws `DataError` `too-little-text` when the stream makes no sample, `bad-input`.
  */
-export function createSampler(source: TokenStream | TokenRecord, options: SamplerOptions): Sampler {
-  const stream = asTokenStream(source);
+export function createSampler(stream: TokenStream, options: SamplerOptions): Sampler {
   const { context, batch, seed, ignored } = options;
   checkShape({ context, batch });
   let position = options.position ?? 0;

@@ -19,13 +19,3 @@ export function streamOfTokens(
     read: (start, target) => target.set(tokens.subarray(start, start + target.length)),
   };
 }
-
-/** @deprecated Use `streamOfTokens(tokens, bytes)`. */
-export interface TokenRecord {
-  readonly tokens: Uint16Array;
-  readonly bytes: number;
-  readonly segments: number;
-}
-
-export const asTokenStream = (given: TokenStream | TokenRecord): TokenStream =>
-  'read' in given ? given : streamOfTokens(given.tokens, given.bytes);

@@ -243,7 +243,7 @@ function decodeEpochs(answer: Uint8Array): EpochsPage | undefined {
   return { height, steps: epochs };
 }
 
-/** Rejects like `fetchEntries`. Earlier releases take it for a request of a state that they lack, not for an offence. */
+/** Rejects like `fetchEntries`. */
 export function fetchEpochs(
   init: Pick<FetchEntriesInit, 'runId' | 'peer' | 'from' | 'signal'>,
   components: AskComponents,

@@ -3,7 +3,7 @@
  * the file of its name. Any process writes it with `writeCommand`; the peer polls with its one `CommandReader`.
  *
  * The peer never removes a command, and handles each one again after a restart, so a crash loses none and handlers must
- * be idempotent. File names and formats are those of 0.5.0, whose peers and backups therefore stay compatible.
+ * be idempotent. Backups contain these files, so their names and formats stay.
  */
 
 import { join } from 'node:path';
@@ -22,12 +22,12 @@ import type { WantedEnd } from '../session/run-end.ts';
 /** The value of each command. */
 export interface Commands {
   readonly limits: OwnersWish;
-  readonly amendment?: OwnAmendment;
+  readonly amendment: OwnAmendment;
   readonly ending: WantedEnd;
   readonly exclusions: readonly Uint8Array[];
   readonly releases: readonly Uint8Array[];
   /** By volunteer, the round of the eviction that its host lifts. */
-  readonly readmissions?: Readonly<Record<string, number>>;
+  readonly readmissions: Readonly<Record<string, number>>;
 }
 
 type CommandName = keyof Commands;
@@ -139,6 +139,9 @@ export const readCommand = <Name extends CommandName>(
   directory: string,
   name: Name,
 ): Commands[Name] | undefined => new CommandReader(directory).read(name);
+
+/** The stored limits and pause; `undefined` if nobody has set any. */
+export const readWish = (directory: string): OwnersWish | undefined => readCommand(directory, 'limits');
 
 /**
  * Stores a command and returns it. A running peer handles it within a second. A function computes the command from the

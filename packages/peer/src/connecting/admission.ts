@@ -103,7 +103,7 @@ export class Admission {
     this.#network?.dropRefused();
   }
 
-  /** An older release does not know what notices are; who has gone hears them another time. */
+  /** Who has gone hears them another time. */
   async #tell(peer: PeerId): Promise<void> {
     await this.#network?.exchangeNotices(peer).catch(() => undefined);
   }

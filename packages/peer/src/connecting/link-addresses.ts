@@ -38,7 +38,7 @@ const directFirst = (places: readonly Place[]): Place[] =>
   [...places].sort((a, b) => Number(isRelayed(a)) - Number(isRelayed(b)));
 const isRelayed = ({ address }: Place): boolean => address.includes('/p2p-circuit');
 
-/** Sites behind a proxy need a WebSocket address. Older releases cannot dial one, so it comes last. */
+/** Sites behind a proxy need a WebSocket address. It comes last. */
 function ofEachTransport(addresses: readonly string[], countMax: number): string[] {
   const { tcp = [], webSocket = [] } = Object.groupBy(addresses, (address) =>
     isWebSocket(parseAddress(address)) ? 'webSocket' : 'tcp',

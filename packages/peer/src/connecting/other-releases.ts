@@ -28,11 +28,6 @@ export class OtherReleases {
     for (const [peer, release] of this.#releases) this.#judge(peer, release);
   }
 
-  /** The newest format that a connected peer knows. */
-  formatOf(peer: PeerId): number | undefined {
-    return this.#releases.get(peer)?.runFormat;
-  }
-
   /** To the error of settings that this murmur does not understand, adds the version of somebody who does. */
   explain(error: unknown): unknown {
     if (!(error instanceof RunConfigError) || error.code !== 'unknown-version') return error;

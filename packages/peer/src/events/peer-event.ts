@@ -259,8 +259,8 @@ export type PeerEvent =
   /** The run has reached its last round. */
   | Reported<'ended'>
   /**
-   * The run still ends at round `rounds`, not at `wanted` as this founder requested. Either `peers` must upgrade
-   * first or, if that list is empty, the founders moved the end in the meantime.
+   * The run still ends at round `rounds`, not at `wanted` as this founder requested, because the founders moved
+   * the end in the meantime. `peers` is empty.
    */
   | {
       readonly kind: 'end-stays';

@@ -24,12 +24,3 @@ export interface RunModel {
   /** The bytes of the `tokenizer.json` that `data` names, if it names one. */
   readonly tokenizer?: Uint8Array;
 }
-
-/**
- * A `RunModel` whose frozen weights are not yet encoded as a blob.
- * @deprecated Pass `frozen` as `{ values, blob }`, with the blob of `storeWeights`.
- */
-export interface UnstoredRunModel extends Omit<RunModel, 'frozen'> {
-  /** All values in the order of `frozenOf`, or `frozen` of `prepareTraining`. */
-  readonly frozen?: Float32Array | FrozenValues;
-}

@@ -3,7 +3,7 @@
 import { createLayout, type RunSizes, vectorBytes } from '@murmuration/base';
 import { frozenOf, initialPieces, parametersOf, storedLayout, storedPieces } from '@murmuration/graph';
 import { type BlobSource, sourceOf } from '@murmuration/store';
-import type { RunModel, UnstoredRunModel } from './run-model.ts';
+import type { RunModel } from './run-model.ts';
 
 export interface RunWeights {
   readonly initial: BlobSource;
@@ -21,20 +21,17 @@ function vectorSource(length: number, pieces: () => Iterable<Float32Array>): Blo
   };
 }
 
-function frozenSource({ graph, frozen: given, onDisk }: RunModel | UnstoredRunModel): RunWeights['frozen'] {
-  const frozen = given ?? onDisk?.frozen;
-  if (!frozen) return undefined;
-  if ('blob' in frozen) return { values: frozen.values, ...sourceOf(frozen.blob) };
-  if (frozen instanceof Float32Array)
-    return frozen.length > 0 ? { values: frozen.length, ...sourceOf(vectorBytes(frozen)) } : undefined;
+function frozenSource({ graph, frozen, onDisk }: RunModel): RunWeights['frozen'] {
+  if (frozen) return { values: frozen.values, ...sourceOf(frozen.blob) };
+  if (!onDisk) return undefined;
   const weights = frozenOf(graph);
   if (weights.length === 0) return undefined;
   const { length: values } = createLayout(weights);
-  return { values, bytes: storedLayout(weights).bytes, pieces: () => storedPieces(weights, frozen) };
+  return { values, bytes: storedLayout(weights).bytes, pieces: () => storedPieces(weights, onDisk.frozen) };
 }
 
 /** Reads and draws nothing yet. */
-export function weightsOf(model: RunModel | UnstoredRunModel, seed: string): RunWeights {
+export function weightsOf(model: RunModel, seed: string): RunWeights {
   const declarations = parametersOf(model.graph);
   const { length } = createLayout(declarations);
   const { parameters, onDisk } = model;

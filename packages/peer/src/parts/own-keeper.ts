@@ -63,7 +63,7 @@ export class OwnKeeper implements ProcessAttachment {
       const news = notices.flatMap(addressesIn).filter((address) => !this.#heard.has(address));
       const taken = news.slice(0, modelAddressesMax - this.#heard.size);
       for (const address of taken) this.#heard.add(address);
-      this.#node?.network.dialKnown?.(taken);
+      this.#node?.network.dialKnown(taken);
       return true;
     },
   };
@@ -92,7 +92,7 @@ export class OwnKeeper implements ProcessAttachment {
     this.#node = await ModelNode.start({ ...own, directory, catalog, keeps, stays: true, onFailure });
     life.defer(() => this.#node?.stop());
     this.onLimits(limits());
-    this.#node.network.dialKnown?.([...this.#heard]);
+    this.#node.network.dialKnown([...this.#heard]);
     onEvent({ kind: 'keeping', trunk: trunk.runId, addresses: this.#node.network.addresses() });
     for (const peer of network()?.connected().slice(0, noticeTargetsMax) ?? [])
       void network()

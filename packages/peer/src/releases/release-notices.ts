@@ -79,7 +79,7 @@ export class ReleaseNotices {
   #changed(releases: ReleasedStates): void {
     const { store, network } = this.#components;
     saveReleases(store, releases);
-    // An older release of murmur does not know what notices are; who has gone hears them another time.
+    // Who has gone hears them another time.
     for (const peer of network()?.connected().slice(0, noticeTargetsMax) ?? [])
       void network()
         ?.exchangeNotices(peer)

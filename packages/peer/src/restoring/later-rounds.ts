@@ -113,7 +113,7 @@ class RoundSearch {
   async #ask(session: Session, from: PeerId): Promise<void> {
     const { network, life } = this.#scope;
     const { followers, hadFollowers } = this.#point;
-    // They bring the amendments that the backup lacks. An older release does not know notices.
+    // They bring the amendments that the backup lacks.
     await network.exchangeNotices(from).catch(() => undefined);
     const request = { countMax: laterRounds.entriesMax, signal: life.signal };
     const entries = await network.fetchEntries(from, session.view.known + 1, request);

@@ -38,8 +38,6 @@ export interface SessionInit {
 export interface SessionSurroundings extends ProcessScope {
   readonly network: RunNetwork;
   readonly rest: Pick<LimitsWatch, 'rest' | 'note'>;
-  /** The newest format that a connected peer knows. */
-  formatOf(peer: PeerId): number | undefined;
   /** The newest command `ending` in this run. */
   wantedEnd(): WantedEnd | undefined;
 }

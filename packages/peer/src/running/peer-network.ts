@@ -171,7 +171,7 @@ export class PeerNetwork {
     const { session, onEvent, onFailure } = this.#peer;
     if (this.#current && this.#reach.noteNeighbors(this.#current)) this.#saveAddresses().catch(onFailure);
     onEvent({ kind, peer });
-    // An older release does not know notices.
+    // A peer that has gone exchanges notices when it connects again.
     if (kind === 'connected') this.#current?.exchangeNotices(peer).catch(() => undefined);
     session()?.loop.post({ kind, peer });
   }

@@ -5,20 +5,13 @@
 
 import {
   type ComputeSettings,
-  type PeerId,
   type RunConfig,
   type SampleSettings,
   type TextSettings,
   textColumnOf,
 } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/delta';
-import {
-  type Block,
-  endingFormat,
-  quorumOf,
-  type ReplicaEvent,
-  type ReplicaView,
-} from '@murmuration/protocol';
+import type { Block, ReplicaEvent, ReplicaView } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import type { Clock } from '../clock.ts';
 import { engineRestMs, quietRunMs } from '../defaults.ts';
@@ -44,7 +37,7 @@ interface EndWatchInit {
   readonly studies?: boolean;
   /** What the run's samples are; text unless given. */
   readonly samples?: SampleSettings | undefined;
-  readonly run: Pick<RunConfig, 'quorum' | 'fineTuning' | 'sites'>;
+  readonly run: Pick<RunConfig, 'fineTuning' | 'sites'>;
 }
 
 interface EndWatchComponents {
@@ -64,8 +57,6 @@ interface EndWatchComponents {
   /** This peer is idle no more, though the view is the same. */
   wake?(): void;
   post(event: ReplicaEvent): void;
-  /** The newest format that a connected peer knows. */
-  formatOf(peer: PeerId): number | undefined;
   onEvent(event: PeerEvent): void;
 }
 
@@ -81,7 +72,7 @@ export class EndWatch {
   #ended: PeerEvent | undefined;
   #commanded: WantedEnd | undefined;
   #wanted: WantedEnd | undefined;
-  /** The wish of which the others were told, or that they could not follow so far. */
+  /** The wish of which the others were told. */
   #asked: WantedEnd | undefined;
   /** The round after which the run has converged, as it was told last. */
   #convergedAfter: number | undefined;
@@ -176,7 +167,7 @@ export class EndWatch {
     if (commanded !== this.#commanded) this.#wanted = commanded;
     this.#commanded = commanded;
     this.#tellVoid(now);
-    if (this.#wanted && this.#isUnderstood(now, this.#wanted)) {
+    if (this.#wanted) {
       post({ kind: 'end', ...this.#wanted });
       this.#asked = this.#wanted;
       this.#wanted = undefined;
@@ -264,20 +255,6 @@ export class EndWatch {
     for (const measured of [...(status ? [status] : []), ...setStatuses])
       if (measured.round === last && measured.samples !== undefined)
         this.#components.onEvent({ kind: 'final-metrics', ...measured });
-  }
-
-  /**
-   * Whether a quorum could take a new end. Older releases refuse it and whoever speaks of it, so a founder that cannot
-   * be understood says nothing.
-   */
-  #isUnderstood({ voters, end }: ReplicaView, wanted: WantedEnd): boolean {
-    const { formatOf, onEvent } = this.#components;
-    const peers = voters.filter((voter) => (formatOf(voter) ?? endingFormat) < endingFormat);
-    if (voters.length - peers.length >= quorumOf(this.#init.run.quorum, voters.length)) return true;
-    if (this.#asked !== wanted)
-      onEvent({ kind: 'end-stays', wanted: wanted.rounds, rounds: end.rounds, peers });
-    this.#asked = wanted;
-    return false;
   }
 
   /** A wish is in place of the end that its owner knew. Who slept may learn that there is another one. */

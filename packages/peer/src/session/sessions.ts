@@ -7,7 +7,6 @@ import type { FactError } from '@murmuration/base';
 import { isStatisticsOnly } from '@murmuration/base';
 import { heldFileOf, isLocked, watcherOf } from '@murmuration/system';
 import { sleep } from '../clock.ts';
-import type { OtherReleases } from '../connecting/other-releases.ts';
 import { invitationSetting, invitedRoleIn } from '../connecting/stored-invitation.ts';
 import {
   engineMemoryEveryMs,
@@ -51,7 +50,6 @@ export interface SessionsComponents extends PeerScope {
   readonly rest: Pick<LimitsWatch, 'rest' | 'note'>;
   readonly data: TrainingData;
   readonly history: SessionHistory;
-  readonly releases: OtherReleases;
   readonly status: Pick<StatusReporter, 'wait' | 'loopDelay'>;
 }
 
@@ -100,9 +98,8 @@ export class Sessions {
 
   /** Called now and then. */
   async look(): Promise<void> {
-    const { clock, commands, history, releases } = this.#components;
+    const { clock, commands, history } = this.#components;
     this.#wantedEnd = commands.read('ending') ?? this.#wantedEnd;
-    if (this.#current) releases.runNeeds(this.#current.view.format);
     this.#current?.look();
     await this.#keepToMemory();
     await this.#followData();
@@ -146,7 +143,7 @@ export class Sessions {
 
   async #open(): Promise<void> {
     const { run, runId, graph, network, life } = this.#run;
-    const { config, store, clock, data, history, limits, rest, releases, status, onEvent } = this.#components;
+    const { config, store, clock, data, history, limits, rest, status, onEvent } = this.#components;
     const { signal } = life;
     signal.throwIfAborted();
     if (store.isRestored) this.#renewVoteKey('restored');
@@ -177,7 +174,6 @@ export class Sessions {
       ...this.#components,
       network,
       signal,
-      formatOf: (peer) => releases.formatOf(peer),
       wantedEnd: () => this.#wantedEnd,
       attach: (scope) => [
         ...this.#features.flatMap((each) => each.onEngine?.(scope) ?? []),

@@ -15,8 +15,7 @@ import {
 import { signExclusion } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { until } from '../../../../test/until.ts';
-import { readCommand } from '../../src/commands/commands.ts';
-import { writeSigned } from '../../src/commands/shorthands.ts';
+import { readCommand, writeCommand } from '../../src/commands/commands.ts';
 import { Admission } from '../../src/connecting/admission.ts';
 import { excludedPeers } from '../../src/connecting/stored-exclusions.ts';
 import type { PeerEvent } from '../../src/index.ts';
@@ -85,7 +84,7 @@ test('Admission hears founders once they are known, tells the excluded first, an
 test('Admission reads what its owner signs while it runs, and remembers it', async (t) => {
   const { admission, store } = admissionOf(t, 'reads');
   admission.open(run);
-  writeSigned(store.directory, 'exclusions', [says('excluded', 1)]);
+  writeCommand(store.directory, 'exclusions', [says('excluded', 1)]);
   admission.take(readCommand(store.directory, 'exclusions') ?? []);
   await until('the file is read', () => !admission.admits(guest));
   const again = new Admission({ allow: null, store, onEvent: () => undefined });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { CommandReader } from '../../src/commands/commands.ts';
-import { type LimitsChange, type PeerEvent, readWish, writeWish } from '../../src/index.ts';
+import { type LimitsChange, type PeerEvent, readWish, writeCommand } from '../../src/index.ts';
 import { RestWatch } from '../../src/limits/rest-watch.ts';
 
 /** A peer's folder on a machine whose clock and battery the test has in its hands. */
@@ -64,7 +64,7 @@ test('RestWatch takes what the owner writes while the peer runs, and remembers i
     if (wish) watch.take(wish);
     watch.look();
   };
-  writeWish(directory, { limits: { ...watch.limits, downBytesPerSecond: 5e6 }, paused: true });
+  writeCommand(directory, 'limits', { limits: { ...watch.limits, downBytesPerSecond: 5e6 }, paused: true });
   look();
   assert.deepEqual(watch.limits, { upBytesPerSecond: 1e6, downBytesPerSecond: 5e6 });
   assert.deepEqual(watch.rest, { reason: 'paused' });
@@ -80,11 +80,11 @@ test('RestWatch takes what the owner writes while the peer runs, and remembers i
 
 test('RestWatch keeps a command that it has not polled yet when it writes its own', (t) => {
   const { directory, watch, open } = createWatch(t);
-  writeWish(directory, { limits: { diskBytesMax: 1e9 }, paused: false });
+  writeCommand(directory, 'limits', { limits: { diskBytesMax: 1e9 }, paused: false });
   watch.change({ paused: true });
   assert.deepEqual(readWish(directory), { limits: { diskBytesMax: 1e9 }, paused: true });
   const next = open({ whenIdle: true });
-  writeWish(directory, { limits: {}, paused: false });
+  writeCommand(directory, 'limits', { limits: {}, paused: false });
   next.start();
   assert.deepEqual(readWish(directory), { limits: { whenIdle: true }, paused: false });
 });
@@ -105,10 +105,10 @@ test('RestWatch of a program that says nothing trains on battery, until somebody
   assert.deepEqual(watch.rest, { reason: 'battery' });
 });
 
-test('writeWish refuses what is no limit, and names it', (t) => {
+test('writeCommand refuses what is no limit, and names it', (t) => {
   const { directory } = createWatch(t);
   const limits = { hours: { from: 7, to: 7 }, memoryBytesMax: -1 };
-  assert.throws(() => writeWish(directory, { limits, paused: false }), {
+  assert.throws(() => writeCommand(directory, 'limits', { limits, paused: false }), {
     code: 'bad-settings',
     message: /memoryBytesMax[\s\S]*hours|hours[\s\S]*memoryBytesMax/,
   });

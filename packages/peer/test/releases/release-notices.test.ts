@@ -6,8 +6,7 @@ import { test } from 'node:test';
 import { type Cid, cidOf, exampleRun, parseRunConfig, runDigest, runIdOf } from '@murmuration/base';
 import { signExclusion, signRelease } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
-import { readCommand } from '../../src/commands/commands.ts';
-import { writeSigned } from '../../src/commands/shorthands.ts';
+import { readCommand, writeCommand } from '../../src/commands/commands.ts';
 import type { PeerEvent } from '../../src/index.ts';
 import { ReleaseNotices } from '../../src/releases/release-notices.ts';
 import { loadReleases, releasesIn } from '../../src/releases/stored-releases.ts';
@@ -55,7 +54,7 @@ test('ReleaseNotices keep what founders say, pass it on, and show nothing that t
   const forged = release(20);
   forged[forged.length - 1] = (forged.at(-1) ?? 0) ^ 1;
   assert.equal(notices.notices.take(identity.peer, [forged]), false);
-  writeSigned(directory, 'releases', [release(20)]);
+  writeCommand(directory, 'releases', [release(20)]);
   notices.take(readCommand(directory, 'releases') ?? []);
   notices.look();
   assert.equal(notices.notices.list().length, 2);

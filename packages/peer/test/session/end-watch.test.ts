@@ -9,12 +9,12 @@ import type { ReplicaEvent, ReplicaView } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
 import { systemClock } from '../../src/clock.ts';
 import { readCommand } from '../../src/commands/commands.ts';
-import { type PeerEvent, parsePeerConfig, writeWantedEnd } from '../../src/index.ts';
+import { type PeerEvent, parsePeerConfig, writeCommand } from '../../src/index.ts';
 import { putOutcome } from '../../src/outcome.ts';
 import { EndWatch } from '../../src/session/end-watch.ts';
 import { createRestingEngine } from '../../src/session/resting-engine.ts';
 
-test('EndWatch says nothing of another end while no quorum would understand it', async (t) => {
+test('EndWatch requests another end once, and reports if the founders have moved it meanwhile', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-watch-'));
   const store = openStore({ directory });
   t.after(() => {
@@ -23,10 +23,6 @@ test('EndWatch says nothing of another end while no quorum would understand it',
   });
   const voters = ['a', 'b', 'c'] as PeerId[];
   let end = { rounds: 100, number: 0, height: 0 };
-  const formats = new Map<PeerId, number>([
-    ['b' as PeerId, 1],
-    ['c' as PeerId, 1],
-  ]);
   const posted: ReplicaEvent[] = [];
   const told: PeerEvent[] = [];
   const config = parsePeerConfig({ directory });
@@ -40,17 +36,11 @@ test('EndWatch says nothing of another end while no quorum would understand it',
       ),
       view: () => ({ phase: 'running', voters, end, endings: [] }) as unknown as ReplicaView,
       post: (event) => posted.push(event),
-      formatOf: (peer) => formats.get(peer),
       onEvent: (event) => told.push(event),
     },
   );
-  writeWantedEnd(directory, { rounds: 300, number: 0 });
+  writeCommand(directory, 'ending', { rounds: 300, number: 0 });
   const wanted = readCommand(directory, 'ending');
-  await watch.look(wanted);
-  await watch.look(wanted);
-  assert.deepEqual(posted, [], 'two of three have an older murmur');
-  assert.deepEqual(told, [{ kind: 'end-stays', wanted: 300, rounds: 100, peers: ['b', 'c'] }], 'once');
-  formats.set('b' as PeerId, 2);
   await watch.look(wanted);
   await watch.look(wanted);
   assert.deepEqual(posted, [{ kind: 'end', rounds: 300, number: 0 }], 'once');
@@ -58,7 +48,7 @@ test('EndWatch says nothing of another end while no quorum would understand it',
   end = { rounds: 200, number: 1, height: 50 };
   await watch.look(wanted);
   await watch.look(wanted);
-  assert.deepEqual(told.slice(1), [{ kind: 'end-stays', wanted: 300, rounds: 200, peers: [] }], 'it is void');
+  assert.deepEqual(told, [{ kind: 'end-stays', wanted: 300, rounds: 200, peers: [] }], 'it is void');
 });
 
 test('EndWatch tells of convergence once, and again when a late delta has made one more round', async (t) => {
@@ -81,7 +71,6 @@ test('EndWatch tells of convergence once, and again when a late delta has made o
       resting: createRestingEngine(systemClock, engine, async () => engine),
       view: () => view as unknown as ReplicaView,
       post: () => undefined,
-      formatOf: () => undefined,
       keepResult: () => new Promise(setImmediate),
       onEvent: (event) => told.push(event),
     },

@@ -157,7 +157,3 @@ export class LedgerProver implements ShareProver {
       );
   }
 }
-
-/** A prover that stands before the first block. */
-export const createShareProver = (init: AuditInit, components: AuditComponents): ShareProver =>
-  new LedgerProver(init, components);

@@ -223,8 +223,6 @@ export interface ReplicaView {
   readonly final: { readonly block: BlockId; readonly height: number; readonly stateRoot: Uint8Array };
   /** True when a new delta from `head` may be encoded: none is yet, run not over, not diverged, caught up. */
   readonly mayContribute: boolean;
-  /** The format that the run needs by now (docs/protocol, Formats). */
-  readonly format: number;
   /** Where the run ends by the newest final block. */
   readonly end: RunEnd;
   /** What founders say of it and no block has taken yet. */

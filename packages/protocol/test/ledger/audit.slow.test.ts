@@ -4,9 +4,9 @@ import { cidOfDigest, decodeCbor, encodeCbor, type PeerId, runDigest, sha256 } f
 import {
   checkShareProof,
   createAudit,
-  createShareProver,
   firstEntryOf,
   type LedgerFault,
+  LedgerProver,
   openCheckpoint,
 } from '@murmuration/protocol';
 import { fc } from '../../../../test/properties.ts';
@@ -211,7 +211,7 @@ describe('createAudit', () => {
 
     const own = componentsOf(a.id);
     const reading = createAudit(world, own);
-    const prover = createShareProver(world, own);
+    const prover = new LedgerProver(world, own);
     const entries = a.ledger.map(({ bytes }) => bytes);
     let bySurvivors = 0;
     for (const entry of entries) {

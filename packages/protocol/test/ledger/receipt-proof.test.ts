@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { encodeCbor } from '@murmuration/base';
 import {
   checkReceiptProof,
-  createShareProver,
   encodeReceiptProof,
+  LedgerProver,
   parseReceipt,
   signReceipt,
 } from '../../src/index.ts';
@@ -15,7 +15,7 @@ import { writeLedger } from '../ledgers.ts';
 const { run, runId, entries, keys } = writeLedger();
 const founder = keys[0] as Key;
 const { components } = founder;
-const prover = createShareProver({ run, runId }, components);
+const prover = new LedgerProver({ run, runId }, components);
 for (const entry of entries) prover.take(entry);
 const member = keys.find(({ peer }) => !run.founders.includes(peer)) as Key;
 const [outsider, volunteer] = [createKey(90), createKey(91)];

@@ -8,7 +8,7 @@ import {
   parseRunConfig,
   runIdOf,
 } from '@murmuration/base';
-import { checkShareProof, createShareProver, ProtocolError } from '@murmuration/protocol';
+import { checkShareProof, LedgerProver, ProtocolError } from '@murmuration/protocol';
 import { fc } from '../../../../test/properties.ts';
 import { createWalk } from '../../src/ledger/audit.ts';
 import { memberOf } from '../../src/roster.ts';
@@ -27,7 +27,7 @@ interface ProofValue {
 }
 
 function prove(peer: PeerId, upTo = entries.length): Uint8Array {
-  const prover = createShareProver({ run, runId }, components);
+  const prover = new LedgerProver({ run, runId }, components);
   for (const entry of entries.slice(0, upTo)) assert.equal(prover.take(entry), undefined);
   return prover.prove(peer);
 }
@@ -148,7 +148,7 @@ describe('checkShareProof', () => {
     const closing = entries.findIndex((_, index) => changesAt(index + 1) > 0) + 1;
     for (const fork of [0, 3, closing]) {
       const chain = reopenLedger(ledger, fork, [peers[0], peers[1]]);
-      const prover = createShareProver({ run, runId }, components);
+      const prover = new LedgerProver({ run, runId }, components);
       for (const entry of chain) assert.equal(prover.take(entry), undefined);
       const walk = createWalk({ run, runId }, components);
       for (const entry of chain) assert.equal(walk.take(entry).fault, undefined);
@@ -166,7 +166,7 @@ describe('checkShareProof', () => {
     const renewed = new Map([[peers[0], createKey(70)]]);
     const listed = [peers[0], peers[1]];
     const chain = reopenLedger(ledger, 3, listed, run.founders, renewed);
-    const prover = createShareProver({ run, runId }, components);
+    const prover = new LedgerProver({ run, runId }, components);
     for (const entry of chain) assert.equal(prover.take(entry), undefined);
     const walk = createWalk({ run, runId }, components);
     for (const entry of chain) assert.equal(walk.take(entry).fault, undefined);
@@ -177,7 +177,7 @@ describe('checkShareProof', () => {
 
   test('refuses an epoch that too few founders opened', () => {
     const few = reopenLedger(ledger, 3, [peers[0], peers[1]], run.founders.slice(0, 2));
-    const prover = createShareProver({ run, runId }, { ...components });
+    const prover = new LedgerProver({ run, runId }, { ...components });
     const faults = few.map((entry) => prover.take(entry)).filter((fault) => fault !== undefined);
     assert.deepEqual(faults[0], { height: 4, reason: 'recovery statement that lacks 1 signatures' });
   });
@@ -221,9 +221,9 @@ describe('checkShareProof', () => {
   });
 });
 
-describe('createShareProver', () => {
+describe('LedgerProver', () => {
   test('says which block does not follow', () => {
-    const prover = createShareProver({ run, runId }, components);
+    const prover = new LedgerProver({ run, runId }, components);
     prover.take(entries[0] as Uint8Array);
     const bare = changeEntry(entries[2] as Uint8Array, () => ({}));
     assert.deepEqual(prover.take(bare), {
@@ -233,7 +233,7 @@ describe('createShareProver', () => {
   });
 
   test('proves up to the newest block with a certificate', () => {
-    const prover = createShareProver({ run, runId }, components);
+    const prover = new LedgerProver({ run, runId }, components);
     for (const entry of entries.slice(0, -1)) prover.take(entry);
     prover.take(changeEntry(entries.at(-1) as Uint8Array, () => ({ certificate: null })));
     assert.equal(checkShareProof(prover.prove(peers[0]), components).height, entries.length - 1);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatFor } from '@murmuration/base';
-import { checkShareProof, createReplica, createShareProver } from '@murmuration/protocol';
+import { checkShareProof, createReplica, LedgerProver } from '@murmuration/protocol';
 import { type Bus, type BusPeer, createBus, createKey } from '../harness.ts';
 import { reopenLedger } from '../ledgers.ts';
 
@@ -353,7 +353,7 @@ test('R153 a share proof passes an opening that gives a founder its seat back', 
   assert.deepEqual(seatsOf(bus), [1]);
   const { run, runId } = bus;
   const [entries, keys] = [peers[0].ledger.map(({ bytes }) => bytes), peers.map(({ key }) => key)];
-  const prover = createShareProver({ run, runId }, keys[0].components);
+  const prover = new LedgerProver({ run, runId }, keys[0].components);
   for (const entry of reopenLedger({ run, runId, entries, keys, peers }, entries.length, run.founders))
     assert.equal(prover.take(entry), undefined);
   assert.equal(checkShareProof(prover.prove(), keys[0].components).peer, run.founders[0]);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { encodeCbor, type PeerId, runIdOf, sparesVersion } from '@murmuration/base';
+import { encodeCbor, type PeerId, runIdOf } from '@murmuration/base';
 import { createOpening, type Opening, parseOpening, signOpening } from '@murmuration/protocol';
 import { fc } from '../../../../test/properties.ts';
 import {
@@ -217,7 +217,7 @@ test('an opening takes more than two thirds of the founders, or a quorum of foun
 /** Two founders with a spare key, of whom one is cut off after three rounds. */
 function createPair() {
   const spare = createKey(90);
-  const bus = createBus({ members: 2, run: { protocol: sparesVersion, rounds: 40, spares: [spare.peer] } });
+  const bus = createBus({ members: 2, run: { protocol: 3, rounds: 40, spares: [spare.peer] } });
   const [a, b] = bus.peers as readonly BusPeer[] as readonly [BusPeer, BusPeer];
   const rounds = (count: number): void => {
     for (let round = 0; round < count; round++) {
@@ -321,7 +321,7 @@ test('nobody reopens a run with a spare key while others could go on in it (R414
   const spares = [createKey(90), createKey(91)];
   const bus = createBus({
     members: 3,
-    run: { protocol: sparesVersion, rounds: 40, spares: spares.map(({ peer }) => peer) },
+    run: { protocol: 3, rounds: 40, spares: spares.map(({ peer }) => peer) },
   });
   const [a] = bus.peers as readonly BusPeer[] as readonly [BusPeer];
   bus.round();

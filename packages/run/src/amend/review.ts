@@ -1,5 +1,4 @@
 import type { RunConfig } from '@murmuration/base';
-import { scalesVersion } from '@murmuration/base';
 import { lastStatus, savedConfig } from '@murmuration/peer';
 import type { Store } from '@murmuration/store';
 import { type AmendmentPlan, planOf } from '../audit/amendment-plan.ts';
@@ -20,9 +19,9 @@ function budgetEndOf(store: Store, run: RunConfig, successor: RunConfig, round: 
 export function reviewOf(store: Store, run: RunConfig, successor: RunConfig, height: number): AmendmentPlan {
   const plan = planOf(run, successor);
   const from = plan.back === null ? plan.round : plan.back + 1;
-  const older = successor.protocol < scalesVersion ? /^0\.[0-6]\./ : /^0\.[0-8]\./;
+  // Version 0.9.0 knows format 9, and advertises 0.8.0.
   const outdated = (lastStatus(store)?.met ?? []).flatMap(({ peer, version }) =>
-    version && older.test(version) ? [{ peer, version }] : [],
+    successor.protocol > 9 && version && /^0\.[0-8]\./.test(version) ? [{ peer, version }] : [],
   );
   const budgetEnd = budgetEndOf(store, run, successor, plan.round);
   return {

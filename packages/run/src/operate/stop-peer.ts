@@ -26,7 +26,7 @@ const writeTimesIn = (folder: string): string =>
     .join();
 
 /**
- * Sends SIGINT after `answerMs` without an answer, as from version 0.7.0. Repeats the request, since a peer answers as long
+ * Sends SIGINT after `answerMs` without an answer. Repeats the request, since a peer answers as long
  * as it saves. Counts polls, so that a suspended machine loses no time.
  */
 export async function stopHolder(

@@ -1,6 +1,6 @@
 /** Refuses a model that is too large, from its header. Every figure is a lower bound: what could work is never refused. */
 
-import { type Role, type RunConfig, type RunSizes, roleNeeds } from '@murmuration/base';
+import { type Role, type RunSizes, roleNeeds } from '@murmuration/base';
 import type { FrozenBits, Trainable } from '@murmuration/graph';
 import { countOf } from '@murmuration/graph';
 import { architectureKindOf, checkArchitecture, type ModelHeader, weightShapes } from '@murmuration/models';
@@ -13,10 +13,6 @@ export type ModelUse =
       readonly kind: 'training';
       readonly trains: Trainable;
       readonly frozenBits: FrozenBits;
-      /** @deprecated No size depends on it. */
-      readonly optimizer?: RunConfig['inner']['optimizer']['kind'] | undefined;
-      /** @deprecated No size depends on it. */
-      readonly accumulate?: number | undefined;
       /** The model is to be a text encoder, such as BERT. */
       readonly isEncoder?: boolean;
       /** The model is to be an image model, such as ViT. */

@@ -3,14 +3,7 @@ import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, statSync, writeFi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import {
-  encodeRunConfig,
-  exampleRun,
-  type PeerId,
-  parseRunConfig,
-  runIdOf,
-  sparesVersion,
-} from '@murmuration/base';
+import { encodeRunConfig, exampleRun, type PeerId, parseRunConfig, runIdOf } from '@murmuration/base';
 import { openStore } from '@murmuration/store';
 import { type RecoveryPlan, recover } from '../../src/govern/recover.ts';
 import { signWithSpare } from '../../src/govern/sign-with-spare.ts';
@@ -27,7 +20,7 @@ async function createPair(name: string) {
   const founders = stores.map(({ identity }) => identity.peer);
   const drawer = path('drawer.key');
   const spares = [spareIn(drawer).peer];
-  const run = parseRunConfig({ ...exampleRun, protocol: sparesVersion, founders, spares });
+  const run = parseRunConfig({ ...exampleRun, protocol: 3, founders, spares });
   for (const store of stores) {
     store.bindRun(runIdOf(run));
     await store.putBlob(runIdOf(run), encodeRunConfig(run));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { exampleRun, type PeerId, parseRunConfig, peerIdOf, sha256, sparesVersion } from '@murmuration/base';
+import { exampleRun, type PeerId, parseRunConfig, peerIdOf, sha256 } from '@murmuration/base';
 import { wayOnWithout } from '../../src/govern/way-on.ts';
 
 const peers = [1, 2, 3, 4, 5].map((index) => peerIdOf(sha256(Uint8Array.of(index)))) as PeerId[];
@@ -11,7 +11,7 @@ const runOf = (founders: PeerId[], spares?: PeerId[], quorum: 'crash' | 'byzanti
     quorum,
     data: { kind: 'text', tokenizer: 'bytes', context: 96 },
     founders,
-    ...(spares && { protocol: sparesVersion, spares }),
+    ...(spares && { protocol: 3, spares }),
   });
 
 const start = ['start'];

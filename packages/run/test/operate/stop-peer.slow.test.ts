@@ -33,7 +33,7 @@ test('stopHolder sends no signal to a peer that answers', async (t) => {
   assert.deepEqual(await signalsTo(t, takeStopRequest), []);
 });
 
-test('stopHolder interrupts a peer of 0.7.0 once, and lets it save', async (t) => {
+test('stopHolder interrupts a peer that does not answer once, and lets it save', async (t) => {
   const save = (folder: string, at: number): void => utimesSync(join(folder, 'engine/checkpoint-0'), at, at);
   assert.deepEqual(await signalsTo(t, save), ['SIGINT']);
 });

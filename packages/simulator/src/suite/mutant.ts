@@ -5,24 +5,10 @@ import type { Replica, ReplicaComponents } from '@murmuration/protocol';
 import type { Disk } from '../ports/disk.ts';
 import type { Trainer } from '../training/trainer.ts';
 
-/**
- * A change in the text of a production source, for a process of its own.
- * @deprecated No mutant of `mutantCases` has one. Use the hooks of `Mutant`.
- */
-export interface Patch {
-  /** Under `packages/`. */
-  readonly file: string;
-  /** Stands there exactly once. */
-  readonly find: string;
-  readonly replace: string;
-}
-
 export interface Mutant {
   readonly name: string;
   /** The guarantee of docs/protocol that it breaks, as problems name it. */
   readonly breaks: string;
-  /** @deprecated `simulate` does not apply them. Use the hooks below. */
-  readonly patches?: readonly Patch[];
   /** The replica, or what it answers. */
   replica?(replica: Replica): Replica;
   /** What hashes, signs and verifies for it. */

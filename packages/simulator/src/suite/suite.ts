@@ -8,7 +8,7 @@ import { quantile } from '../outcome.ts';
 import { planOf, plans } from '../scenarios/index.ts';
 import { type Plan, seeded } from '../scenarios/plan.ts';
 import { simulate } from '../simulate.ts';
-import type { Mutant, Patch } from './mutant.ts';
+import type { Mutant } from './mutant.ts';
 import { type MutantCase, mutantCases } from './mutant-cases.ts';
 import { type Shrunk, shrink } from './shrink.ts';
 
@@ -126,9 +126,6 @@ export const mutantResult = (task: Task, plan: string | undefined, seed: number 
 
 const caseOf = ({ kind, name }: Task): MutantCase | undefined =>
   mutantCases.find(({ mutant }) => kind === 'mutant' && mutant.name === name);
-
-/** @deprecated No task needs a patch of the source. Call `runTask` directly. */
-export const patchesOf = (task: Task): readonly Patch[] => caseOf(task)?.mutant.patches ?? [];
 
 /** Runs one seed, or one of `mutantCases`. An error that the code under test throws is a problem like any other. */
 export function runTask(task: Task): TaskResult {
