@@ -8,6 +8,7 @@ import {
   findByBytes,
   guaranteesIn,
   type ProtectedPath,
+  pathsWithSameBytes,
   protectedPaths,
   unlinkedPaths,
 } from './protected-paths.ts';
@@ -46,6 +47,10 @@ export class ProtectedContents {
       data,
       (path, file) => !(/\.(csv|tsv|tab)$/i.test(file) && hasSketch(path)),
     );
+  }
+
+  pathsWithSameBytes(data: readonly string[]): readonly string[] {
+    return pathsWithSameBytes(this.#ledger, data);
   }
 
   /** Keeps one sketch for these paths together. */

@@ -79,6 +79,12 @@ export function findByBytes(
   return undefined;
 }
 
+/** The protected paths that had a file with the bytes of one among the data, wherever they are now. */
+export const pathsWithSameBytes = (ledger: string, data: readonly string[]): readonly string[] =>
+  linesIn(ledger)
+    .read()
+    .flatMap(({ path, files }) => (findCopy(data, new Set(files)) ? [path] : []));
+
 /** Each path once, with its last guarantee. */
 export const protectedPaths = (ledger: string): readonly ProtectedPath[] =>
   [

@@ -29,32 +29,11 @@ export const binaryProbeBytes: number = 8 * KiB;
  * Tabs and zeros in UTF-8. In UTF-16, where all letters of a script begin with the same byte, it may be one of them.
  */
 export const controlsShareMax = 0.1;
-/** Enough to tell UTF-16 and UTF-32 without a mark from programs and pictures, which also have zeros. */
-export const markSampleBytes: number = 4 * KiB;
+/** Enough to tell UTF-16 and UTF-32 from binary files. chardet takes almost a millisecond for each kilobyte. */
+export const unicodeProbeBytes = 256;
 
-/** How far is read ahead to find out an encoding, or what ends the lines; most texts tell it in their first lines. */
+/** How far is read ahead to find out what ends the lines; most texts show it in their first lines. */
 export const lookAheadBytes: number = 16 * MiB;
-/** Text is decoded in such pieces, so that no string of a whole file is made. */
-export const decodedPieceBytes: number = MiB;
-/** Lines with foreign letters by which a code page is recognized; more do not change the answer. */
-export const codePageSampleBytes: number = 32 * KiB;
-/** Below this confidence, of 100, a code page is said to be a guess. chardet gives short but clear texts about 50. */
-export const codePageConfidenceMin = 30;
-/** So is one whose runner-up is this close: the pages of neighbours differ in a few letters. */
-export const codePageLeadMin = 10;
-/** Fewer letters beyond ASCII than these do not tell a code page for sure. */
-export const codePageLettersMin = 12;
-/**
- * Letters of an alphabet in an East Asian page, of all beyond ASCII; Japanese has half of them, Chinese almost none.
- */
-export const alphabetShareMin = 0.4;
-/** Of one long line, what is looked at before and after a foreign letter. */
-export const codePagePieceBytes: number = 4 * KiB;
-/** Of all bytes, those beyond ASCII: fewer are quotation marks and some names, and tell chardet nothing. */
-export const foreignShareMin = 0.04;
-/** How much text must be like a language, of 1, so that no other code page is tried: some names are foreign. */
-export const likenessMin = 0.99;
-export const likenessSampleBytes: number = 4 * KiB;
 
 /** Of what a sample begins with, characters that are shown. */
 export const beginningCharacters = 200;

@@ -3,9 +3,8 @@ export { speakersInWords } from './chats/speakers.ts';
 export type { Block } from './content/blocks.ts';
 export { isClassField } from './conversations/named-pair.ts';
 export { dataRevision } from './data-revision.ts';
-export { codePageSampleBytes, folderDepthMax, sampledRecords, shownNamesMax } from './defaults.ts';
-export { type CodePage, codePageOf } from './encodings/code-page.ts';
-export { decodeText } from './encodings/decode-text.ts';
+export { folderDepthMax, probeBytes, sampledRecords, shownNamesMax } from './defaults.ts';
+export { decodeText, encodingOf } from './encodings/decode-text.ts';
 export {
   DocumentsError,
   type DocumentsErrorCode,
@@ -47,10 +46,11 @@ export { excelDelimiter, rowsIn, unclosed } from './formats/table-rows.ts';
 export { wholeLines } from './formats/whole-lines.ts';
 export { blocksOfMarkdown } from './markdown/markdown-blocks.ts';
 export { listMarker, unwrapped } from './markdown/wrapped-lines.ts';
+export { hasGuessedEncoding, withSource } from './open-files.ts';
 export { readBeginning } from './read-beginning.ts';
 export { type FileRecords, type PlacedRecord, readRecords } from './read-records.ts';
 export { readFound, readTexts } from './read-texts.ts';
-export { countReasons, isUnread, noText, remediesFor } from './reasons.ts';
+export { countReasons, guessInWords, guessWarnings, isUnread, noText, remediesFor } from './reasons.ts';
 export type { Amount, DocumentsReport, LeftFile } from './report.ts';
 export { loadScan } from './secrets/scanner.ts';
 export { surveyedBytesMax } from './selection/defaults.ts';
@@ -63,8 +63,7 @@ export { passedOverReason } from './selection/passed-over.ts';
 export { DiskFile } from './source/disk-file.ts';
 export { isMail } from './source/is-mail.ts';
 export { slackFolderAt } from './source/slack-folder.ts';
-export { type SourceFile, sourceOf, type TextContent } from './source/source-file.ts';
-export { unpack } from './source/unpack.ts';
+export type { SourceFile, TextContent } from './source/source-file.ts';
 export { archiveOf, inArchive } from './source/zip-archive.ts';
 export { isPresent } from './source/zip-folder.ts';
 export { surveyFiles, surveyTexts, type TextSurvey } from './survey-texts.ts';

@@ -1,16 +1,14 @@
 /** Small files of records as they are, for whoever needs more of them than a text. */
 
-import { basename } from 'node:path';
 import { jsonBytesMax } from './defaults.ts';
 import { reasonUnread } from './encodings/unread.ts';
 import { DocumentsError, inOneLine, LeftOut, reasonOf, TooLong } from './errors.ts';
 import { recordsInParquet } from './formats/parquet.ts';
 import { rowsIn, unclosed } from './formats/table-rows.ts';
+import { withSource } from './open-files.ts';
 import { parseJson } from './parse-json.ts';
 import { namedBy } from './selection/find-files.ts';
-import { DiskFile } from './source/disk-file.ts';
-import { type SourceFile, sourceOf } from './source/source-file.ts';
-import { unpack } from './source/unpack.ts';
+import type { SourceFile } from './source/source-file.ts';
 
 /** An object of JSON or a row of Parquet as `value`, a row of a table as `cells`, or why it is neither. */
 export type PlacedRecord =
@@ -27,7 +25,7 @@ function parsed(place: string, json: string): PlacedRecord {
   }
 }
 
-/** What a file's records are, and the code page that they were read in, where that is not sure. */
+/** What a file's records are, and the encoding that they were read in, where that was guessed. */
 export interface FileRecords {
   readonly records: readonly PlacedRecord[];
   readonly guess?: string | undefined;
@@ -82,21 +80,10 @@ async function recordsOf(file: SourceFile): Promise<FileRecords> {
 export async function readRecords(named: string): Promise<FileRecords> {
   const [first = named, ...others] = namedBy(named);
   const path = others.length > 0 ? named : first;
-  let file: DiskFile | undefined;
   try {
-    file = new DiskFile(path);
-    const opened = file;
-    const source = await sourceOf({
-      name: basename(path),
-      head: file.head,
-      parts: file,
-      chunks: (start = 0) => opened.chunks(start),
-    });
-    return await recordsOf(await unpack(source, file.size));
+    return await withSource(path, recordsOf);
   } catch (cause) {
     const code = cause instanceof TooLong ? 'too-much-text' : 'no-records';
     throw new DocumentsError(`Cannot read ${path}: ${reasonOf(cause)}`, { code, path }, { cause });
-  } finally {
-    await file?.close();
   }
 }

@@ -2,7 +2,7 @@
 import { withHint } from '@murmuration/base';
 import { DocumentsError, heldReason } from './errors.ts';
 import { formats } from './formats/formats.ts';
-import type { LeftFile } from './report.ts';
+import type { DocumentsReport, LeftFile } from './report.ts';
 
 /** Behind a colon or a full stop stands what differs from file to file, or what people can do. */
 const kindOf = (reason: string): string => reason.replace(/(; there are)?[:.] .*/s, '');
@@ -60,3 +60,14 @@ export function noText(paths: readonly string[], left: readonly LeftFile[]): Doc
     { code: 'no-documents', paths },
   );
 }
+
+export const guessInWords = (path: string, encoding: string): string =>
+  `${path}: the encoding was guessed (${encoding}). If characters are wrong, save the file as UTF-8.`;
+
+/** One for all files with the same encoding. */
+export const guessWarnings = (guesses: DocumentsReport['guesses']): readonly string[] =>
+  Array.from(
+    Map.groupBy(guesses, ({ guess }) => guess),
+    ([guess, files]) =>
+      guessInWords(`${files[0]?.path}${files.length > 1 ? ` and ${files.length - 1} more` : ''}`, guess),
+  );

@@ -32,7 +32,7 @@ export interface DocumentsReport extends Amount {
   /** Totals by file format. */
   readonly formats: Readonly<Record<string, Amount>>;
   readonly left: readonly LeftFile[];
-  /** Files with an uncertain character encoding, and the encoding used. */
+  /** Files whose character encoding was guessed, and the encoding used. */
   readonly guesses: readonly { readonly path: string; readonly guess: string }[];
   /** For each chat export; absent where there is none. */
   readonly speakers?: readonly (ChatSpeakers & { readonly path: string })[];

@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { type DataSettings, dataSettingsOf } from '@murmuration/base';
 import type { ReadingOptions } from './formats/reading.ts';
 import { readFound } from './read-texts.ts';
+import { guessWarnings } from './reasons.ts';
 import type { DocumentsReport } from './report.ts';
 import { surveyedBytesMax } from './selection/defaults.ts';
 import { isFilePath, pathOfFound } from './selection/find-files.ts';
@@ -65,6 +66,7 @@ export async function surveyTexts(
     findingCounts,
     warnings: ofFiles = [],
     left,
+    guesses,
     unchecked,
   } = await surveyFiles(
     findTexts(paths, settings),
@@ -76,7 +78,7 @@ export async function surveyTexts(
   );
   const chats = left.filter(({ speakers }) => speakers);
   const skipped = `Chats that are skipped: ${chats.length}. To train on your side of them, pass --speaker with your name.`;
-  const warnings = [...ofFiles, ...(chats.length > 0 ? [skipped] : [])];
+  const warnings = [...ofFiles, ...guessWarnings(guesses), ...(chats.length > 0 ? [skipped] : [])];
   return {
     ...(findings && findingCounts && { findings, findingCounts }),
     ...(warnings.length > 0 && { warnings }),

@@ -78,7 +78,7 @@ export interface ReadFile extends FileMark {
   readonly documents: number;
   /** Of text, as UTF-8. */
   readonly bytes: number;
-  /** The code page that it was read in, where that is not sure. */
+  /** The encoding that it was read in, where that was guessed. */
   readonly guess?: string;
   readonly skipped?: SkippedRows;
   readonly dropped?: readonly DroppedRows[];

@@ -5,8 +5,8 @@ import { type TestContext, test } from 'node:test';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { findTexts } from '../src/selection/find-texts.ts';
-import { surveyFiles } from '../src/survey-texts.ts';
-import { readFiles } from './setting.ts';
+import { surveyFiles, surveyTexts } from '../src/survey-texts.ts';
+import { mill, readFiles } from './setting.ts';
 
 function survey(t: TestContext, name: string, content: string | Uint8Array, field?: string) {
   const path = join(temporaryFolder(t), name);
@@ -60,4 +60,12 @@ test('surveyFiles offers constant columns last', async (t) => {
     asked?.columns?.map(({ name }) => name.at(-1)),
     ['3', '4', '1', '2'],
   );
+});
+
+test('surveyTexts names an encoding that was guessed', async (t) => {
+  const path = join(temporaryFolder(t), 'a.txt');
+  writeFileSync(path, mill.french, 'latin1');
+  assert.deepEqual((await surveyTexts([path], {})).warnings, [
+    `${path}: the encoding was guessed (windows-1252). If characters are wrong, save the file as UTF-8.`,
+  ]);
 });

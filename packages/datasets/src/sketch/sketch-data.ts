@@ -4,7 +4,13 @@ import { statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { type DataSettings, textSettingsOf } from '@murmuration/base';
-import { archiveOf, DocumentsError, findFiles, readRecords } from '@murmuration/documents';
+import {
+  archiveOf,
+  DocumentsError,
+  findFiles,
+  hasGuessedEncoding,
+  readRecords,
+} from '@murmuration/documents';
 import { sketchSizes } from '../defaults.ts';
 import { dicomName } from '../images/dicom/dicom-file.ts';
 import { findPictures, isPicture, pictureName } from '../images/find-pictures.ts';
@@ -114,6 +120,7 @@ class Sketcher {
   }
 
   async #addText(file: string, share: number, prose: readonly string[]): Promise<number> {
+    this.sketch.hasGuessedEncoding ||= await hasGuessedEncoding(file);
     const bytesMax = share * sketchSizes.textBytesMax;
     const documents = await sketchDocuments(this.sketch, file, { ...this.#settings, bytesMax });
     // Cells have all columns, whatever `field` is; documents have the nested ones.

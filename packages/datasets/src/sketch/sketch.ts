@@ -57,6 +57,8 @@ function includes(sorted: BigUint64Array, wanted: bigint): boolean {
 export class Sketch {
   /** For a row, one that is made of two rows. How many of these match shows how many rows match by chance. */
   readonly decoys: Map<bigint, bigint> = new Map();
+  /** Then stored hashes of the same bytes may differ. */
+  hasGuessedEncoding = false;
   /** The file of each hash; `undefined` once it has been repeated. */
   readonly #files = new Map<Kind, Map<bigint, string | undefined>>();
   readonly #added = new Set<string>();

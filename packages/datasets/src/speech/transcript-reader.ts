@@ -1,6 +1,6 @@
 /** A transcript is too short to show its code page, so all that are not Unicode are taken to share one. */
 
-import { type CodePage, codePageOf, codePageSampleBytes } from '@murmuration/documents';
+import { encodingOf, guessInWords, probeBytes } from '@murmuration/documents';
 import iconv from 'iconv-lite';
 import { readText } from '../images/read-text.ts';
 import { transcriptBytesMax } from './defaults.ts';
@@ -16,7 +16,7 @@ function sampleOf(paths: readonly string[]): Buffer {
   const take = (bytes: Buffer): string => (sample += `${bytes.toString('latin1')}\n`);
   for (const path of paths)
     try {
-      if (sample.length < codePageSampleBytes) readText(path, transcriptBytesMax, take);
+      if (sample.length < probeBytes) readText(path, transcriptBytesMax, take);
     } catch {
       // Reported when the file is needed.
     }
@@ -24,18 +24,13 @@ function sampleOf(paths: readonly string[]): Buffer {
 }
 
 export function createTranscriptReader(transcripts: readonly string[]): TranscriptReader {
-  let page: (CodePage & { readonly path: string }) | undefined;
+  let page: { readonly name: string; readonly path: string } | undefined;
   return {
     read: (path) =>
       readText(path, transcriptBytesMax, (bytes) => {
-        page ??= { ...codePageOf(sampleOf([...new Set([path, ...transcripts])])), path };
+        page ??= { name: encodingOf(sampleOf([...new Set([path, ...transcripts])])), path };
         return iconv.decode(bytes, page.name);
       }),
-    warnings: () =>
-      page?.isGuess
-        ? [
-            `${page.path} is not UTF-8, and was read as ${page.name}. If letters are wrong, save the transcripts as UTF-8.`,
-          ]
-        : [],
+    warnings: () => (page ? [guessInWords(page.path, page.name)] : []),
   };
 }

@@ -1,14 +1,13 @@
 /** The rows of the tables at some paths, in any format, under their headers. */
-import { basename } from 'node:path';
 import { EngineError, namesInWords } from '@murmuration/base';
 import type { DecimalMark } from '@murmuration/documents';
 import {
   type Cells,
   columnKeyOf,
   countNames,
-  DiskFile,
   excelSheets,
   findFiles,
+  guessInWords,
   isFilePath,
   isRecordWith,
   isSureHeader,
@@ -18,13 +17,12 @@ import {
   type Sheet,
   type SourceFile,
   sampledRecords,
-  sourceOf,
   TakerFailed,
   unclosed,
-  unpack,
   usualWidth,
   type WantedColumns,
   WithoutUnit,
+  withSource,
 } from '@murmuration/documents';
 import { tableHeaderRowMax } from '../defaults.ts';
 import { engineErrorOf } from '../errors.ts';
@@ -284,31 +282,34 @@ async function withHeaders(
   return headed;
 }
 
+async function readSheets(
+  file: SourceFile,
+  path: string,
+  wanted: WantedColumns,
+  takerOf: TakerOf,
+): Promise<void> {
+  const lacking: Lacking[] = [];
+  const sheets = await sheetsOf(file, wanted);
+  const chosen =
+    sheets.length > 1 && !wanted.everySheet
+      ? chooseSheets(path, await withHeaders(sheets, path, wanted), wanted)
+      : [];
+  for (const sheet of chosen.length > 0 ? chosen : sheets) {
+    const lack = await readSheet(sheet, path, wanted, takerOf);
+    if (lack) lacking.push(lack);
+  }
+  if (file.text?.guess) wanted.onWarning?.(guessInWords(path, file.text.guess));
+  if (!wanted.everySheet && lacking.length === sheets.length) throw missingColumns(path, lacking, wanted);
+}
+
 async function readFile(path: string | Buffer, wanted: WantedColumns, takerOf: TakerOf): Promise<void> {
   const name = path.toString();
-  let opened: DiskFile | undefined;
   try {
-    const file = new DiskFile(path);
-    opened = file;
-    const chunks = (start = 0): AsyncIterable<Buffer> => file.chunks(start);
-    const source = await sourceOf({ name: basename(name), head: file.head, parts: file, chunks });
-    const lacking: Lacking[] = [];
-    const sheets = await sheetsOf(await unpack(source, file.size), wanted);
-    const chosen =
-      sheets.length > 1 && !wanted.everySheet
-        ? chooseSheets(name, await withHeaders(sheets, name, wanted), wanted)
-        : [];
-    for (const sheet of chosen.length > 0 ? chosen : sheets) {
-      const lack = await readSheet(sheet, name, wanted, takerOf);
-      if (lack) lacking.push(lack);
-    }
-    if (!wanted.everySheet && lacking.length === sheets.length) throw missingColumns(name, lacking, wanted);
+    await withSource(path, (file) => readSheets(file, name, wanted, takerOf));
   } catch (error) {
     if (error instanceof TakerFailed) throw error.cause;
     if (error instanceof EngineError) throw error;
     throw badTable(name, error instanceof WithoutUnit ? error.message : `${reasonOf(error)}.`, error);
-  } finally {
-    await opened?.close();
   }
 }
 

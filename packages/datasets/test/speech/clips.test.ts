@@ -173,11 +173,7 @@ test('transcripts in a code page are decoded together', async (t) => {
     clips.map(({ text }) => text),
     texts,
   );
-  assert.deepEqual(warnings, []);
-  assert.match(
-    findClips([await folderOf(t, Object.fromEntries(files.slice(2, 4)))]).warnings.join(),
-    /1\.txt is not UTF-8/,
-  );
+  assert.match(warnings.join(), /0\.txt: the encoding was guessed \(windows-1254\)/);
 });
 
 test('broken, silent and overlong clips are named and skipped', async (t) => {

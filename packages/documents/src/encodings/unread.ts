@@ -48,7 +48,5 @@ function kindOf(head: Buffer): UnreadKind | undefined {
 /** A program that draws pages, in ASCII. */
 export const isPostScript = (head: Buffer): boolean => head.toString('latin1', 0, 4) === postScript;
 
-export const isUnread = (head: Buffer): boolean => kindOf(head) !== undefined;
-
 /** Why nothing reads a file that begins like this. */
 export const reasonUnread = (head: Buffer): string => kindOf(head)?.reason ?? 'an unsupported binary file';

@@ -2,8 +2,7 @@ import { extname } from 'node:path';
 import { MiB } from '@murmuration/base';
 import { probeBytes } from '../defaults.ts';
 import { once } from '../encodings/chunk-reader.ts';
-import { decode, decodeText, isText } from '../encodings/decode-text.ts';
-import { withoutCutLetter } from '../encodings/unicode.ts';
+import { decode, decodeText, isText, withoutCutLetter } from '../encodings/decode-text.ts';
 import { TooLong } from '../errors.ts';
 
 /** Bytes of a file, or the text in them, as long as they may be. */
@@ -18,7 +17,7 @@ export interface Content {
 export interface TextContent extends Content {
   /** How it begins, for about `probeBytes`. */
   readonly beginning: string;
-  /** The code page, where it is not sure; known once the text is read, so never for a file that is read as bytes. */
+  /** The encoding, where it was guessed; known once the text is read, so never for a file that is read as bytes. */
   readonly guess: string | undefined;
 }
 

@@ -5,13 +5,22 @@ import { ProtectedContents, withPending } from '@murmuration/budget';
 import { type Sketch, sketchData } from '@murmuration/datasets';
 import { readErrorOf, throwIfHeld, whenFree } from '@murmuration/system';
 
+/** Compares with what is at some protected paths today. */
+async function* originalsOnDisk(
+  sketch: Sketch,
+  paths: readonly ProtectedPath[],
+): AsyncGenerator<ProtectedPath> {
+  for (const original of paths) {
+    const copy = sketch.fileSharing((await sketchData([original.path])).stored);
+    if (copy !== undefined) yield { ...original, copy };
+  }
+}
+
 async function originalOf(sketch: Sketch, contents: ProtectedContents): Promise<ProtectedPath | undefined> {
   const [found] = contents.originals((known) => sketch.fileSharing(known));
   if (found) return found;
-  for (const original of contents.unsketched) {
-    const copy = sketch.fileSharing((await sketchData([original.path])).stored);
-    if (copy !== undefined) return { ...original, copy };
-  }
+  const paths = sketch.hasGuessedEncoding ? contents.paths : contents.unsketched;
+  for await (const original of originalsOnDisk(sketch, paths)) return original;
   return undefined;
 }
 
@@ -55,5 +64,11 @@ export async function noteContents(
     ),
   ]);
   for (const { path } of originals) contents.shareBudget(path, data);
+  // The stored hashes may be those of another guess.
+  if (sketch.hasGuessedEncoding)
+    for (const known of withPending(ledger).map((each) => new ProtectedContents(each))) {
+      for (const path of known.pathsWithSameBytes(data)) contents.shareBudget(path, data);
+      for await (const { path } of originalsOnDisk(sketch, known.paths)) contents.shareBudget(path, data);
+    }
   return sketch.stored;
 }

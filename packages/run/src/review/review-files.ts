@@ -3,6 +3,7 @@ import { adviceIn } from '@murmuration/base';
 import {
   DocumentsError,
   findTexts,
+  guessWarnings,
   isMail,
   isPresent,
   isWithin,
@@ -119,6 +120,7 @@ export async function reviewFiles(
     read,
     unchecked,
     left,
+    guesses,
     bytes,
     documents,
     findings = [],
@@ -169,6 +171,6 @@ export async function reviewFiles(
     findings,
     ...(findingCounts && { findingCounts }),
     uncheckedFiles: unchecked.length,
-    warnings,
+    warnings: [...warnings, ...guessWarnings(guesses)],
   };
 }
