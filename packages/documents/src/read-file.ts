@@ -6,7 +6,7 @@ import { Withheld } from './content/findings.ts';
 import { otherChat } from './conversations/senders.ts';
 import { beginningCharacters, packedRatioMax, probeBytes, unpackedBytesMaxOf } from './defaults.ts';
 import { discardedKindOf } from './discarded-files.ts';
-import { reasonUnread } from './encodings/unread.ts';
+import { whyUnread } from './encodings/unread.ts';
 import { LeftOut, TakerFailed, WithoutUnit } from './errors.ts';
 import { slack, textsOfChats } from './formats/chat-exports.ts';
 import type { Format, FormatOptions } from './formats/format.ts';
@@ -21,7 +21,7 @@ import { PieceCutter } from './texts-to-pieces.ts';
 
 async function formatOf(file: SourceFile, options: FormatOptions): Promise<Format> {
   for (const format of formats) if (await format.matches(file, options)) return format;
-  throw new LeftOut(reasonUnread(file.head));
+  throw await whyUnread(file.head);
 }
 
 async function* textsIn(file: SourceFile, format: Format, options: FormatOptions): AsyncGenerator<Texts> {

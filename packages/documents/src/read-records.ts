@@ -1,7 +1,7 @@
 /** Small files of records as they are, for whoever needs more of them than a text. */
 
 import { jsonBytesMax } from './defaults.ts';
-import { reasonUnread } from './encodings/unread.ts';
+import { whyUnread } from './encodings/unread.ts';
 import { DocumentsError, inOneLine, LeftOut, reasonOf, TooLong } from './errors.ts';
 import { recordsInParquet } from './formats/parquet.ts';
 import { rowsIn, unclosed } from './formats/table-rows.ts';
@@ -65,7 +65,7 @@ async function recordsOf(file: SourceFile): Promise<FileRecords> {
   if (file.head.length === 0) throw new LeftOut('empty');
   const fromParquet = await recordsInParquet(file);
   if (fromParquet) return { records: listed(fromParquet) };
-  if (!file.text) throw new LeftOut(reasonUnread(file.head));
+  if (!file.text) throw await whyUnread(file.head);
   const written = (await file.text.whole(jsonBytesMax)).toString();
   const json = written.replace(aroundJson, '');
   const records = beginsJson.test(json) ? recordsOfJson(json) : await recordsOfTable(file.text);

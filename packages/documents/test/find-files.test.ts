@@ -8,6 +8,8 @@ import { readTexts } from '../src/read-texts.ts';
 import { MemoryTaker } from './memory-taker.ts';
 import { mill, readAll } from './setting.ts';
 
+const pixel = 'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNgAAAAAgABSK+kcQAAAABJRU5ErkJggg==';
+
 /** Without line ends. */
 const textsOf = async (...paths: string[]): Promise<string[]> =>
   (await readAll(...paths)).texts.map((text) => text.trimEnd());
@@ -40,7 +42,7 @@ test('readTexts leaves out what is no text of its own, and says why', async (t) 
   writeFileSync(join(folder, 'b.bak'), mill.german);
   writeFileSync(join(folder, 'copy of a.txt'), mill.french);
   writeFileSync(join(folder, 'empty.txt'), '');
-  writeFileSync(join(folder, 'image.png'), Buffer.from('\x89PNG\r\n\x1a\n\0\0\0', 'latin1'));
+  writeFileSync(join(folder, 'image.png'), Buffer.from(pixel, 'base64'));
   writeFileSync(join(folder, 'unknown'), Buffer.from([1, 2, 0, 3]));
   writeFileSync(join(folder, '~$a.docx'), 'somebody');
   assert.deepEqual(await leftIn(folder), {

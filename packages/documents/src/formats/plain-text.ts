@@ -1,4 +1,3 @@
-import { isPostScript } from '../encodings/unread.ts';
 import { LeftOut } from '../errors.ts';
 import type { Format } from './format.ts';
 import { tidyLines } from './tidy-lines.ts';
@@ -6,7 +5,8 @@ import { tidyLines } from './tidy-lines.ts';
 /** Every text that no other format takes: notes, source code, Markdown, which is learned with its signs. */
 export const plainText: Format = {
   name: 'text',
-  matches: ({ text, head }) => text !== undefined && !isPostScript(head),
+  // PostScript is a program that draws pages.
+  matches: ({ text }) => text !== undefined && !text.beginning.startsWith('%!PS'),
   async *read({ text, extension }) {
     if (!text) throw new LeftOut('no text');
     for await (const bytes of tidyLines(text.chunks(), /^\.(md|markdown)$/.test(extension)))
