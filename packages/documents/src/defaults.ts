@@ -20,8 +20,10 @@ export const progressEveryMs = 100;
 export const probeBytes: number = 64 * KiB;
 /** What is read at once: more makes nothing faster. */
 export const readBytes: number = MiB;
-/** Values of a Parquet column that are decoded at once. A few bytes of a page can stand for thousands. */
-export const parquetBatchValues: number = 16_384;
+/** Rows of a Parquet file that become records at once. */
+export const parquetBatchRows = 4_096;
+/** Of the columns that are read, uncompressed. As strings and objects they take up to four times as much. */
+export const rowGroupBytesMax: number = 512 * MiB;
 /** A zero this early tells that a file is no UTF-8 text. */
 export const binaryProbeBytes: number = 8 * KiB;
 

@@ -25,8 +25,8 @@ export {
   labelsIn,
   listInWords,
 } from './formats/label-lists.ts';
-export { isParquet, openParquet, withShownRounding } from './formats/parquet.ts';
-export { recordsOf } from './formats/parquet-rows.ts';
+export { isParquet, withShownRounding } from './formats/parquet.ts';
+export { openParquet } from './formats/parquet-rows.ts';
 export type { ReadingOptions } from './formats/reading.ts';
 export { type FileRecord, isTextName, textFieldsOf } from './formats/records.ts';
 export { isTooMany } from './formats/row-check.ts';

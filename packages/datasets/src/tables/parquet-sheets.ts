@@ -18,10 +18,9 @@ function cellOf(value: unknown): Cell {
 /** Structs are no cells, so such columns are absent. So are lists, unless they are asked for by name, as labels are. */
 export const parquetSheets: SheetFormat = async (source, { names, needsAll, unit }) => {
   if (!isParquet(source)) return undefined;
-  const { recordsOf } = await import('@murmuration/documents');
   const file = await openParquet(source);
   const keys = new Set(names.map(columnKeyOf));
-  const flat = file.schema.children.filter(
+  const flat = file.columns.filter(
     ({ element, children }) =>
       children.length === 0 ||
       ((element.converted_type ?? element.logical_type?.type) === 'LIST' &&
@@ -39,7 +38,7 @@ export const parquetSheets: SheetFormat = async (source, { names, needsAll, unit
       names: 'schema',
       async *rows() {
         yield [header];
-        for await (const records of recordsOf(file, columns))
+        for await (const records of file.records(columns))
           yield records.map((stored) => {
             const record = floatUnit === undefined ? stored : withShownRounding(stored, floatUnit);
             return header.map((name) => cellOf(record[name]));

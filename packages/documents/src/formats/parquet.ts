@@ -1,16 +1,15 @@
-import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from 'node:zlib';
-import type { Compressors, SchemaTree } from 'hyparquet';
+import type { SchemaTree } from 'hyparquet';
 import { isConversationField, isTaskField } from '../conversations/conversation.ts';
 import { isMarkField } from '../conversations/marks.ts';
 import { isClassField, pairCompanions } from '../conversations/named-pair.ts';
 import { isPreferenceField } from '../conversations/preferences.ts';
 import { isSideField } from '../conversations/side-fields.ts';
-import { documentBytesMax, sampledRecords } from '../defaults.ts';
+import { sampledRecords } from '../defaults.ts';
 import { Ambiguous, LeftOut, WithoutUnit } from '../errors.ts';
-import type { Parts, SourceFile } from '../source/source-file.ts';
+import type { SourceFile } from '../source/source-file.ts';
 import { mayHaveTranslations, namedColumns } from '../translations/language-columns.ts';
 import { type Format, learnedFields } from './format.ts';
-import type { ParquetFile } from './parquet-rows.ts';
+import { openParquet } from './parquet-rows.ts';
 import { requiredFieldOf } from './reading.ts';
 import { isUnnamedUnit, nameLike } from './record-owners.ts';
 import {
@@ -24,42 +23,6 @@ import {
 import type { RowCheck } from './row-check.ts';
 import type { Texts } from './texts.ts';
 import { unreadFieldsIn } from './unread-fields.ts';
-
-const limit = (length: number): { readonly maxOutputLength: number } => ({
-  maxOutputLength: Math.max(length, 1),
-});
-
-/** Snappy is the library's own. Pages say how long they are when unpacked. */
-const zlibCompressors: Compressors = {
-  GZIP: (input, length) => gunzipSync(input, limit(length)),
-  BROTLI: (input, length) => brotliDecompressSync(input, limit(length)),
-  ZSTD: (input, length) => zstdDecompressSync(input, limit(length)),
-};
-
-/** The table of contents is at the end, so that a packed file is unpacked first. */
-async function partsOf(file: SourceFile): Promise<Parts> {
-  if (file.parts) return file.parts;
-  const bytes = await file.whole(documentBytesMax);
-  return { size: bytes.length, read: async (start, end) => bytes.subarray(start, end) };
-}
-
-export async function openParquet(file: SourceFile): Promise<ParquetFile> {
-  const { parquetMetadataAsync, parquetSchema } = await import('hyparquet');
-  const { decompressLz4, decompressLz4Raw } = await import('hyparquet-compressors');
-  const parts = await partsOf(file);
-  const metadata = await parquetMetadataAsync({
-    byteLength: parts.size,
-    async slice(start, end = parts.size) {
-      const bytes = await parts.read(start, end);
-      return Uint8Array.from(bytes).buffer;
-    },
-  });
-  const groups = metadata.row_groups;
-  const codecs = new Set(groups.flatMap(({ columns }) => columns.map((column) => column.meta_data?.codec)));
-  if (codecs.has('LZO')) throw new LeftOut('Parquet with LZO compression: rewrite it with Snappy or zstd');
-  const compressors = { ...zlibCompressors, LZ4: decompressLz4, LZ4_RAW: decompressLz4Raw };
-  return { parts, schema: parquetSchema(metadata), groups, compressors };
-}
 
 /** Texts, and lists that may be conversations; numbers and pictures are never unpacked. */
 const mayHaveText = ({ element, children }: SchemaTree): boolean =>
@@ -92,32 +55,23 @@ async function* counted(
   }
 }
 
-async function firstOf(records: AsyncIterable<readonly FileRecord[]>): Promise<readonly FileRecord[]> {
-  const first: FileRecord[] = [];
-  for await (const some of records) {
-    first.push(...some.slice(0, sampledRecords - first.length));
-    if (first.length === sampledRecords) break;
-  }
-  return first;
-}
-
 export const isParquet = ({ head }: SourceFile): boolean => head.toString('latin1', 0, 4) === 'PAR1';
 
 /** Whole records; `undefined` for other files. */
 export async function recordsInParquet(source: SourceFile): Promise<readonly FileRecord[] | undefined> {
   if (!isParquet(source)) return undefined;
-  const { recordsOf } = await import('./parquet-rows.ts');
   const file = await openParquet(source);
-  return (await Array.fromAsync(recordsOf(file, file.schema.children))).flat();
+  return (await Array.fromAsync(file.records(file.columns))).flat();
 }
 
 export const parquet: Format = {
   name: 'Parquet',
   matches: isParquet,
   async *read(source, options) {
-    const { recordsOf } = await import('./parquet-rows.ts');
     const file = await openParquet(source);
-    const { children } = file.schema;
+    const children = file.columns;
+    const firstOf = async (columns: readonly SchemaTree[]): Promise<readonly FileRecord[]> =>
+      (await Array.fromAsync(file.records(columns, sampledRecords))).flat();
     const columnOf = (field: string): SchemaTree | undefined =>
       children.find(({ element }) => element.name === field || field.startsWith(`${element.name}.`));
     const names = children.map(({ element }) => element.name);
@@ -142,11 +96,11 @@ export const parquet: Format = {
         if (values.length > 0) rows.noteUnread(unreadFieldsIn({ [name]: values }, ''));
         else if (hasStrings(column)) rows.noteUnread([name]);
       }
-      return textsOfRecords(counted(recordsOf(file, [...read]), rows, owner), options);
+      return textsOfRecords(counted(file.records([...read]), rows, owner), options);
     }
     const candidates = children.filter(mayHaveText);
     const offered = children.filter((each) => mayHaveText(each) || each.element.name === 'translation');
-    if (options.isSurveyed && offered.length > 0) rows.sample = await firstOf(recordsOf(file, offered));
+    if (options.isSurveyed && offered.length > 0) rows.sample = await firstOf(offered);
     const named = learnedFields(options).map((name) => {
       const column = columnOf(name);
       if (!column) throw new Ambiguous('columns', missing(name));
@@ -171,7 +125,7 @@ export const parquet: Format = {
       return;
     }
     if (candidates.length === 0) throw new LeftOut('no text columns');
-    const first = await firstOf(recordsOf(file, candidates));
+    const first = await firstOf(candidates);
     const found = textFieldsOf(first);
     const columns = children.filter(
       ({ element: { name } }) =>

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { zstdDecompressSync } from 'node:zlib';
-import { parquetMetadata, parquetSchema } from 'hyparquet';
-import { pagesOf, startsRow } from '../../src/formats/parquet-pages.ts';
-import { type ParquetFile, recordsOf } from '../../src/formats/parquet-rows.ts';
+import { fileURLToPath } from 'node:url';
+import { parquetWriteBuffer } from 'hyparquet-writer';
+import { openParquet } from '../../src/formats/parquet-rows.ts';
+import { withSource } from '../../src/open-files.ts';
+import { reasonFor } from '../setting.ts';
 
 const rows = 20_000;
 
@@ -22,58 +22,30 @@ const rowOf = (n: number): unknown => ({
   labels: { language: `l${n % 2}` },
 });
 
-function open(name: string): { readonly file: ParquetFile; readonly bytes: Buffer } {
-  const bytes = readFileSync(new URL(`fixtures/${name}.parquet`, import.meta.url));
-  const metadata = parquetMetadata(new Uint8Array(bytes).buffer);
-  const file: ParquetFile = {
-    parts: { size: bytes.length, read: async (start, end) => bytes.subarray(start, end) },
-    schema: parquetSchema(metadata),
-    groups: metadata.row_groups,
-    compressors: { ZSTD: (input) => zstdDecompressSync(input) },
-  };
-  return { file, bytes };
-}
-
 for (const name of ['pages-v1', 'pages-v2'])
-  test(`recordsOf reads one row group of ${name} in several batches, with lists, objects, maps and nulls`, async () => {
-    const { file } = open(name);
-    assert.equal(file.groups.length, 1);
-    const batches = await Array.fromAsync(recordsOf(file, file.schema.children));
-    assert.ok(batches.length > 2, `${batches.length} batches`);
-    const records = batches.flat();
-    assert.equal(records.length, rows);
-    for (const [n, record] of records.entries()) assert.deepEqual(record, rowOf(n));
-  });
+  test(`openParquet reads ${name}, with lists, objects, maps and nulls`, () =>
+    withSource(fileURLToPath(new URL(`fixtures/${name}.parquet`, import.meta.url)), async (source) => {
+      const file = await openParquet(source);
+      const records = (await Array.fromAsync(file.records(file.columns))).flat();
+      assert.equal(records.length, rows);
+      for (const [n, record] of records.entries()) assert.deepEqual(record, rowOf(n));
+      assert.deepEqual((await Array.fromAsync(file.records(file.columns, 3))).flat(), records.slice(0, 3));
+    }));
 
-test('startsRow tells pages that begin with a row from those that continue a list', async () => {
-  const { file } = open('pages-v1');
-  const leaf = file.groups[0]?.columns[1]?.meta_data;
-  assert.ok(leaf);
-  const rowStarts = new Set<number>();
-  for (let n = 0, values = 0; n < rows; values += n % 9 === 0 ? 1 : Math.max(n % 5, 1), n++)
-    rowStarts.add(values);
-  const seen = new Set<boolean>();
-  let values = 0;
-  for await (const page of pagesOf(file.parts, leaf)) {
-    if (page.kind === 'dictionary') continue;
-    assert.equal(startsRow(page, 1, leaf.codec, {}), rowStarts.has(values));
-    seen.add(rowStarts.has(values));
-    values += page.values;
-  }
-  assert.equal(seen.size, 2);
-});
-
-test('recordsOf refuses a page header that is damaged or announces too many bytes', async () => {
-  const readWith = (header: readonly number[]): Promise<unknown> => {
-    const { file, bytes } = open('pages-v1');
-    bytes.set(header, 'PAR1'.length);
-    return Array.fromAsync(recordsOf(file, file.schema.children));
-  };
-  await assert.rejects(readWith([0]), /a damaged page header/);
-  await assert.rejects(readWith([0x1f]), /a field of the unknown type 15/);
-  await assert.rejects(readWith([0x15, 0, 0x15, 2, 0x15, 1, 0]), /a damaged page header/);
-  await assert.rejects(
-    readWith([0x15, 0, 0x15, 0xfe, 0xff, 0xff, 0xff, 0x0f, 0x15, 2, 0]),
-    /a page of more than/,
+test('a row group that is too large for memory is refused, with the remedy', async (t) => {
+  const file = Buffer.from(
+    parquetWriteBuffer({
+      columnData: [{ name: 'text', data: ['The mill'], type: 'STRING' }],
+      codec: 'UNCOMPRESSED',
+    }),
   );
+  // In the footer, the column's name and its codec are followed by its number of values: 1 becomes 2²⁷.
+  const at = file.lastIndexOf('text\x15\0\x16\x02', undefined, 'latin1') + 7;
+  const large = Buffer.concat([
+    file.subarray(0, at),
+    Buffer.of(0x80, 0x80, 0x80, 0x80, 1),
+    file.subarray(at + 1),
+  ]);
+  large.writeUInt32LE(large.readUInt32LE(large.length - 8) + 4, large.length - 8);
+  assert.match(await reasonFor(t, 'a.parquet', large), /more than 512 MiB: .* smaller row_group_size/);
 });
