@@ -16,6 +16,9 @@ export interface Section {
 /**
  * Text to tokens. Added tokens cut it into sections; each of those is normalized, split into words, and the model says
  * which tokens a word is. Some added tokens are looked for after the normalizer only.
+ *
+ * The native package `tokenizers` encodes and decodes only asynchronously, but samplers, templates and generation call these
+ * synchronously. `@huggingface/tokenizers` gives other tokens for 4 of our 16 reference tokenizers.
  */
 export interface Encoder {
   /** Added tokens that are looked for after the normalizer, as it writes them. */

@@ -1,6 +1,7 @@
 /**
  * The elements of a list in JSON, which may be longer than memory. Only quotation marks, brackets and commas are looked
- * at, to find where an element ends; `JSON.parse` reads it.
+ * at, to find where an element ends; `JSON.parse` reads it. stream-json took 7 times as long, and it stops at the first
+ * broken record, and at Python's `NaN`.
  */
 import { markupDepthMax, rowCharactersMax } from '../defaults.ts';
 import { LeftOut } from '../errors.ts';

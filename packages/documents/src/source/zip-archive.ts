@@ -1,6 +1,7 @@
 /**
  * A ZIP file as a tree of folders (APPNOTE 4.3). Only its central directory is read, and synchronously, as folders are
- * searched. fflate needs the whole file in memory, and an export with photos has many gigabytes.
+ * searched. fflate needs the whole file in memory, and an export with photos has many gigabytes. zip.js is asynchronous,
+ * and took 6 to 11 times as long to unpack 3,000 notes, which doubled the time to read them.
  */
 import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
