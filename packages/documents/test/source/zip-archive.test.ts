@@ -7,13 +7,12 @@ import { MiB } from '@murmuration/base';
 import { strToU8, zipSync } from 'fflate';
 import { fc } from '../../../../test/properties.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { readTexts } from '../../../documents/src/read-texts.ts';
-import { compareSelection } from '../../../documents/src/selection/lapsed-exclusions.ts';
-import { movedExclusions } from '../../../documents/src/selection/moved-exclusions.ts';
-import { isMail } from '../../../documents/src/source/is-mail.ts';
-import { MemoryTaker } from '../../../documents/test/memory-taker.ts';
-import { mill, zipOf } from '../../../documents/test/setting.ts';
-import { sketchData } from '../../src/sketch/sketch-data.ts';
+import { readTexts } from '../../src/read-texts.ts';
+import { compareSelection } from '../../src/selection/lapsed-exclusions.ts';
+import { movedExclusions } from '../../src/selection/moved-exclusions.ts';
+import { isMail } from '../../src/source/is-mail.ts';
+import { MemoryTaker } from '../memory-taker.ts';
+import { mill, zipOf } from '../setting.ts';
 
 type Files = Record<string, string | Uint8Array>;
 
@@ -150,14 +149,6 @@ test('isMail tells a mailbox by its beginning, also in a ZIP', (t) => {
       ['Inbox', 'note', 'absent'].map((name) => isMail(join(place, name))),
       [true, false, false],
     );
-});
-
-test('the sketch of a named ZIP recognizes its unpacked text', async (t) => {
-  const files = { 'a.txt': Object.values(mill).join('') };
-  const zip = savedZip(t, packed(files));
-  const unpacked = await sketchData([saved(t, files)]);
-  assert.notEqual(unpacked.fileSharing((await sketchData([zip])).stored), undefined);
-  assert.equal(unpacked.fileSharing((await sketchData([dirname(zip)])).stored), undefined);
 });
 
 test('damaged members, passwords, bombs and paths that lead out are left out', async (t) => {

@@ -3,12 +3,11 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { dataRevision } from '../../documents/src/data-revision.ts';
-import { pathOfFound } from '../../documents/src/selection/find-files.ts';
-import { findTexts } from '../../documents/src/selection/find-texts.ts';
-import type { SelectionOptions } from '../../documents/src/selection/text-selection.ts';
-import { readFiles } from '../../documents/test/setting.ts';
-import { tableFilesIn } from '../src/tables/read-rows.ts';
+import { dataRevision } from '../src/data-revision.ts';
+import { findFiles, pathOfFound } from '../src/selection/find-files.ts';
+import { findTexts } from '../src/selection/find-texts.ts';
+import type { SelectionOptions } from '../src/selection/text-selection.ts';
+import { readFiles } from './setting.ts';
 
 /** A folder `home/notes` with these files. `a>b` is a link to `b`. */
 function notesWith(t: TestContext, names: string, contents: Record<string, string | Buffer> = {}) {
@@ -75,7 +74,7 @@ test('findTexts honors the ignore files inside a folder, and none above it', (t)
   assert.deepEqual(find({ isEvaluationSet: true, exclude: ['sub'] }).left, {
     sub: 'excluded by --exclude sub',
   });
-  assert.equal(tableFilesIn([folder]).length, 2);
+  assert.equal(findFiles([folder]).files.filter((file) => pathOfFound(file).endsWith('.csv')).length, 2);
 });
 
 test('findTexts reads nothing below an ignore file that it cannot understand', (t) => {
