@@ -19,7 +19,7 @@ test('murmur data show says what would be learned and what is left out, also as 
   assert.deepEqual(JSON.parse(json.stdout), {
     ...amount,
     formats: { 'JSON lines': amount },
-    left: [{ path: empty, reason: 'empty' }],
+    left: [{ path: empty, reason: 'empty', code: 'no-text' }],
     guesses: [],
     read: [chat],
     beginning: 'नम',

@@ -8,9 +8,9 @@ export { decodeText, encodingOf } from './encodings/decode-text.ts';
 export {
   DocumentsError,
   type DocumentsErrorCode,
-  heldReason,
   inOneLine,
   LeftOut,
+  type ReasonCode,
   reasonOf,
   TakerFailed,
   WithoutUnit,

@@ -68,7 +68,7 @@ export async function readFile(
   taker: TextTaker,
   options: FileOptions,
 ): Promise<ReadFile> {
-  if (file.head.length === 0) throw new LeftOut('empty');
+  if (file.head.length === 0) throw new LeftOut('empty', { code: 'no-text' });
   const format = await formatOf(file, options);
   const texts = options.isAsReleased
     ? asReleased((how) => textsIn(file, format, how), format, options)
@@ -133,7 +133,7 @@ async function takeTexts(
   await handOn(cutter.end(), taker);
   if (bytes === 0 && options.findings.counts.leftOut > 0)
     throw new Withheld('only credentials, contact details, hidden or discarded text', options.findings);
-  if (bytes === 0) throw new LeftOut('contains no text');
+  if (bytes === 0) throw new LeftOut('contains no text', { code: 'no-text' });
   const skipped = options.rows.end();
   const { dropped, unread, languages, fitsLanguages } = options.rows;
   const { listed, counts, warnings } = options.findings;

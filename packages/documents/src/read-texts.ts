@@ -1,6 +1,5 @@
 import { basename } from 'node:path';
 import { problemOfFields, textSettingsOf, withHint } from '@murmuration/base';
-import { MissingSpeaker } from './chats/speakers.ts';
 import { columnExamples } from './column-examples.ts';
 import { Findings, Withheld } from './content/findings.ts';
 import { Ambiguous, DocumentsError, reasonOf, TakerFailed, WithoutUnit } from './errors.ts';
@@ -133,7 +132,6 @@ class Reading {
   }
 
   async #repairOf(path: string, { sample = [] }: RowCheck, error?: unknown): Promise<Repair | undefined> {
-    if (error instanceof MissingSpeaker) return { speakers: error.speakers };
     if (!this.#options.isSurveyed || error instanceof Withheld) return undefined;
     const columns = await columnExamples(sample, basename(path));
     if (columns.length === 0) return undefined;
@@ -148,7 +146,11 @@ class Reading {
       if (double === undefined) this.report.add(read, this.#taker.keep(read));
       else {
         this.#taker.drop(read);
-        this.report.leave(name, `same text as ${double}`, repair);
+        this.report.leave(
+          name,
+          { reason: `same text as ${double}`, code: 'duplicate', copyOf: double },
+          repair,
+        );
       }
     } catch (cause) {
       throw new TakerFailed('', { cause });

@@ -1,6 +1,7 @@
 /** Why files were left out, in a few words for people. */
+import { win32 } from 'node:path';
 import { withHint } from '@murmuration/base';
-import { DocumentsError, heldReason } from './errors.ts';
+import { DocumentsError, type ReasonCode } from './errors.ts';
 import { formats } from './formats/formats.ts';
 import type { DocumentsReport, LeftFile } from './report.ts';
 
@@ -9,34 +10,34 @@ const kindOf = (reason: string): string => reason.replace(/(; there are)?[:.] .*
 
 /** How often each reason occurs, the most frequent first: `3 × hidden`, `1 × an archive: unpack it`. */
 export function countReasons(left: readonly LeftFile[]): string[] {
-  const reasons = left.map(({ reason }) =>
-    reason
-      .replace(/^(same (?:file|text) as) .*/s, '$1 another')
-      .replace(/^(excluded by --exclude) (?:[a-z]:)?[\\/].*/is, '$1 PATH'),
-  );
+  const reasons = left.map(({ reason, copyOf, pattern }) => {
+    if (copyOf) return `${reason.slice(0, -copyOf.length)}another`;
+    return pattern && win32.isAbsolute(pattern) ? 'excluded by --exclude PATH' : reason;
+  });
   return [...Map.groupBy(reasons, kindOf)]
     .sort(([, one], [, other]) => other.length - one.length)
     .map(([kind, all]) => `${all.length} × ${new Set(all).size === 1 ? all[0] : kind}`);
 }
 
 /** Whether the system refused to read a file, which may pass without any change of the file. */
-export const isUnread = ({ reason }: LeftFile): boolean =>
-  reason === heldReason || /^not readable: (E[A-Z]+:|permission denied|this user has no)/.test(reason);
+export const isUnread = ({ code }: LeftFile): boolean => code === 'locked' || code === 'system-error';
 
-const remedies: readonly (readonly [reason: RegExp, remedy: string])[] = [
+const remedies: readonly (readonly [codes: readonly ReasonCode[], remedy: string])[] = [
   [
-    /^(ignored|not prose|a link that)/,
+    ['ignore-file', 'ignored', 'account-data', 'trash', 'not-prose', 'outside-link'],
     'To read ignored, linked or non-prose files, name them directly, or pass --include GLOB.',
   ],
-  [/^not readable: locked/, 'Close that program, or download the file.'],
-  [/^a chat whose owner/, 'To train on your side of a chat, pass --speaker with your name.'],
-  [/^(contains only|only its) (received )?mail/, 'To train on mail that others wrote, pass --no-sent-mail.'],
-  [/^excluded by/, '--exclude none removes saved exclusions.'],
+  [['locked'], 'Close that program, or download the file.'],
+  [['no-owner', 'no-speaker'], 'To train on your side of a chat, pass --speaker with your name.'],
+  [['others-mail'], 'To train on mail that others wrote, pass --no-sent-mail.'],
+  [['excluded'], '--exclude none removes saved exclusions.'],
 ];
 
 /** How to get back the files that were skipped by choice. */
 export const remediesFor = (left: readonly LeftFile[]): string[] =>
-  remedies.filter(([pattern]) => left.some(({ reason }) => pattern.test(reason))).map(([, remedy]) => remedy);
+  remedies
+    .filter(([codes]) => left.some(({ code }) => code && codes.includes(code)))
+    .map(([, remedy]) => remedy);
 
 /** What to throw where a report has no text though some is needed. */
 export function noText(paths: readonly string[], left: readonly LeftFile[]): DocumentsError {
@@ -50,7 +51,7 @@ export function noText(paths: readonly string[], left: readonly LeftFile[]): Doc
     `No text found in ${paths.join(', ')} (${found ?? 'no files'}).`,
     remediesFor(left).join(' '),
   ];
-  const hasRemedy = more.length === 0 && found?.includes('. ') && !/^(numbers and|no recognized)/.test(found);
+  const hasRemedy = more.length === 0 && found?.includes('. ') && first?.code !== 'no-text-field';
   return new DocumentsError(
     hasRemedy
       ? `Cannot use ${paths.join(', ')}: ${found?.replace(/\.$/, '')}.`

@@ -2,6 +2,8 @@ import { withHint } from '@murmuration/base';
 import { createQuota, type Finding } from './content/findings.ts';
 import { isClassField } from './conversations/named-pair.ts';
 import { fileWarningsMax, findingsMax, unreadFieldsMax } from './defaults.ts';
+import { isUnsentKind } from './discarded/sent-mail.ts';
+import type { Reason } from './errors.ts';
 import { droppedInWords, skippedInWords } from './formats/row-check.ts';
 import type { Amount, DocumentsReport, LeftFile, Repair } from './report.ts';
 import type { ChatSpeakers, ReadFile } from './text-taker.ts';
@@ -62,8 +64,12 @@ export class ReportWriter {
     if (this.#total.files === 0) this.#beginning = file.beginning;
     this.#total = sum(this.#total, file, tokens);
     this.#formats.set(file.format, sum(this.#formats.get(file.format) ?? nothing, file, tokens));
-    if (file.skipped) this.leave(file.path, skippedInWords(file.skipped));
-    for (const dropped of file.dropped ?? []) this.leave(file.path, droppedInWords(dropped));
+    if (file.skipped) this.leave(file.path, { reason: skippedInWords(file.skipped), code: 'rows' });
+    for (const dropped of file.dropped ?? [])
+      this.leave(file.path, {
+        reason: droppedInWords(dropped),
+        code: isUnsentKind(dropped.what) ? 'others-mail' : 'rows',
+      });
     if (file.unread) this.#partlyRead.push(file);
     if (file.speakers) this.#speakers.push({ path: file.path, ...file.speakers });
     if (file.translated) this.#translations.push({ path: file.path, languages: file.translated });
@@ -81,8 +87,8 @@ export class ReportWriter {
     for (const finding of findings) if (this.#admits(finding)) this.#findings.push({ path, ...finding });
   }
 
-  leave(path: string, reason: string, repair?: Repair): void {
-    this.#left.push({ path, reason, ...repair });
+  leave(path: string, reason: Reason, repair?: Repair): void {
+    this.#left.push({ path, ...reason, ...repair });
   }
 
   get written(): DocumentsReport {

@@ -1,22 +1,19 @@
 /** What was read, what was left out and why: for people, and for programs as JSON. */
 
 import type { Finding, FindingCounts } from './content/findings.ts';
-import type { Question } from './errors.ts';
+import type { Question, Reason } from './errors.ts';
 import type { ChatSpeakers, ColumnExample } from './text-taker.ts';
 
 /** A file that nothing is learned from, or rows of one. */
-export interface LeftFile {
+export interface LeftFile extends Reason {
   readonly path: string;
-  readonly reason: string;
   /** Only from `surveyFiles`: the text columns of a table. */
   readonly columns?: readonly ColumnExample[];
   /** Only from `surveyFiles`: what would repair it. */
   readonly question?: Question;
-  /** Of a chat export that lacks the named speaker: those who wrote most, in that order. */
-  readonly speakers?: readonly string[];
 }
 
-export type Repair = Omit<LeftFile, 'path' | 'reason'>;
+export type Repair = Pick<LeftFile, 'columns' | 'question'>;
 
 export interface Amount {
   readonly files: number;

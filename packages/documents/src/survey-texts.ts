@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { type DataSettings, dataSettingsOf } from '@murmuration/base';
 import type { ReadingOptions } from './formats/reading.ts';
 import { readFound } from './read-texts.ts';
-import { guessWarnings } from './reasons.ts';
+import { guessWarnings, remediesFor } from './reasons.ts';
 import type { DocumentsReport } from './report.ts';
 import { surveyedBytesMax } from './selection/defaults.ts';
 import { isFilePath, pathOfFound } from './selection/find-files.ts';
@@ -77,7 +77,7 @@ export async function surveyTexts(
     surveyedBytesMax,
   );
   const chats = left.filter(({ speakers }) => speakers);
-  const skipped = `Chats that are skipped: ${chats.length}. To train on your side of them, pass --speaker with your name.`;
+  const skipped = `Chats that are skipped: ${chats.length}. ${remediesFor(chats)}`;
   const warnings = [...ofFiles, ...guessWarnings(guesses), ...(chats.length > 0 ? [skipped] : [])];
   return {
     ...(findings && findingCounts && { findings, findingCounts }),

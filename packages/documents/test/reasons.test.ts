@@ -2,10 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { countReasons, noText } from '../src/reasons.ts';
 
-const left = ['empty', 'same text as a.txt', 'same text as b.txt'].map((reason) => ({
-  path: 'c.txt',
-  reason,
-}));
+const left = [
+  { path: 'c.txt', reason: 'empty', code: 'no-text' },
+  ...['a.txt', 'b.txt'].map((copyOf) => ({
+    path: 'c.txt',
+    reason: `same text as ${copyOf}`,
+    code: 'duplicate',
+    copyOf,
+  })),
+];
 
 test('countReasons names the most frequent reason first', () => {
   assert.deepEqual(countReasons(left), ['2 × same text as another', '1 × empty']);

@@ -32,7 +32,7 @@ test('surveyFiles offers the text columns of skipped and of read tables; other r
     assert.deepEqual((await survey(t, name, content, 'other')).left[0]?.columns, columns);
   }
   const { report } = await readFiles(t, { 'a.csv': csv });
-  assert.deepEqual(Object.keys(report.left[0] ?? {}), ['path', 'reason']);
+  assert.deepEqual(Object.keys(report.left[0] ?? {}), ['path', 'reason', 'code']);
 });
 
 test('surveyFiles shows no credential as an example', async (t) => {

@@ -260,14 +260,10 @@ async function print({ formats, left, guesses, beginning, ...total }: DescribedT
   await printFiles('Skipped', left);
   const notes = [...remediesFor(left), ...findingsInWords(total, Number.POSITIVE_INFINITY)];
   for (const note of notes) sayWrapped(`\n${note}`, 0);
-  const unreadable = left.filter(
-    (file) => remediesFor([file]).length === 0 && !file.reason.includes('--include'),
-  );
+  // A table without a code is unreadable as text.
   if (
-    unreadable.some(
-      ({ path, reason }) =>
-        (/\.(csv|tsv|parquet|xlsx)$/i.test(path) && !reason.includes('translation')) ||
-        reason.startsWith('numbers and'),
+    left.some(
+      ({ path, code }) => code === 'no-text-field' || (!code && /\.(csv|tsv|parquet|xlsx)$/i.test(path)),
     )
   )
     sayWrapped('\nFor a table of numbers and categories, name the column to predict with --label COLUMN.', 0);

@@ -1,4 +1,10 @@
-import { type Amount, countReasons, type DocumentsReport, speakersInWords } from '@murmuration/documents';
+import {
+  type Amount,
+  countReasons,
+  type DocumentsReport,
+  remediesFor,
+  speakersInWords,
+} from '@murmuration/documents';
 import type { PeerEvent } from '@murmuration/peer';
 import { counted, formatBytes, formatCount } from './format.ts';
 import { unitsInWords } from './samples-in-words.ts';
@@ -68,9 +74,7 @@ export function documentsInWords(report: Report): string {
     ...(left.length > 0
       ? [`skipped ${left.length}: ${countReasons(left).map(withoutRemedy).join(', ')}`]
       : []),
-    ...(left.some(({ speakers }) => speakers)
-      ? ['to train on your side of a chat, pass --speaker with your name']
-      : []),
+    ...remediesFor(left.filter(({ speakers }) => speakers)),
     ...(guesses.length > 0 ? [`guessed the encoding of ${counted(guesses.length, 'file')}`] : []),
     ...(left.length + guesses.length > 0
       ? ['run `murmur data show` with the same paths to list these files']

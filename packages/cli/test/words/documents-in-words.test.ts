@@ -22,8 +22,8 @@ test('documentsInWords counts what was left out by reasons, and leads to the nam
     formats: { text: amount, JSON: { ...amount, documents: 4 } },
     left: [
       { path: 'a', reason: 'an archive: unpack it' },
-      { path: 'b', reason: 'same text as c' },
-      { path: 'd', reason: 'same text as e' },
+      { path: 'b', reason: 'same text as c', code: 'duplicate', copyOf: 'c' },
+      { path: 'd', reason: 'same text as e', code: 'duplicate', copyOf: 'e' },
     ],
     guesses: [{ path: 'f', guess: 'cp850' }],
     beginning: 'x'.repeat(200),

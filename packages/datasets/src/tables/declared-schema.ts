@@ -136,7 +136,7 @@ async function declarationIn(path: string): Promise<string | undefined> {
       ? text
       : undefined;
   } catch (error) {
-    throw badSchema(path, `${reasonOf(error)}.`);
+    throw badSchema(path, `${reasonOf(error).reason}.`);
   }
 }
 

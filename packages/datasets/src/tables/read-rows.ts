@@ -277,7 +277,9 @@ async function withHeaders(
     } catch (error) {
       if (!headed.some(({ header }) => countNames(header.names, wanted.names) === wanted.names.length))
         throw error;
-      wanted.onWarning?.(`${path}: the sheet ${JSON.stringify(sheet.name)} is not read: ${reasonOf(error)}.`);
+      wanted.onWarning?.(
+        `${path}: the sheet ${JSON.stringify(sheet.name)} is not read: ${reasonOf(error).reason}.`,
+      );
     }
   return headed;
 }
@@ -309,7 +311,7 @@ async function readFile(path: string | Buffer, wanted: WantedColumns, takerOf: T
   } catch (error) {
     if (error instanceof TakerFailed) throw error.cause;
     if (error instanceof EngineError) throw error;
-    throw badTable(name, error instanceof WithoutUnit ? error.message : `${reasonOf(error)}.`, error);
+    throw badTable(name, error instanceof WithoutUnit ? error.message : `${reasonOf(error).reason}.`, error);
   }
 }
 

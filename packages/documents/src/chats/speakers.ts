@@ -33,19 +33,20 @@ export function speakersInWords({ names, count }: Pick<ChatSpeakers, 'names' | '
 }
 
 /** A chat in which nobody has one of the wanted names, or whose owner is unknown. */
-export class MissingSpeaker extends LeftOut {
-  readonly speakers: readonly string[];
-
-  constructor(wanted: readonly string[] | undefined, found: Pick<ChatSpeakers, 'names' | 'count'>) {
-    const problem = wanted ? `no speaker "${wanted.join('" or "')}"` : 'a chat whose owner is unknown';
-    super(`${problem}; there are: ${speakersInWords(found)}`);
-    this.speakers = found.names;
-  }
+function missingSpeaker(
+  wanted: readonly string[] | undefined,
+  found: Pick<ChatSpeakers, 'names' | 'count'>,
+): LeftOut {
+  const problem = wanted ? `no speaker "${wanted.join('" or "')}"` : 'a chat whose owner is unknown';
+  return new LeftOut(`${problem}; there are: ${speakersInWords(found)}`, {
+    code: wanted ? 'no-speaker' : 'no-owner',
+    speakers: found.names,
+  });
 }
 
 /**
  * The speaker that people named, or else the owner of the export, or else its only author. An evaluation set, whose
- * hash must stay, falls back to the person who wrote most. `wanted` may have a line for each of a person's names. Throws `MissingSpeaker`, also
+ * hash must stay, falls back to the person who wrote most. `wanted` may have a line for each of a person's names. Throws `LeftOut`, also
  * where the owner is known: whoever names somebody else has not chosen to teach their own messages.
  */
 export function chooseSpeaker(
@@ -64,13 +65,13 @@ export function chooseSpeaker(
   const owner = called(chats.owner);
   if (wanted === undefined) {
     if (!owner && !isAsReleased && (authors.length > 1 || chats.owner))
-      throw new MissingSpeaker(undefined, found);
+      throw missingSpeaker(undefined, found);
     const learned = owner ?? authors.find(({ name, isBot }) => !isBot && !isPhoneNumber(name)) ?? most;
     return { learned: learned.name, ...found };
   }
   const names = wanted.split('\n');
   const named = names.flatMap((name) => called(name) ?? []);
   const learned = named.find((author) => author === owner) ?? named[0];
-  if (!learned) throw new MissingSpeaker(names, found);
+  if (!learned) throw missingSpeaker(names, found);
   return { learned: learned.name, ...found };
 }

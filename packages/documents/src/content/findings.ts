@@ -65,7 +65,7 @@ export class Withheld extends LeftOut {
   readonly findingCounts: FindingCounts;
 
   constructor(what: string, { listed, counts }: Findings) {
-    super(withHint(what, 'Pass `--include` to train on it'));
+    super(withHint(what, 'Pass `--include` to train on it'), { code: 'private' });
     this.findings = listed;
     this.findingCounts = counts;
   }

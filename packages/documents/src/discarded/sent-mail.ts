@@ -14,8 +14,11 @@ export function unsentKindOf(letter: Buffer, path: string, isMailbox: boolean): 
   return names.some(isInbox) || field('Delivered-To') || field('Received') ? received : unknown;
 }
 
+export const isUnsentKind = (what: string): boolean => what === received || what === unknown;
+
 /** For a file of which nothing is left. */
 export const noSentMail = (kinds: readonly string[]): LeftOut =>
   new LeftOut(
     `contains only ${kinds.join(', and ')}${kinds.includes(unknown) ? ': put your own into a folder named Sent' : ''}`,
+    { code: 'others-mail' },
   );

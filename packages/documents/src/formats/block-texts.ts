@@ -15,7 +15,7 @@ export function wholeText(
   { units }: FormatOptions,
   released?: () => string,
 ): Texts {
-  if (blocks.length === 0) throw new LeftOut('a document without text');
+  if (blocks.length === 0) throw new LeftOut('a document without text', { code: 'no-text' });
   const identity = (units && released?.()) ?? '';
   return { bytes: Buffer.from(textOfBlocks(blocks)), blocks, ...(/\S/.test(identity) && { identity }) };
 }
@@ -74,5 +74,5 @@ export async function* streamedText(
   }
   parser.end();
   yield* partOf(revised(builder.end()), released && identity + released.end());
-  if (!last) throw new LeftOut('a page without text');
+  if (!last) throw new LeftOut('a page without text', { code: 'no-text' });
 }

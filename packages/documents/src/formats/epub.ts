@@ -70,7 +70,7 @@ export const epub: Format = {
     builder.entitle(titleIn(packages.get(packagePath) ?? ''));
     for (const page of pages) htmlParser(builder, { styles }).end(page);
     const blocks = builder.end();
-    if (blocks.length === 0) throw new LeftOut('a book without text');
+    if (blocks.length === 0) throw new LeftOut('a book without text', { code: 'no-text' });
     yield wholeText(blocks, options, () => pages.map(releasedHtml).filter(Boolean).join('\n'));
   },
 };

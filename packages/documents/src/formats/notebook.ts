@@ -21,7 +21,7 @@ export const notebook: Format = {
       .map(({ cell_type: kind, source }) => ({ kind, source: [source].flat().join('').trim() }))
       .filter(({ source }) => source !== '')
       .map(({ kind, source }) => (kind === 'code' ? `\`\`\`\n${source}\n\`\`\`\n` : `${source}\n`));
-    if (written.length === 0) throw new LeftOut('a notebook without text');
+    if (written.length === 0) throw new LeftOut('a notebook without text', { code: 'no-text' });
     return written.join('\n');
   },
 };

@@ -5,7 +5,7 @@ import { isClassField, pairCompanions } from '../conversations/named-pair.ts';
 import { isPreferenceField } from '../conversations/preferences.ts';
 import { isSideField } from '../conversations/side-fields.ts';
 import { sampledRecords } from '../defaults.ts';
-import { Ambiguous, LeftOut, WithoutUnit } from '../errors.ts';
+import { LeftOut, WithoutUnit } from '../errors.ts';
 import type { SourceFile } from '../source/source-file.ts';
 import { mayHaveTranslations, namedColumns } from '../translations/language-columns.ts';
 import { type Format, learnedFields } from './format.ts';
@@ -75,12 +75,11 @@ export const parquet: Format = {
     const columnOf = (field: string): SchemaTree | undefined =>
       children.find(({ element }) => element.name === field || field.startsWith(`${element.name}.`));
     const names = children.map(({ element }) => element.name);
-    const missing = (field: string): string => fieldMissing(field, names);
     const { field, units, rows } = options;
     const owner =
       units?.field === undefined ? undefined : columnOf(nameLike(names, units.field) ?? units.field);
     const required = requiredFieldOf(units);
-    if (required !== undefined && !owner) throw new WithoutUnit(missing(required));
+    if (required !== undefined && !owner) throw new WithoutUnit(fieldMissing(required, names).message);
     const marks = children.filter(
       ({ element: { name } }) => isMarkField(name) || name === 'role' || isUnnamedUnit(name, units),
     );
@@ -103,7 +102,7 @@ export const parquet: Format = {
     if (options.isSurveyed && offered.length > 0) rows.sample = await firstOf(offered);
     const named = learnedFields(options).map((name) => {
       const column = columnOf(name);
-      if (!column) throw new Ambiguous('columns', missing(name));
+      if (!column) throw fieldMissing(name, names);
       return column;
     });
     if (named.length > 0) {
@@ -134,7 +133,7 @@ export const parquet: Format = {
         (isSideField(name) && names.some(isTaskField)) ||
         (units && isTextName(name) && candidates.some((each) => each.element.name === name)),
     );
-    if (columns.length === 0) throw new Ambiguous('columns', withoutText);
+    if (columns.length === 0) throw withoutText();
     if (found.some(isTextName))
       rows.noteUnread(names.filter((name) => isClassField(name) && name !== owner?.element.name));
     yield* textsIn(columns, first);

@@ -96,11 +96,11 @@ export const flattened = (record: FileRecord, depth = 0): FileRecord =>
 
 const textMaybeIn = (field: string): LeftOut =>
   new Ambiguous(
-    'columns',
     withHint(
       'no recognized text field',
       `Try \`--field ${/\s/.test(field) ? JSON.stringify(field) : field}\`, or ${pairRemedy}`,
     ),
+    { code: 'no-text-field' },
   );
 
 /** Text within other fields counts where it is called so. Throws `LeftOut` if people have to say that it is one. */
@@ -111,10 +111,14 @@ function nestedTextFieldOf(records: readonly FileRecord[]): string | undefined {
 }
 
 /** Why a table or a list is left out. */
-export const withoutText: string = withHint(
-  'numbers and short values: name the text field "text", "content" or "messages"',
-  `Or pass ${pairRemedy}, or \`--languages\` for translations`,
-);
+export const withoutText = (): Ambiguous =>
+  new Ambiguous(
+    withHint(
+      'numbers and short values: name the text field "text", "content" or "messages"',
+      `Or pass ${pairRemedy}, or \`--languages\` for translations`,
+    ),
+    { code: 'no-text-field' },
+  );
 
 /** What a field says, also one within others: `data.text`. */
 export function valueIn(record: FileRecord, field: string): unknown {
@@ -140,8 +144,11 @@ const sizeOf = (record: FileRecord): number =>
     0,
   );
 
-export const fieldMissing = (field: string, names: readonly string[]): string =>
-  `no field "${field}"; there are: ${names.join(', ').slice(0, shownNamesMax) || 'none that records share'}`;
+export const fieldMissing = (field: string, fields: readonly string[]): Ambiguous =>
+  new Ambiguous(
+    `no field "${field}"; there are: ${fields.join(', ').slice(0, shownNamesMax) || 'none that records share'}`,
+    { code: 'no-field', fields: fields.slice(0, shownNamesMax) },
+  );
 
 type Found = Conversation | Dropped | undefined;
 /** Throws `UnknownShape`. */
@@ -194,7 +201,6 @@ function namedText(fields: readonly string[]): TextOf {
   const [field, isPair] = [fields.at(-1) as string, fields.length > 1];
   if (field.split('.').some((name) => isRejectedField(name) && /reject|preferred/i.test(name)))
     throw new Ambiguous(
-      'columns',
       withHint(
         `the field "${field}" contains rejected answers, which are never trained on`,
         isPair ? 'Choose another `--answer-field`' : 'Omit `--field`',
@@ -236,7 +242,6 @@ function chooseText(first: readonly FileRecord[], { isAsReleased, rows }: Format
   );
   if (fields.length > 1)
     throw new Ambiguous(
-      'columns',
       withHint(
         `several text fields: ${fields
           .map((name) => rows.shown(name))
@@ -244,10 +249,10 @@ function chooseText(first: readonly FileRecord[], { isAsReleased, rows }: Format
           .slice(0, shownNamesMax)}`,
         `Choose one with \`--field\`, or a pair with ${pairRemedy}. For translations, pass ${languagesFlag(inOrder)}`,
       ),
+      { code: 'several-fields' },
     );
   if (lacksAnswers)
     throw new Ambiguous(
-      'columns',
       withHint(
         `the field "${rows.shown(found)}" contains questions, but no answer field was recognized`,
         `Choose a pair of ${shownNamesIn(first, rows).join(', ').slice(0, shownNamesMax)} with ${pairRemedy}, or one with \`--field\``,
@@ -385,17 +390,17 @@ export async function* textsOfRecords(
     }
   };
   /** Why the file is left out, if no record turns out to have a text. */
-  let whyEmpty: LeftOut = new Ambiguous('columns', withoutText);
+  let whyEmpty: LeftOut = withoutText();
   let missing: string | undefined;
   const choose = (): void => {
     const first = waiting.map(({ record }) => record);
     rows.sample ??= first;
     const unitField = requiredFieldOf(units);
     if (unitField !== undefined && first.every((record) => unitIn(record, unitField) === undefined))
-      throw new WithoutUnit(fieldMissing(unitField, shownNamesIn(first, rows)));
+      throw new WithoutUnit(fieldMissing(unitField, shownNamesIn(first, rows)).message);
     missing = named.find((field) => first.every((record) => valueIn(record, field) === undefined));
     if (missing !== undefined) {
-      whyEmpty = new Ambiguous('columns', fieldMissing(missing, shownNamesIn(first, rows)));
+      whyEmpty = fieldMissing(missing, shownNamesIn(first, rows));
       if (!units) throw whyEmpty;
     }
     const isOwn = units !== undefined && named.length === 0;

@@ -49,11 +49,11 @@ export function askLanguages(columns: LanguageColumns, alternative = ''): Ambigu
     .flatMap(([name, language]) => (language ? [] : JSON.stringify(name)))
     .join(', ');
   return new Ambiguous(
-    'languages',
     withHint(
       `may be translations, but no language is known for: ${unknown.slice(0, shownNamesMax)}`,
       `Name the languages with ${languagesFlag(columns)}${alternative}`,
     ),
+    { code: 'unknown-languages' },
   );
 }
 

@@ -1,5 +1,7 @@
 /** What the export of an account contains beside its owner's writing: profiles, projects, indexes and logs of activity. */
+
 import { basename, dirname, join } from 'node:path';
+import type { Reason } from '../errors.ts';
 import { isPresent } from '../source/zip-folder.ts';
 
 /** Each with the files that stand beside it only in such an export. */
@@ -22,7 +24,7 @@ const inTakeout = /\.zip[\\/]Takeout[\\/][^\\/]+$/i;
 const written = /^((e-?|g)?mail|correo|posta|почта|メール|邮件|(google )?(drive|keep|notizen))$/i;
 
 /** Why a file or folder at this absolute path is skipped, if it is. */
-export function accountDataReason(path: string): string | undefined {
+export function accountDataReason(path: string): Reason | undefined {
   const name = basename(path);
   const isAccountData =
     (inTakeout.test(path) && !written.test(name)) ||
@@ -33,5 +35,5 @@ export function accountDataReason(path: string): string | undefined {
       ([pattern, beside]) =>
         pattern.test(name) && beside.some((each) => isPresent(join(dirname(path), each))),
     );
-  return isAccountData ? 'ignored as account data' : undefined;
+  return isAccountData ? { reason: 'ignored as account data', code: 'account-data' } : undefined;
 }

@@ -1,8 +1,10 @@
 /** An unpacked chat export also has the files that anybody sent in the chat. */
+
 import { basename, dirname, join } from 'node:path';
+import type { Reason } from '../errors.ts';
 import { isPresent } from '../source/zip-folder.ts';
 
-const reason = 'ignored as an attachment of a chat';
+const reason: Reason = { reason: 'ignored as an attachment of a chat', code: 'ignored' };
 
 /** Each folder of exported files, with the export beside it: Telegram's, and DiscordChatExporter's. */
 function isAttachmentFolder(folder: string): boolean {
@@ -19,7 +21,7 @@ export class ChatAttachments {
   readonly #isExport = new Map<string, boolean>();
 
   /** Why a file or folder that was found in `folders`, the innermost first, is skipped. */
-  reasonFor(path: string, isFolder: boolean, folders: readonly string[]): string | undefined {
+  reasonFor(path: string, isFolder: boolean, folders: readonly string[]): Reason | undefined {
     const [name, [folder]] = [basename(path), folders];
     if (folder === undefined) return undefined;
     if ([...(isFolder ? [path] : []), ...folders.slice(0, -1)].some(isAttachmentFolder)) return reason;

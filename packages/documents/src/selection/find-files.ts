@@ -13,9 +13,8 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join as joinNames, resolve, sep } from 'node:path';
-import { isHeld } from '@murmuration/system';
 import { filesMax, folderDepthMax } from '../defaults.ts';
-import { DocumentsError, heldReason, LeftOut } from '../errors.ts';
+import { DocumentsError, type Reason, reasonOf } from '../errors.ts';
 import type { LeftFile } from '../report.ts';
 import { isOfExport, type SlackFolder, slackFolderAt } from '../source/slack-folder.ts';
 import { archiveOf, inArchive, type ZipFolder, type ZipMember } from '../source/zip-archive.ts';
@@ -54,7 +53,7 @@ export interface Entry {
 }
 
 export interface Skip {
-  readonly reason: string;
+  readonly reason: Reason;
   /** Such a folder is searched all the same. */
   readonly mayHaveIncluded?: boolean;
   /** No later link, hard or symbolic, brings the file back. */
@@ -68,15 +67,16 @@ export interface Selection {
 const join = (folder: Buffer, name: Buffer): Buffer =>
   Buffer.concat([folder, Buffer.from(folder.at(-1) === sep.charCodeAt(0) ? '' : sep), name]);
 
-const reasonOf = (error: unknown): string => {
-  const { code, message } = error as NodeJS.ErrnoException;
-  if (error instanceof LeftOut) return message;
-  if (isHeld(error)) return heldReason;
-  if (code === 'EACCES' || code === 'EPERM') return 'not readable: permission denied';
-  return code === 'ENOENT' ? 'broken symbolic link' : `not readable: ${message}`;
-};
+function reasonInSearch(error: unknown): Reason {
+  const found = reasonOf(error);
+  const { code } = error as NodeJS.ErrnoException;
+  if (code === 'ENOENT') return { reason: 'broken symbolic link' };
+  const isDenied = found.code === 'system-error' && (code === 'EACCES' || code === 'EPERM');
+  return isDenied ? { ...found, reason: 'not readable: permission denied' } : found;
+}
 
-const tooDeep = `folders nested more than ${folderDepthMax} deep`;
+const tooDeep: Reason = { reason: `folders nested more than ${folderDepthMax} deep` };
+const special: Reason = { reason: 'neither a file nor a folder' };
 
 /** A file or folder is one, whatever names lead to it. */
 const identityOf = ({ dev, ino }: BigIntStats): string => `${dev}/${ino}`;
@@ -101,9 +101,9 @@ class Search {
     this.#selection = selection;
   }
 
-  leave(path: FilePath, reason: string): void {
+  leave(path: FilePath, reason: Reason): void {
     const name = path.toString();
-    if (!this.#skippedFolders.has(dirname(name))) this.left.push({ path: name, reason });
+    if (!this.#skippedFolders.has(dirname(name))) this.left.push({ path: name, ...reason });
   }
 
   #selects(entry: Entry, identity?: string): boolean {
@@ -130,16 +130,17 @@ class Search {
       const known = this.#known.get(identityOf(stats));
       // Some file systems number nothing: all their files have 0.
       if (known !== undefined && stats.ino !== 0n) {
-        if (known !== name) this.leave(path, `same file as ${known}`);
+        if (known !== name)
+          this.leave(path, { reason: `same file as ${known}`, code: 'duplicate', copyOf: known });
         return;
       }
       this.#known.set(identityOf(stats), name);
       if (stats.isDirectory()) this.#takeFolder(path, depth, isInExport);
       else if (stats.isFile()) this.#takeFile(Buffer.from(name).equals(path) ? name : path, stats.size);
-      else this.leave(path, 'neither a file nor a folder');
+      else this.leave(path, special);
     } catch (error) {
       if (error instanceof DocumentsError) throw error;
-      this.leave(path, reasonOf(error));
+      this.leave(path, reasonInSearch(error));
     }
   }
 
@@ -160,7 +161,7 @@ class Search {
     if (this.#members.has(resolve(path)) || !this.#selects({ path, isFolder })) return;
     if (!isFolder) {
       this.#members.add(resolve(path));
-      if (entry.isLink) this.leave(path, 'neither a file nor a folder');
+      if (entry.isLink) this.leave(path, special);
       else this.#takeFile({ ...entry, path }, entry.size);
     } else if (depth > folderDepthMax) this.leave(path, tooDeep);
     else
@@ -238,7 +239,7 @@ export function findFiles(paths: readonly string[], selection?: Selection): Foun
       paths,
     });
   for (const { path, found } of named) {
-    if (found.length === 0) search.leave(Buffer.from(path), 'no such file or folder');
+    if (found.length === 0) search.leave(Buffer.from(path), { reason: 'no such file or folder' });
     for (const each of found) search.take(Buffer.from(each));
   }
   search.followLinks();

@@ -1,17 +1,19 @@
 /** What the files of one folder mark as not to be shared. */
+
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createContext, Script } from 'node:vm';
 import { throwIfHeld } from '@murmuration/system';
 import ignore from 'ignore';
 import * as z from 'zod';
+import type { Reason } from '../errors.ts';
 import { inArchive } from '../source/zip-archive.ts';
 import { isPresent } from '../source/zip-folder.ts';
 import { beginningOf } from '../source/zip-member.ts';
 import { filterTimeoutMs, ignoreFileBytesMax } from './defaults.ts';
 
 /** Returns why a path within the folder is ignored, `false` if a rule such as `!a.md` keeps it, or else nothing. */
-export type IgnoreRule = (name: string) => string | false | undefined;
+export type IgnoreRule = (name: string) => Reason | false | undefined;
 
 const obsidianFile = '.obsidian/app.json';
 export const ignoreFiles: readonly string[] = ['.ignore', '.gitignore', obsidianFile];
@@ -32,7 +34,7 @@ export function ruleOfLines(text: string, reason: string): IgnoreRule {
   const rules = ignore({ allowRelativePaths: true }).add(text);
   return (name) => {
     const { ignored, unignored } = rules.test(name);
-    if (ignored) return reason;
+    if (ignored) return { reason, code: 'ignore-file' };
     return unignored ? false : undefined;
   };
 }
@@ -51,7 +53,9 @@ function obsidianRule(text: string): IgnoreRule {
   const { userIgnoreFilters } = obsidianSettings.parse(JSON.parse(text || '{}'));
   const filters = (userIgnoreFilters ?? []).filter(Boolean).map(obsidianFilter);
   return (name) =>
-    filters.some((matches) => matches(name)) ? "ignored by Obsidian's excluded files" : undefined;
+    filters.some((matches) => matches(name))
+      ? { reason: "ignored by Obsidian's excluded files", code: 'ignore-file' }
+      : undefined;
 }
 
 /** A file that cannot be understood ignores everything, since nobody knows what it protects. */
@@ -68,7 +72,10 @@ function ruleOfFile(
       return rule(name);
     } catch (error) {
       throwIfHeld(error, join(folder, file));
-      rule = () => `ignored because ${file} cannot be read: repair or remove it`;
+      rule = () => ({
+        reason: `ignored because ${file} cannot be read: repair or remove it`,
+        code: 'ignored',
+      });
       return rule(name);
     }
   };
@@ -76,7 +83,7 @@ function ruleOfFile(
 
 const logseqRule: IgnoreRule = (name) =>
   /^(logseq\/(bak|version-files)|whiteboards)\//.test(name)
-    ? "ignored as Logseq's backups or whiteboards"
+    ? { reason: "ignored as Logseq's backups or whiteboards", code: 'ignored' }
     : undefined;
 
 /** Each list is one authority, in which the first rule that has an opinion decides. */

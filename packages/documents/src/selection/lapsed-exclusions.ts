@@ -74,10 +74,10 @@ function* marksBelow(path: string): Generator<string> {
 
 /** A pattern such as `*.part` is about a type, and whoever changes a file's extension means to. */
 const leftOutOf = ({ left }: FoundTexts): readonly LeftOut[] =>
-  left.flatMap(({ path, reason }) => {
-    const pattern = /^excluded by --exclude (?!\*\.[^/]*$)(.*)/s.exec(reason)?.[1];
-    if (pattern) return { path, pattern, marks: [...marksBelow(path).take(leftOutMarksMax)] };
-    return reason.startsWith('ignored by') ? { path } : [];
+  left.flatMap(({ path, code, pattern }) => {
+    if (pattern && !/^\*\.[^/]*$/.test(pattern))
+      return { path, pattern, marks: [...marksBelow(path).take(leftOutMarksMax)] };
+    return code === 'ignore-file' ? { path } : [];
   });
 
 /** A key backup and version 0.8.0 have only the patterns. Those with a folder's name may not outlast a move. */

@@ -1,6 +1,7 @@
 /** Files and folders that lie among the data, but are none. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Reason } from '../errors.ts';
 
 const names: readonly (readonly [name: RegExp, reason: string])[] = [
   [/^~\$|^\.~lock\./, 'editor lock file'],
@@ -10,8 +11,10 @@ const names: readonly (readonly [name: RegExp, reason: string])[] = [
 ];
 
 /** Why a file or folder of this name is skipped, if it is. */
-export const passedOverReason = (name: string): string | undefined =>
-  names.find(([pattern]) => pattern.test(name))?.[1];
+export function passedOverReason(name: string): Reason | undefined {
+  const [, reason] = names.find(([pattern]) => pattern.test(name)) ?? [];
+  return reason === undefined ? undefined : { reason, code: 'hidden' };
+}
 
 const notProse: readonly (readonly [name: RegExp, kind: string])[] = [
   [/\.(svgz?|excalidraw(\.md|\.json)?|drawio(\.xml)?|tldr|canvas|dxf|eps)$/i, 'a drawing'],
@@ -25,9 +28,9 @@ const notProse: readonly (readonly [name: RegExp, kind: string])[] = [
 ];
 
 /** Why a file of this name is skipped in a folder of text, if it is. */
-export function notProseReason(name: string): string | undefined {
+export function notProseReason(name: string): Reason | undefined {
   const kind = notProse.find(([pattern]) => pattern.test(name))?.[1];
-  return kind && `not prose (${kind})`;
+  return kind === undefined ? undefined : { reason: `not prose (${kind})`, code: 'not-prose' };
 }
 
 /** Such files do not decide what kind of folder theirs is. */
@@ -43,7 +46,9 @@ const outputFolders: readonly (readonly [files: readonly string[], reason: strin
 ];
 
 /** Why a folder is skipped, if it has a peer's state or an export. One that the user names has depth 0, and is read. */
-export const outputFolderReason = (folder: string, depth: number): string | undefined =>
-  depth === 0
-    ? undefined
-    : outputFolders.find(([files]) => files.every((name) => existsSync(join(folder, name))))?.[1];
+export function outputFolderReason(folder: string, depth: number): Reason | undefined {
+  if (depth === 0) return undefined;
+  const [, reason] =
+    outputFolders.find(([files]) => files.every((name) => existsSync(join(folder, name)))) ?? [];
+  return reason === undefined ? undefined : { reason };
+}

@@ -2,11 +2,13 @@
  * Which files below the given paths are text to train on. `findFiles` walks, and asks about each path. `--exclude` decides
  * first, then `--include`, then the ignore files from the path's folder up to the given one, then its name or its link.
  */
+
 import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { FileSettings } from '@murmuration/base';
 import { patternsOf, withHint } from '@murmuration/base';
 import { isTrashFolder } from '../discarded/folder-names.ts';
+import type { Reason } from '../errors.ts';
 import { archiveOf } from '../source/zip-archive.ts';
 import { accountDataReason } from './account-data.ts';
 import { withoutBlanketRules } from './blanket-rules.ts';
@@ -25,10 +27,16 @@ export interface SelectionOptions extends FileSettings {
 }
 
 /** The last folder is the given one, which is read whatever its name. */
-const trashReason = (folders: readonly string[]): string | undefined =>
+const trashReason = (folders: readonly string[]): Reason | undefined =>
   folders.slice(0, -1).some((folder) => isTrashFolder(basename(folder)))
-    ? 'ignored as a trash folder'
+    ? { reason: 'ignored as a trash folder', code: 'trash' }
     : undefined;
+
+const excludedBy = ({ words, pattern }: FilePattern): Reason => ({
+  reason: `excluded by ${words}`,
+  code: 'excluded',
+  pattern,
+});
 
 export class TextSelection implements Selection {
   readonly #exclude: PatternList;
@@ -142,8 +150,7 @@ export class TextSelection implements Selection {
   #markedSkip([path = '', ...folders]: readonly string[], isFolder: boolean): Skip | undefined {
     const isIncluded = this.includes(path, isFolder);
     const excluding = this.#matching(this.#exclude, path, isFolder);
-    if (excluding)
-      return { reason: `excluded by ${excluding.words}`, coversOtherNames: Boolean(excluding.path) };
+    if (excluding) return { reason: excludedBy(excluding), coversOtherNames: Boolean(excluding.path) };
     const reason =
       !isIncluded &&
       !this.#isEvaluationSet &&
@@ -177,11 +184,13 @@ export class TextSelection implements Selection {
     const place = upFrom(real).find((folder) => this.#places.has(folder));
     const target = place ? join(this.#places.get(place) as string, relative(place, real)) : real;
     const excluding = this.#matching(this.#exclude, target, isFolder);
-    if (excluding) return { reason: `excluded by ${excluding.words}` };
+    if (excluding) return { reason: excludedBy(excluding) };
     if (this.#isEvaluationSet || chain.length === 1 || this.includes(path, isFolder)) return undefined;
     if (place) return this.#markedSkip(this.#chainOf(target), isFolder);
     const isOnPurpose =
       !this.#named.has(chain.at(-1) as string) || !this.#withFiles.has(this.#ownerOf(chain));
-    return isOnPurpose ? undefined : { reason: 'a link that leads out of the given folders' };
+    return isOnPurpose
+      ? undefined
+      : { reason: { reason: 'a link that leads out of the given folders', code: 'outside-link' } };
   }
 }

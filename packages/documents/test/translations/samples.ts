@@ -36,6 +36,8 @@ export const sheetOf = (rows: Rows, { hiddenRow = -1, columns = '' } = {}): stri
 
 export const workbookOf = (...sheets: readonly string[]): Uint8Array =>
   zipOf({
+    '[Content_Types].xml':
+      '<Types><Override ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.sheet.main+xml"/></Types>',
     'xl/workbook.xml': `<workbook><sheets>${sheets.map((_, at) => `<sheet name="S${at}" r:id="r${at}"/>`).join('')}</sheets></workbook>`,
     'xl/_rels/workbook.xml.rels': `<Relationships>${sheets.map((_, at) => `<Relationship Id="r${at}" Target="s${at}.xml"/>`).join('')}</Relationships>`,
     ...Object.fromEntries(sheets.map((sheet, at) => [`xl/s${at}.xml`, sheet])),

@@ -8,17 +8,18 @@ import type { HomeTexts } from './texts/en.ts';
 
 const pageSize = 100;
 
-const reasons: readonly (readonly [RegExp, keyof HomeTexts['reasons']])[] = [
-  [/^(hidden|backup|system file|editor lock)/, 'hidden'],
-  [/^ignored as account data/, 'account'],
-  [/^(ignored(?! as a trash)|excluded)/, 'ignored'],
-  [/^same (file|text) as/, 'copy'],
-  [
-    /credentials|private|environment file|trash(ed| folder)|^(deleted mail|spam|draft|memory note|mail index|unpublished)/,
-    'private',
-  ],
-  [/^(not prose|empty|binary|an image)|(no|without|not) text$/, 'noText'],
-];
+const reasons: Partial<Record<NonNullable<ReviewedFile['code']>, keyof HomeTexts['reasons']>> = {
+  hidden: 'hidden',
+  'account-data': 'account',
+  excluded: 'ignored',
+  'ignore-file': 'ignored',
+  ignored: 'ignored',
+  duplicate: 'copy',
+  private: 'private',
+  trash: 'private',
+  'not-prose': 'noText',
+  'no-text': 'noText',
+};
 
 type Props = Pick<StepProps, 'form' | 'edit'> & { readonly review: StartReview };
 
@@ -32,8 +33,8 @@ export function shortened(path: string, [first = '', ...others]: readonly string
 
 function FileNote({ file }: { readonly file: ReviewedFile }): preact.JSX.Element {
   const { texts, words } = useSession();
-  const { bytes, reason, speaker } = file;
-  const known = reasons.find(([pattern]) => isSkipped(file) && pattern.test(reason ?? ''))?.[1];
+  const { bytes, reason, code, speaker } = file;
+  const known = code && reasons[code];
   const size = bytes === undefined ? texts.review.unchecked : words.bytes(bytes);
   return (
     <>
@@ -115,7 +116,7 @@ export function FileList({
             >
               <Path path={shortened(file.path, data)} />
             </Choice>
-            {file.isClosed && (
+            {file.code === 'closed-zip' && (
               <button type="button" onClick={() => edit({ data: [...new Set([...data, file.path])] })}>
                 {texts.review.open}
               </button>

@@ -166,7 +166,13 @@ export class TrainingData {
     const [first, ...others] = (this.#state === 'changed' ? left : unread).filter(isNews);
     this.#unread.set(unread.map(({ path }) => path));
     this.#left = new Set(left.map(({ path }) => path));
-    if (first) this.#components.onEvent({ kind: 'files-skipped', count: 1 + others.length, ...first });
+    if (first)
+      this.#components.onEvent({
+        kind: 'files-skipped',
+        count: 1 + others.length,
+        path: first.path,
+        reason: first.reason,
+      });
   }
 
   noteOpened(tookMs: number): void {

@@ -11,7 +11,7 @@ export async function checkExcludedSets({
   const { findTexts } = await import('@murmuration/documents');
   const paths = evaluation.map(({ path }) => path).filter(existsSync);
   const { left } = findTexts(paths, { exclude, isEvaluationSet: true });
-  const file = left.find(({ reason }) => reason.startsWith('excluded'));
+  const file = left.find(({ code }) => code === 'excluded');
   if (file)
     throw badOption(
       `Cannot use --evaluation: all peers get the whole set, but ${file.path} is ${file.reason}. Pass a set without it.`,

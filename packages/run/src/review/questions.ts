@@ -41,7 +41,7 @@ export function questionsOf({ read, left }: Survey, hasUncheckedMail: boolean): 
   const byChats = [...Map.groupBy(names, (name) => name)].sort(
     ([, one], [, other]) => other.length - one.length,
   );
-  const misfits = left.filter(({ reason }) => reason.startsWith('no field "')).map(({ path }) => path);
+  const misfits = left.filter(({ code }) => code === 'no-field').map(({ path }) => path);
   return {
     misfits: { count: misfits.length, paths: misfits.slice(0, askedTablesMax) },
     tables: [...alike.values()].slice(0, askedTablesMax).flatMap((same) => same.slice(0, 1)),
@@ -50,6 +50,6 @@ export function questionsOf({ read, left }: Survey, hasUncheckedMail: boolean): 
     hasMail:
       hasUncheckedMail ||
       read.some(({ format }) => format === 'mail') ||
-      left.some(({ reason }) => /^contains only .*\bmail\b/.test(reason)),
+      left.some(({ code }) => code === 'others-mail'),
   };
 }

@@ -9,6 +9,7 @@ import {
   isWithin,
   type LeftFile,
   noText,
+  type ReasonCode,
   surveyFiles,
   type TextSurvey,
 } from '@murmuration/documents';
@@ -22,12 +23,11 @@ export interface ReviewedFile {
   readonly bytes?: number;
   /** Why it is skipped, or with `bytes`, some of its rows. */
   readonly reason?: string;
+  readonly code?: ReasonCode;
   /** Of a chat export: whose replies are learned. */
   readonly speaker?: string;
   /** The file that is read in its place. */
   readonly copyOf?: string;
-  /** A ZIP file in a folder, which is opened only if it is among the paths itself. */
-  readonly isClosed?: boolean;
 }
 
 interface Passage {
@@ -96,11 +96,10 @@ async function passagesOf(files: Read, settings: Settings): Promise<readonly Pas
   return chosen;
 }
 
-const withoutOptions = ({ path, reason }: LeftFile): LeftFile => ({
-  path,
-  reason: reason.startsWith('excluded by')
-    ? 'excluded by your choice'
-    : adviceIn(reason).problem.replace(/\.$/, ''),
+const withoutOptions = ({ pattern: _, ...file }: LeftFile): LeftFile => ({
+  ...file,
+  reason:
+    file.code === 'excluded' ? 'excluded by your choice' : adviceIn(file.reason).problem.replace(/\.$/, ''),
 });
 
 /** Reads the files as a peer would. Throws `DocumentsError`. */
@@ -139,19 +138,9 @@ export async function reviewFiles(
   const files = new Map<string, ReviewedFile>(unchecked.map((path) => [path, { path }]));
   for (const { path, bytes, speakers } of read)
     files.set(path, { path, bytes, ...(speakers && { speaker: speakers.learned }) });
-  for (const { path, reason } of left) {
-    const copyOf = /^same (?:file|text) as (.*)/s.exec(reason)?.[1];
-    files.set(path, {
-      ...files.get(path),
-      path,
-      reason,
-      ...(copyOf && { copyOf }),
-      ...(reason.endsWith('the .zip file itself') && { isClosed: true }),
-    });
-  }
-  const excluded = new Set(
-    left.filter(({ reason }) => reason.startsWith('excluded by')).map(({ path }) => basename(path)),
-  );
+  for (const { path, reason, code, copyOf } of left)
+    files.set(path, { ...files.get(path), path, reason, ...(code && { code }), ...(copyOf && { copyOf }) });
+  const excluded = new Set(left.filter(({ code }) => code === 'excluded').map(({ path }) => basename(path)));
   const hasFollowed = (path: string): boolean =>
     excluded.has(basename(path)) && !paths.some((root) => isWithin(path, root));
   return {

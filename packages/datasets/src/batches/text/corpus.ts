@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DataSettings, dataSettingsOf, EngineError } from '@murmuration/base';
 import type { DocumentsReport, ReadingOptions } from '@murmuration/documents';
-import { heldReason, noText, readBeginning, readTexts } from '@murmuration/documents';
+import { noText, readBeginning, readTexts } from '@murmuration/documents';
 import { diskError, removeTree } from '@murmuration/system';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { Units } from '../../corpus/choose-units.ts';
@@ -63,7 +63,7 @@ const readerOf =
     const report = await (bytesMax === undefined
       ? readTexts(paths, taker, { ...options, ...how })
       : readBeginning(paths, taker, { ...how, bytesMax }));
-    const held = report?.left.find(({ reason }) => reason === heldReason);
+    const held = report?.left.find(({ code }) => code === 'locked');
     if (held) onHeld?.(held.path);
     if (report?.documents === 0) throw noText(paths, report.left);
     return report;
