@@ -20,8 +20,13 @@ export interface MeasureTextsOptions extends DataSettings {
   readonly tokenizer?: Tokenizer | string | undefined;
   /** For the chat template at that path; chosen by the data unless given. */
   readonly thinking?: boolean | undefined;
+}
+
+interface PeerReading {
+  /** Of its differential privacy. */
+  readonly unit?: string | undefined;
   /** For a model without a loss mask, which gets only the owner's messages of a chat. */
-  readonly learnsAll?: boolean | undefined;
+  readonly learnsAll?: boolean;
 }
 
 /**
@@ -57,7 +62,7 @@ async function sampleInto(
   sampleOf: (piece: TextPiece) => SampledTexts,
   samples: readonly SampledTexts[],
   { paths, ...options }: MeasureTextsOptions,
-  unit: string | undefined,
+  { unit, learnsAll }: PeerReading,
 ): Promise<Pick<UnitMeasure, 'warnings' | 'units'> & { readonly share: number }> {
   const { noText, readTexts } = await import('@murmuration/documents');
   const { UnitCounter, unitFieldOf } = await import('@murmuration/datasets');
@@ -82,7 +87,7 @@ async function sampleInto(
   try {
     const report = await readTexts(paths, taker, {
       ...dataSettingsOf(options),
-      learnsAll: options.learnsAll,
+      learnsAll,
       // A file that lacks the field is left for the peer to refuse.
       units: unit === undefined ? undefined : { field: unit, isOptional: true },
       signal: enough.signal,
@@ -112,13 +117,13 @@ async function sampleInto(
  * `DocumentsError` for a path that is missing or has no text.
  */
 export async function measureTexts(options: MeasureTextsOptions): Promise<TextMeasure> {
-  return await measureByUnit(options, undefined);
+  return await measureAsPeer(options, {});
 }
 
-/** The same as a peer reads them whose differential privacy has that unit. */
-export async function measureByUnit(
+/** The same, as a certain peer reads them. */
+export async function measureAsPeer(
   options: MeasureTextsOptions,
-  unit: string | undefined,
+  reading: PeerReading,
 ): Promise<UnitMeasure> {
   const { encodeConversation, unlearned } = await import('@murmuration/datasets');
   const given = options.tokenizer;
@@ -130,7 +135,7 @@ export async function measureByUnit(
     ({ turns }) => (turns && tokenizer.arrange ? chats : plain),
     [chats, plain],
     options,
-    unit,
+    reading,
   );
 
   const encode = ({ turns = [] }: TextPiece): ReturnType<typeof encodeConversation> =>

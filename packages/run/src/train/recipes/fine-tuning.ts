@@ -39,7 +39,7 @@ import { notify } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { settingsIn, type TaskSettings, withDefaults } from '../../create/settings.ts';
 import { badOption } from '../../errors.ts';
-import { measureByUnit } from '../../prepare/measure-texts.ts';
+import { measureAsPeer } from '../../prepare/measure-texts.ts';
 import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
 import { type ModelSize, type Plan, type PlanInit, planRun } from './fine-tuning-plan.ts';
 import { paceOf, rulesOf } from './generalizing.ts';
@@ -82,7 +82,7 @@ export async function fineTuningRecipe(
   const unit = request.role === 'observer' ? undefined : privacyUnitOf(request);
   const data =
     paths &&
-    (await measureByUnit({ ...dataSettingsOf(request), paths, tokenizer, thinking: fixed }, unit).catch(
+    (await measureAsPeer({ ...dataSettingsOf(request), paths, tokenizer, thinking: fixed }, { unit }).catch(
       nameFlag,
     ));
   for (const warning of data?.warnings ?? []) notify(request, `Warning: ${warning}`);

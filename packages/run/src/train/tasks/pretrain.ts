@@ -13,7 +13,7 @@ import { isPrivateRun } from '../../create/private-data.ts';
 import type { Request } from '../../create/request.ts';
 import { resolveModelOptions, trainingUse } from '../../create/resolve-model.ts';
 import { type TaskSettings, withDefaults } from '../../create/settings.ts';
-import { measureTexts } from '../../prepare/measure-texts.ts';
+import { measureAsPeer } from '../../prepare/measure-texts.ts';
 import type { PreparedTask, Task } from './task.ts';
 
 /** It does not depend on data. The benchmark `rivals` checks it. */
@@ -45,11 +45,13 @@ async function prepare(request: Request): Promise<PreparedTask> {
   // First, since data without text may be meant for another task.
   const data =
     request.data &&
-    (await measureTexts({
-      ...dataSettingsOf(request),
-      paths: settledDataPaths(request.data),
-      learnsAll: true,
-    }));
+    (await measureAsPeer(
+      {
+        ...dataSettingsOf(request),
+        paths: settledDataPaths(request.data),
+      },
+      { learnsAll: true },
+    ));
   const { model } = await chooseModel(await resolveModelOptions(request, trainingUse(request), request));
   const { width, layers } = withDefaults(request);
   return {
