@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { asReleased } from './as-released.ts';
 import { isChatLog, isChatMarkup } from './chats/other-chats.ts';
 import { slackIn } from './chats/slack.ts';
 import { Withheld } from './content/findings.ts';
@@ -39,6 +38,14 @@ async function* textsIn(file: SourceFile, format: Format, options: FormatOptions
   }
 }
 
+/** A document's text is replaced by the one that privacy accounts know. Records have theirs beside them. */
+async function* asReleased(all: AsyncIterable<Texts>): AsyncGenerator<Texts> {
+  for await (const texts of all) {
+    const { bytes, identity, turns, isContinued = false } = texts;
+    yield turns ? texts : { bytes: identity === undefined ? bytes : Buffer.from(identity), isContinued };
+  }
+}
+
 /** Plain text has no line feed at the end of its preview. */
 const firstEndOf = ({ bytes, ends, blocks, isContinued }: Texts): number =>
   ends?.[0] ?? bytes.length - (isContinued && !blocks && bytes.at(-1) === 10 ? 1 : 0);
@@ -71,7 +78,7 @@ export async function readFile(
   if (file.head.length === 0) throw new LeftOut('empty', { code: 'no-text' });
   const format = await formatOf(file, options);
   const texts = options.isAsReleased
-    ? asReleased((how) => textsIn(file, format, how), format, options)
+    ? asReleased(textsIn(file, format, options))
     : withoutSecrets(textsIn(file, format, options), options, file, await discardedKindOf(file, mark.path));
   const read = await takeTexts(texts, { ...mark, format: format.name }, taker, options);
   const guess = file.text?.guess;
@@ -86,13 +93,8 @@ export async function readFolder(
   options: FileOptions,
 ): Promise<ReadFile> {
   const chats = slackIn(await readSlackFolder(folder, options.signal));
-  const texts = textsOfChats(chats, options);
-  return await takeTexts(
-    options.isAsReleased ? texts : withoutSecrets(texts, options),
-    { ...mark, format: slack.name },
-    taker,
-    options,
-  );
+  const texts = withoutSecrets(textsOfChats(chats, options), options);
+  return await takeTexts(texts, { ...mark, format: slack.name }, taker, options);
 }
 
 async function takeTexts(

@@ -60,7 +60,10 @@ async function recallOrRead(
     isSurveyed: settings.isSurveyed,
     rows,
     isAsReleased: settings.isAsReleased,
-    findings: new Findings(mark.isIncluded ?? settings.isAsReleased, text.contactDetails),
+    findings: new Findings(mark.isIncluded ?? settings.isAsReleased, {
+      contact: text.contactDetails,
+      credential: settings.keepsCredentials,
+    }),
   };
   if ('names' in file) return await readFolder(file, mark, taker, options);
   const source = await unpacked(file, name, signal, onRead);

@@ -123,7 +123,11 @@ class Texts implements TextTaker {
 
 async function textSet(path: string): Promise<EvaluationSet> {
   const texts = new Texts(path);
-  const { left } = await readTexts([path], texts, { isEvaluationSet: true, isAsReleased: true });
+  const { left } = await readTexts([path], texts, {
+    isEvaluationSet: true,
+    contactDetails: true,
+    keepsCredentials: true,
+  });
   const items = texts.kept.filter((text) => text.trim() !== '').map((text) => ({ text }));
   if (items.length === 0) throw noText([path], left);
   return { kind: 'text', items };

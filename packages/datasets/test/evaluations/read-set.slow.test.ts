@@ -208,12 +208,11 @@ test('readSet reads any file, or says what is wrong with it', async (test) => {
   await fc.assert(property, { numRuns: 300 });
 });
 
-test('readSet keeps the text of earlier releases, by whose hash a run names the set', async (t) => {
+test('readSet leaves out hidden text, and keeps a credential for its caller to refuse', async (t) => {
   const write = writerIn(t);
-  const note = '---\nprivate: true\n---\nThe PIN is 4821. <!-- a comment -->\n';
-  assert.deepEqual((await readSet(write('note.md', note))).items, [{ text: note }]);
+  const note = 'The PIN is 4821. <!-- a comment -->\n';
+  assert.deepEqual((await readSet(write('note.md', note))).items, [{ text: 'The PIN is 4821.\n' }]);
+  await assert.rejects(readSet(write('own.md', `---\nprivate: true\n---\n${note}`)), /marked as private/);
   const page = '<html><p>The PIN is 4821.</p><p hidden>It costs <s>20</s>35 euros.</p></html>';
-  assert.deepEqual((await readSet(write('page.html', page))).items, [
-    { text: 'The PIN is 4821.\n\nIt costs 2035 euros.\n' },
-  ]);
+  assert.deepEqual((await readSet(write('page.html', page))).items, [{ text: 'The PIN is 4821.\n' }]);
 });

@@ -4,7 +4,6 @@ export interface Author {
   readonly name: string;
   /** Handles and ids by which `speaker` may name the same person. */
   readonly aliases?: readonly string[];
-  readonly isBot?: boolean;
 }
 
 /** Something that a person wrote: no service message, and no placeholder of an attachment. */

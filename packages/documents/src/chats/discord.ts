@@ -16,7 +16,7 @@ function messageIn({ type = 'Default', author, content, timestamp, ...message }:
   const [replyTo] = namesAmong(isFields(message.reference) ? message.reference.messageId : undefined);
   return [
     {
-      author: { name, aliases, isBot: author.isBot === true },
+      author: { name, aliases },
       text: withoutMentions(content),
       timeMs: Date.parse(String(timestamp)),
       ...(id && { id }),

@@ -22,7 +22,7 @@ const entities: Readonly<Record<string, string>> = { '&lt;': '<', '&gt;': '>', '
 function authorOf(user: Fields, profile: unknown): Author | undefined {
   const { real_name: real, display_name: shown, name: handle } = isFields(profile) ? profile : {};
   const [name, ...aliases] = namesAmong(real, user.real_name, shown, handle, user.name, user.id);
-  return name === undefined ? undefined : { name, aliases, isBot: user.is_bot === true };
+  return name === undefined ? undefined : { name, aliases };
 }
 
 /** Mentions and links are marked up: `<@U123>`, `<#C123|general>`, `<https://…|label>`. */
@@ -67,7 +67,7 @@ export function slackIn(files: ReadonlyMap<string, string>): ChatExport {
   const chats = new Map<string, ChatMessage[]>();
   for (const [channel, messages] of days)
     for (const { user: id, text, subtype, ts, thread_ts: thread = '', ...message } of messages) {
-      const stranger = { id, name: message.username, is_bot: message.bot_id !== undefined };
+      const stranger = { id, name: message.username };
       const author = users.get(id) ?? authorOf(stranger, message.user_profile);
       if (!author || typeof text !== 'string' || !written.has(subtype)) continue;
       const key = `${channel}/${thread}`;

@@ -45,15 +45,11 @@ function missingSpeaker(
 }
 
 /**
- * The speaker that people named, or else the owner of the export, or else its only author. An evaluation set, whose
- * hash must stay, falls back to the person who wrote most. `wanted` may have a line for each of a person's names. Throws `LeftOut`, also
- * where the owner is known: whoever names somebody else has not chosen to teach their own messages.
+ * The speaker that people named, or else the owner of the export, or else its only author. `wanted` may have a line for
+ * each of a person's names. Throws `LeftOut`, also where the owner is known: whoever names somebody else has not chosen to
+ * teach their own messages.
  */
-export function chooseSpeaker(
-  chats: ChatExport,
-  wanted: string | undefined,
-  isAsReleased = false,
-): ChatSpeakers {
+export function chooseSpeaker(chats: ChatExport, wanted: string | undefined): ChatSpeakers {
   const authors = authorsOf(chats);
   const [most] = authors;
   if (!most) throw new LeftOut('a chat export without text messages');
@@ -64,10 +60,8 @@ export function chooseSpeaker(
       : (authors.find((author) => author.name === name) ?? authors.find((author) => isCalled(author, name)));
   const owner = called(chats.owner);
   if (wanted === undefined) {
-    if (!owner && !isAsReleased && (authors.length > 1 || chats.owner))
-      throw missingSpeaker(undefined, found);
-    const learned = owner ?? authors.find(({ name, isBot }) => !isBot && !isPhoneNumber(name)) ?? most;
-    return { learned: learned.name, ...found };
+    if (!owner && (authors.length > 1 || chats.owner)) throw missingSpeaker(undefined, found);
+    return { learned: (owner ?? most).name, ...found };
   }
   const names = wanted.split('\n');
   const named = names.flatMap((name) => called(name) ?? []);

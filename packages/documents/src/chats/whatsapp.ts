@@ -25,7 +25,7 @@ const placeholder = new RegExp(
   'u',
 );
 
-/** Evaluation sets keep these, since every version must read a set alike. */
+/** These are reported as deleted text. */
 const otherDeletion = new RegExp(
   `^(${[
     'تم حذف هذه الرسالة|لقد حذفت هذه الرسالة',

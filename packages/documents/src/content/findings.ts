@@ -33,6 +33,8 @@ export function createQuota(max: number): (finding: Finding) => boolean {
   };
 }
 
+type KeptSecrets = Partial<Record<'contact' | 'credential', boolean | undefined>>;
+
 /** Of one file. */
 export class Findings {
   /** The first ones. */
@@ -41,18 +43,18 @@ export class Findings {
   /** About the whole file, such as garbled text. */
   readonly warnings: Set<string> = new Set();
   readonly isIncluded: boolean;
-  readonly #keepsContacts: boolean;
+  readonly #keeps: KeptSecrets;
   readonly #admits = createQuota(findingsMax.file);
 
-  constructor(isIncluded = false, keepsContacts = false) {
+  constructor(isIncluded = false, keeps: KeptSecrets = {}) {
     this.isIncluded = isIncluded;
-    this.#keepsContacts = keepsContacts;
+    this.#keeps = keeps;
   }
 
   /** Notes a finding. Returns whether to leave it out: not if its owner has chosen to train on it. */
-  leavesOut(what: string, where: string, isContact = false): boolean {
-    const isLeftOut = !this.isIncluded && !(isContact && this.#keepsContacts);
-    const finding: Finding = { what, where, isLeftOut, ...(isContact && { isContact }) };
+  leavesOut(what: string, where: string, secret?: keyof KeptSecrets): boolean {
+    const isLeftOut = !this.isIncluded && !(secret && this.#keeps[secret]);
+    const finding: Finding = { what, where, isLeftOut, ...(secret === 'contact' && { isContact: true }) };
     this.counts[countOf(finding)]++;
     if (this.#admits(finding)) this.listed.push(finding);
     return isLeftOut;

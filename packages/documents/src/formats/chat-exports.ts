@@ -37,7 +37,7 @@ const tidied = ({ chats, owner }: ChatExport, findings: Findings): ChatExport =>
 /** Throws `LeftOut` where nothing is learned. */
 export function* textsOfChats(
   read: ChatExport,
-  { speaker, units, rows, findings, isAsReleased, learnsAll }: FormatOptions,
+  { speaker, units, rows, findings, learnsAll }: FormatOptions,
 ): Generator<Texts> {
   if (units)
     throw new LeftOut(
@@ -45,7 +45,7 @@ export function* textsOfChats(
         'it. Convert it to JSON Lines with one conversation per line',
     );
   const all = tidied(read, findings);
-  const speakers = chooseSpeaker(all, speaker, isAsReleased);
+  const speakers = chooseSpeaker(all, speaker);
   const batch = new TextBatch();
   let [written, learned] = [0, 0];
   for (const chat of all.chats) {
@@ -128,8 +128,8 @@ export const telegram: Format = chatFormat('Telegram', async (file) =>
 );
 
 export const discord: Format = chatFormat('Discord', async (file, options) => {
-  // Named columns, hashes and privacy budgets know its CSV as a table.
-  const isTable = options.isAsReleased || options.units || learnedFields(options).length > 0;
+  // Named columns and privacy budgets know its CSV as a table.
+  const isTable = options.units || learnedFields(options).length > 0;
   if (
     isTable ||
     !file.text ||
@@ -148,10 +148,10 @@ function titleOf({ name, folder = '' }: SourceFile): string {
   return /^_chat/i.test(name) && /whatsapp/i.test(above) ? above.normalize() : name;
 }
 
-export const whatsApp: Format = chatFormat('WhatsApp', async (file, { isAsReleased }) => {
+export const whatsApp: Format = chatFormat('WhatsApp', async (file) => {
   if (file.text)
     return /^(\.(txt|text))?$/.test(file.extension) && isWhatsApp(file.text.beginning, file.name)
-      ? whatsAppIn(await wholeText(file), isAsReleased ? file.name : titleOf(file))
+      ? whatsAppIn(await wholeText(file), titleOf(file))
       : undefined;
   const name = chatAmong(await namesInZip(file));
   if (name === undefined) return undefined;

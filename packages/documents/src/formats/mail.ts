@@ -117,9 +117,9 @@ async function* textsInMbox(file: SourceFile, options: FormatOptions): AsyncGene
 
 export const mail: Format = {
   name: 'mail',
-  // Hashes and privacy budgets know an `.emlx` file as plain text.
+  // Privacy budgets know an `.emlx` file as plain text.
   matches: (file, { isAsReleased, units }) =>
-    isLetter(file.head, isAsReleased) || (!isAsReleased && !units && appleLength(file) !== null),
+    isLetter(file.head, isAsReleased) || (!units && appleLength(file) !== null),
   async *read(file, options) {
     if (isMbox(file.head, options.isAsReleased)) return yield* textsInMbox(file, options);
     const [above = '', length = Number.POSITIVE_INFINITY] = appleLength(file) ?? [];

@@ -21,8 +21,10 @@ export interface ReadingOptions extends DataSettings, SelectionOptions {
    * only those are left out.
    */
   readonly units?: UnitOptions | undefined;
-  /** Gives the unfiltered texts of earlier releases, whose hashes must stay. Not for training. */
+  /** Gives the unfiltered texts of earlier releases, whose hashes must stay. Needs `units`. Not for training. */
   readonly isAsReleased?: boolean | undefined;
+  /** For a caller that refuses them, where a text must not silently lose a sentence. */
+  readonly keepsCredentials?: boolean | undefined;
   /** Whether the model learns all of a conversation: then a chat export gives only its owner's messages. */
   readonly learnsAll?: boolean | undefined;
   /** For study material, in which a table's notes begin with the name of their row. */

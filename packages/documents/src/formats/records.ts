@@ -422,8 +422,7 @@ export async function* textsOfRecords(
       const shown = shownRecord(stored, named, (what) => findings.leavesOut(what, `record ${number}`));
       if (!shown) continue;
       checkUnitIsNamed(stored, units);
-      const isAsStored = named.length > 0 || (options.isAsReleased && !units);
-      const record = isAsStored ? shown : inUsualLayout(shown, units !== undefined);
+      const record = named.length > 0 ? shown : inUsualLayout(shown, units !== undefined);
       if (textOf) add({ record, stored, number });
       else {
         firstBytes += sizeOf(record);

@@ -21,7 +21,9 @@ export type Scan = (bytes: Buffer) => readonly Found[];
 
 /** Notes a finding, and returns whether to leave it out. */
 export function isLeftOut({ what, isContact }: Found, where: string, findings: Findings): boolean {
-  return findings.leavesOut(what, where, isContact);
+  // Markdown's hidden text is neither.
+  const secret = isContact ? 'contact' : isContact === false ? 'credential' : undefined;
+  return findings.leavesOut(what, where, secret);
 }
 
 const lineFeed = 10;

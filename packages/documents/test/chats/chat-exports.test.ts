@@ -246,7 +246,6 @@ test('an unpacked export of an iPhone has the owner of its ZIP, and a chat witho
     assert.deepEqual(await chosenIn(files), ['Ada']);
   const { texts, reasons } = await readFiles(t, { 'For Ben Miller/_chat.txt': chat });
   assert.deepEqual([texts, reasons], [[], ['a chat whose owner is unknown; there are: "Ben Miller", "Ada"']]);
-  assert.deepEqual(await chosenIn(unpacked, { isAsReleased: true }), ['Ben Miller']);
   assert.deepEqual(await chosenIn({ '_chat.txt': chat }, { speaker: 'Ada' }), ['Ada']);
 });
 
@@ -268,16 +267,8 @@ test('a chat without the named speaker lists its own, and a speaker may have sev
 test("Discord's CSV shows the owner of direct messages, and stays a table where it was named or hashed as one", async (t) => {
   const files = { 'Direct Messages - Ben Miller [1].csv': discordTable.replaceAll('Cem', 'Ada') };
   assert.equal((await readFiles(t, files)).report.speakers?.[0]?.learned, 'Ada');
-  for (const options of [{ field: 'Content' }, { isAsReleased: true }, { units: {} }])
+  for (const options of [{ field: 'Content' }, { units: {} }])
     assert.deepEqual(Object.keys((await readFiles(t, files, options)).report.formats), ['table']);
-});
-
-test('in an evaluation set the speaker is the one who answers, however long the questions are', async (t) => {
-  const chat = '1/5/25, 10:00 - Ada: Where does the miller keep his flour?\n1/5/25, 10:01 - Ben: Loft.\n';
-  assert.equal(
-    (await readFiles(t, { 'a.txt': chat }, { isAsReleased: true })).report.speakers?.[0]?.learned,
-    'Ben',
-  );
 });
 
 test('a channel of Slack is read with the names of its export, and again for another speaker or day', async (t) => {

@@ -51,7 +51,7 @@ test("WhatsApp: Android's notes on deletions and edits are removed in other scri
   ].map((text) => `13.01.26, 18:30 - A: ${text}`);
   const files = { 'WhatsApp Chat.txt': lines.join('\n') };
   assert.deepEqual((await readFiles(t, files)).texts, ['Shown', 'Shown']);
-  assert.equal((await readFiles(t, files, { isAsReleased: true })).texts.length, lines.length);
+  assert.equal((await readFiles(t, files, { include: ['*'] })).texts.length, lines.length);
 });
 
 test("Slack: a later day's log of edits and deletions adds no text", async (t) => {

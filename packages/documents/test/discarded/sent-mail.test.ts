@@ -75,6 +75,9 @@ test('a peer leaves out mail of an unknown sender, whatever would read it, and n
 });
 
 test('an .emlx file stays plain text for hashes and privacy budgets', async (t) => {
-  for (const options of [{ isAsReleased: true }, { units: {}, sentMail: false }])
+  for (const options of [
+    { isAsReleased: true, units: {} },
+    { units: {}, sentMail: false },
+  ])
     assert.match((await readFiles(t, { '1.emlx': emlx('Mine.') }, options)).texts.join(), /<plist/);
 });

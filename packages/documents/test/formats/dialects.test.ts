@@ -66,8 +66,7 @@ test("Claude's export gives the conversation that its app shows, and a set keeps
     'a.json': JSON.stringify([{ ...claude, chat_messages: [] }, claude]),
   });
   assert.deepEqual([texts.length, report.warnings], [1, undefined]);
-  for (const options of [{ isAsReleased: true }, { field: 'name' }])
-    assert.deepEqual((await readFiles(t, files, options)).texts, [claude.name]);
+  assert.deepEqual((await readFiles(t, files, { field: 'name' })).texts, [claude.name]);
 });
 
 test("the tool calls of xLAM and Gemini are read as OpenAI's", async (t) => {
@@ -117,10 +116,9 @@ test('a worked solution is learned, and ends with its result', async (t) => {
   assert.equal(await textOf(t, { problem, generated_solution: 'It is 13.', is_correct: false }), '');
 });
 
-test('a record that gains its solution keeps its privacy budget, and its text in a set', async (t) => {
+test('a record that gains its solution keeps its privacy budget', async (t) => {
   const record = { problem, solution: 'Add 6 and 6.', answer: '12' };
   const released = `user: ${problem}\n\nassistant: 12\n`;
-  assert.equal(await textOf(t, record, { isAsReleased: true }), released);
   const [path, taker] = [join(temporaryFolder(t), 'a.jsonl'), new MemoryTaker()];
   writeFileSync(path, jsonLinesOf([record]));
   await readTexts([path], taker, { units: {} });
@@ -132,8 +130,7 @@ test("Discord's data package gives its owner's messages without ids", async (t) 
   const Contents = '<@310000000000000001> see you <:wave:12345>';
   const record = { ID: 1, Timestamp: '2026-04-03 18:00:00', Contents, Attachments: '' };
   assert.equal(await textOf(t, record, { speaker: 'Ada' }), 'see you :wave:');
-  for (const options of [{ isAsReleased: true }, { units: {} }])
-    assert.equal(await textOf(t, record, options), Contents);
+  assert.equal(await textOf(t, record, { units: {} }), Contents);
 });
 
 test("Claude's projects are account data, and other projects are not", async (t) => {

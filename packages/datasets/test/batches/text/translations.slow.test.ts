@@ -124,12 +124,12 @@ const earlier = {
   ...alignedOf(pairs),
 };
 
-test('evaluation sets and sketches have the texts of earlier releases', async (t) => {
+test('sketches have the texts of earlier releases', async (t) => {
   const [book] = foldersOf(pairs).filter((files) => 'a.xlsx' in files);
   const { texts, reasons } = await readFiles(
     t,
     { ...earlier, ...book },
-    { isAsReleased: true, languages: { text: 'en', translation: 'de' } },
+    { isAsReleased: true, units: {}, languages: { text: 'en', translation: 'de' } },
   );
   const whole = (['a.srt', 'corpus.de', 'corpus.en', 'deu.txt'] as const).map(
     (name) => `${String((earlier as Files)[name]).trimEnd()}\n`,
