@@ -58,8 +58,6 @@ export interface Reason {
   readonly pattern?: string;
   /** Of `duplicate`: the file that is read in its place. */
   readonly copyOf?: string;
-  /** Of `no-field`: those that it has. */
-  readonly fields?: readonly string[];
   /** Of `no-owner` and `no-speaker`: those who wrote most, in that order. */
   readonly speakers?: readonly string[];
 }

@@ -3,7 +3,7 @@ export { speakersInWords } from './chats/speakers.ts';
 export type { Block } from './content/blocks.ts';
 export { isClassField } from './conversations/named-pair.ts';
 export { dataRevision } from './data-revision.ts';
-export { folderDepthMax, probeBytes, sampledRecords, shownNamesMax } from './defaults.ts';
+export { folderDepthMax, probeBytes, sampledRecords } from './defaults.ts';
 export { decodeText, encodingOf } from './encodings/decode-text.ts';
 export {
   DocumentsError,

@@ -147,7 +147,7 @@ const sizeOf = (record: FileRecord): number =>
 export const fieldMissing = (field: string, fields: readonly string[]): Ambiguous =>
   new Ambiguous(
     `no field "${field}"; there are: ${fields.join(', ').slice(0, shownNamesMax) || 'none that records share'}`,
-    { code: 'no-field', fields: fields.slice(0, shownNamesMax) },
+    { code: 'no-field' },
   );
 
 type Found = Conversation | Dropped | undefined;
