@@ -84,6 +84,7 @@ export async function readRecords(named: string): Promise<FileRecords> {
     return await withSource(path, recordsOf);
   } catch (cause) {
     const code = cause instanceof TooLong ? 'too-much-text' : 'no-records';
-    throw new DocumentsError(`Cannot read ${path}: ${reasonOf(cause).reason}`, { code, path }, { cause });
+    const { reason } = reasonOf(cause);
+    throw new DocumentsError(`Cannot read ${path}: ${reason}`, { code, path, reason }, { cause });
   }
 }

@@ -158,7 +158,10 @@ class TrainerLife {
 
   #hear(said: Said): void {
     if (said.kind === 'failed')
-      throw new TrainerError(`The trainer cannot train this run: ${said.message}`, { code: 'refused' });
+      throw new TrainerError(`The trainer cannot train this run: ${said.message}`, {
+        code: 'refused',
+        reason: said.message,
+      });
     if (said.kind === 'ready') {
       if (this.#isReady) throw nonsense('one ready message', 'a second one');
       this.#isReady = true;

@@ -25,7 +25,7 @@ export interface PreparationView {
 export function createPreparationView(stopping: AbortController = new AbortController()): PreparationView {
   let shown: { readonly title?: string; download?: DownloadView; bar?: ProgressBar } = {};
   let signals: SignalWatch | undefined;
-  const notices = new Set<string>();
+  const warned = new Set<string>();
   function begin(title: string): void {
     if (shown.title === title) return;
     (shown.download ?? shown.bar)?.close();
@@ -35,7 +35,7 @@ export function createPreparationView(stopping: AbortController = new AbortContr
     if (progress.kind === 'storing') signals ??= stopOnSignals(() => stopping.abort());
     if (progress.kind === 'notice') {
       begin('');
-      notices.add(progress.message);
+      if (progress.warning) warned.add(progress.warning);
       printError(progress.message);
     } else if ('share' in progress) {
       const title = `${progress.kind} ${progress.name}`;
@@ -53,15 +53,17 @@ export function createPreparationView(stopping: AbortController = new AbortContr
   return {
     following: { signal: stopping.signal, onProgress },
     withoutShown(event) {
-      if (event.kind === 'samples-skipped' && notices.values().some((notice) => notice.includes(event.first)))
+      if (
+        event.kind === 'samples-skipped' &&
+        warned.values().some((warning) => warning.includes(event.first))
+      )
         return undefined;
-      const isNew = (warning: string): boolean => !notices.has(`Warning: ${warning}`);
+      const isNew = (warning: string): boolean => !warned.has(warning);
       if (event.kind === 'documents' && event.training) {
         const warnings = event.training.warnings.filter(isNew);
-        notices.clear();
+        warned.clear();
         // It does not describe the files, so another reading adds nothing to it.
-        if (event.training.warnings.includes(fewPrivacyUnits.warning))
-          notices.add(`Warning: ${fewPrivacyUnits.warning}`);
+        if (event.training.warnings.includes(fewPrivacyUnits.warning)) warned.add(fewPrivacyUnits.warning);
         // `beginning` is not enumerable.
         return { ...event, beginning: event.beginning, training: { ...event.training, warnings } };
       }
@@ -69,7 +71,7 @@ export function createPreparationView(stopping: AbortController = new AbortContr
       const { warnings: all = [], ...report } = event;
       const warnings = all.filter(isNew);
       // Data that are read again get all their warnings.
-      notices.clear();
+      warned.clear();
       return warnings.length > 0 ? { ...report, warnings } : report;
     },
     clear: () => begin(''),

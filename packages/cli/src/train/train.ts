@@ -14,9 +14,7 @@ import { advise } from '../words/advice.ts';
 import { printPlan } from './print-plan.ts';
 
 const isInReview = (progress: Progress, { study, warnings = [] }: Partial<DataReview> = {}): boolean =>
-  progress.kind === 'notice' &&
-  study !== undefined &&
-  warnings.some((text) => progress.message.endsWith(text));
+  progress.kind === 'notice' && study !== undefined && warnings.some((text) => text === progress.warning);
 
 export async function runTraining(
   command: Command,

@@ -76,7 +76,7 @@ function failureInWords({ verdict, reason = '', launchSeconds, output }: Part<'f
     verdict,
     text:
       launchSeconds === undefined
-        ? reason.replace(/^The trainer cannot train this run: /, '')
+        ? reason
         : `no rank started within ${launchSeconds} s: a node is probably missing`,
     details: [
       ...(isMissing

@@ -7,7 +7,7 @@ import { type MadeVocabulary, makeVocabulary } from '../prepare/make-vocabulary.
 import { type FileModel, modelFromFile } from '../prepare/model-from-file.ts';
 import { settledDataPaths } from './data-paths.ts';
 import { checkVocabularyTexts } from './private-data.ts';
-import { beginStep, notify } from './progress.ts';
+import { beginStep, notify, warn } from './progress.ts';
 import type { Request } from './request.ts';
 import { type RunSettings, withDefaults } from './settings.ts';
 import { strayOption, trainingRequest } from './training-request.ts';
@@ -51,7 +51,7 @@ async function chooseTokenizer(request: Request): Promise<Partial<MadeVocabulary
     speaker: request.speaker ?? undefined,
   }).catch(nameFlag);
   // With data, the patterns may be meant for those, and the peer warns.
-  if (!request.data) for (const warning of made.warnings ?? []) notify(request, `Warning: ${warning}`);
+  if (!request.data) for (const warning of made.warnings ?? []) warn(request, warning);
   return made;
 }
 

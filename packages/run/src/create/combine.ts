@@ -1,15 +1,16 @@
 /** What the features of a request mean for each other. */
+
 import { conflictIn, whyOff } from '@murmuration/base';
 import { type Guarantee, singleUnits } from '@murmuration/privacy';
 import { badOption } from '../errors.ts';
-import { notify } from './progress.ts';
+import { warn } from './progress.ts';
 import type { Request } from './request.ts';
 
 function withoutRobustRule(request: Request): Request {
   const { aggregation = 'mean', before, liars: _, ...others } = request;
   const reason = (aggregation !== 'mean' || before) && whyOff('robust', { secure: request.sites });
   if (!reason) return request;
-  notify(request, `Warning: ignoring --aggregation, --before and --liars: ${reason}. Omit them, or --sites.`);
+  warn(request, `ignoring --aggregation, --before and --liars: ${reason}. Omit them, or --sites.`);
   return others;
 }
 

@@ -1,7 +1,8 @@
 /** Whether this machine can found a run, and run the peer that the options ask for. */
+
 import type { Role, RunSizes } from '@murmuration/base';
 import { tooLargeError } from '../prepare/model-size.ts';
-import { notify } from './progress.ts';
+import { warn } from './progress.ts';
 import type { Request } from './request.ts';
 
 /** The role of the peer that `murmur train` starts; `murmur init` starts none. */
@@ -24,8 +25,8 @@ export async function checkMachine(
   if (misfit) throw tooLargeError('The model', sizes.parameters + sizes.frozenValues, misfit);
   const warning = role ? undefined : misfitInWords(sizes, likely, room);
   if (warning)
-    notify(
+    warn(
       options,
-      `Warning: \`murmur start ${likely === 'training' ? '--data' : '--trainer'}\` will refuse this run on this machine: ${warning}`,
+      `\`murmur start ${likely === 'training' ? '--data' : '--trainer'}\` will refuse this run on this machine: ${warning}`,
     );
 }

@@ -10,8 +10,8 @@ export type Progress =
     }
   /** Weights are read, fetched from peers, or written to the data directory. `share` goes from 0 to 1. */
   | { readonly kind: 'checking' | 'downloading' | 'storing'; readonly name: string; readonly share: number }
-  /** For the user to read, such as what other peers will learn about the data. */
-  | { readonly kind: 'notice'; readonly message: string };
+  /** For the user to read, such as what other peers will learn about the data. A warning also has its text without "Warning:". */
+  | { readonly kind: 'notice'; readonly message: string; readonly warning?: string };
 
 export interface Following {
   readonly signal?: AbortSignal | undefined;
@@ -31,6 +31,9 @@ export function beginStep(
 
 export const notify = ({ onProgress }: Following, message: string): void =>
   onProgress?.({ kind: 'notice', message });
+
+export const warn = ({ onProgress }: Following, warning: string): void =>
+  onProgress?.({ kind: 'notice', message: `Warning: ${warning}`, warning });
 
 /** Passes each notice on only once. */
 export function withoutRepeats({ onProgress }: Following): (progress: Progress) => void {

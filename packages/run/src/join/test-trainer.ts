@@ -56,7 +56,9 @@ export async function testTrainer(choice: TrainerChoice, signal?: AbortSignal): 
   } catch (error) {
     signal?.throwIfAborted();
     if (!(error instanceof TrainerError)) throw error;
-    const cause = neverLaunched.signal.aborted ? { launchSeconds } : { reason: error.message };
+    const cause = neverLaunched.signal.aborted
+      ? { launchSeconds }
+      : { reason: `${error.facts.reason ?? error.message}` };
     const output = error.facts.code === 'not-started' ? {} : { output: join(directory, 'output.log') };
     found = { ...found, failure: { verdict: 'bad', ...cause, ...output } };
   } finally {

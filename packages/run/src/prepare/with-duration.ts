@@ -1,7 +1,6 @@
 /** Turns a binary classifier's table into a survival model's. All of it follows from the schema, so it discloses nothing more. */
 import { namesInWords, type SettingsOf, type TableLabel } from '@murmuration/base';
-import type { TableSchema } from '@murmuration/datasets';
-import { hasClearEvent } from '@murmuration/datasets';
+import { hasClearEvent, type TableSchema } from '@murmuration/datasets';
 import { columnKeyOf } from '@murmuration/documents';
 import { badOption } from '../errors.ts';
 
@@ -71,7 +70,7 @@ export function withDuration(
   const end = center + 2 * scale;
   if (horizon > end || horizon < center / 50)
     onWarning?.(
-      `Warning: --horizon ${horizon} may be in another unit than ${JSON.stringify(column.name)}, which is about ${center} ± ${scale}.`,
+      `--horizon ${horizon} may be in another unit than ${JSON.stringify(column.name)}, which is about ${center} ± ${scale}.`,
     );
   const times = grid
     .filter((share, at) => share <= 1 || horizon * (grid[at - 1] ?? 0) < end)

@@ -180,13 +180,13 @@ export async function reviewStart(
     const request: PeerRequest = {
       ...requestOf(form, { directory, privacy }),
       onProgress: (progress) =>
-        progress.kind === 'notice' ? notices.push(progress.message) : onProgress?.(progress),
+        progress.kind === 'notice'
+          ? notices.push(progress.warning ?? progress.message)
+          : onProgress?.(progress),
     };
     const run = await reviewRun(form, request, guessed.textBytes);
     const files = run.isSpeech === seemsSpeech ? guessed : await read(run.isSpeech);
-    const warnings = [...(files.warnings ?? []), ...(run.warnings ?? []), ...notices].map((text) =>
-      text.replace(/^Warning: /, ''),
-    );
+    const warnings = [...(files.warnings ?? []), ...(run.warnings ?? []), ...notices];
     return {
       ...files,
       ...run,

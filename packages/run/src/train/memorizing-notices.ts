@@ -1,12 +1,12 @@
 /** Notices for an owner whose choice about memorizing has changed, or makes no study material. */
+
 import { withHint } from '@murmuration/base';
-import type { PeerConfigInput, PeerEvent } from '@murmuration/peer';
-import { lapsedConsent, noReplay } from '@murmuration/peer';
-import { notify } from '../create/progress.ts';
+import { lapsedConsent, noReplay, type PeerConfigInput, type PeerEvent } from '@murmuration/peer';
+import { notify, warn } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 
 export function idleMemorize(replays: boolean, obstacle: string): string {
-  const problem = `Warning: memorizing makes no study material: ${replays ? obstacle : noReplay}. The model may still learn to recite your text. In a run with generative replay, other peers can also generate it from the model, and train on it.`;
+  const problem = `memorizing makes no study material: ${replays ? obstacle : noReplay}. The model may still learn to recite your text. In a run with generative replay, other peers can also generate it from the model, and train on it.`;
   return replays
     ? problem
     : withHint(problem, 'Study material needs a pretrained model, without --replay 0.');
@@ -33,7 +33,7 @@ export function memorizingNotices(
     const { fineTuning, training, unitCount } = event.kind === 'documents' ? event : {};
     const memorize = fineTuning?.memorize ?? request.memorize;
     if (!training?.study && memorize && !unitCount)
-      notify(
+      warn(
         request,
         idleMemorize(
           fineTuning !== undefined,

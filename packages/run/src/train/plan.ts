@@ -15,7 +15,7 @@ import { settledDataPaths } from '../create/data-paths.ts';
 import { foundOptions, foundWith } from '../create/found-options.ts';
 import { refuseIdleSettings } from '../create/idle-settings.ts';
 import { roleIn } from '../create/machine-check.ts';
-import { notify } from '../create/progress.ts';
+import { warn } from '../create/progress.ts';
 import type { Request } from '../create/request.ts';
 import { flagOf, type NamedWeights, withDefaults } from '../create/settings.ts';
 import { withAdapterOverrides } from '../create/training-request.ts';
@@ -111,7 +111,7 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
     ...weights,
   };
   refuseIdleSettings(request, withDefaults(chosen));
-  for (const warning of planWarnings(task, request, chosen)) notify(request, `Warning: ${warning}`);
+  for (const warning of planWarnings(task, request, chosen)) warn(request, warning);
   const options = { ...withBestRound(await foundOptions(chosen, model, trunk), model), study };
   request.signal?.throwIfAborted();
   const ownerIn = ({ founders: [self] }: RunConfig): Request & Owner => ({
@@ -135,11 +135,11 @@ export async function planNewRun(given: Request, workspace: string): Promise<New
         ...request,
         data: settledDataPaths(request.data ?? []),
       }))
-        notify(request, `Warning: ${warning}`);
+        warn(request, warning);
       for (const warning of [...(facts.studyWarnings ?? []), ...recipeWarnings(run, ownerIn(run), known)])
-        notify(request, `Warning: ${warning}`);
+        warn(request, warning);
       if (request.memorize && request.data && !facts.study)
-        notify(
+        warn(
           request,
           idleMemorize(
             run.fineTuning !== undefined,

@@ -15,7 +15,7 @@ import { columnKeyOf } from '@murmuration/documents';
 import { checkRunPlan, savedConfig } from '@murmuration/peer';
 import { overridesIn } from '@murmuration/recipe';
 import { readStore } from '@murmuration/store';
-import { notify } from '../create/progress.ts';
+import { warn } from '../create/progress.ts';
 import { isSetting, nameOfLabels, type Request } from '../create/request.ts';
 import { flagOf } from '../create/settings.ts';
 import { badOption } from '../errors.ts';
@@ -135,9 +135,9 @@ export async function planResumedRun(request: Request): Promise<TrainingPlan | u
   ].map(flagOf);
   ignored.push(...Object.keys(overridesIn(request.set, 'run')).map((key) => `--set ${key}`));
   if (ignored.length > 0)
-    notify(
+    warn(
       request,
-      `Warning: ignoring ${ignored.join(', ')}: the run in ${directory} keeps the settings it was created with. Pass another --store to create a new run.`,
+      `ignoring ${ignored.join(', ')}: the run in ${directory} keeps the settings it was created with. Pass another --store to create a new run.`,
     );
   const classMap = resumedClassMap(request);
   return { task: 'resume', model: run.name, run, ...(classMap && { classMap }) };

@@ -21,7 +21,7 @@ import { expandHome } from '@murmuration/system';
 import { attachPrefix, jobFolderOf } from '@murmuration/trainer';
 import * as z from 'zod';
 import { settledDataPaths } from '../create/data-paths.ts';
-import { notify } from '../create/progress.ts';
+import { notify, warn } from '../create/progress.ts';
 import type { PeerRequest } from '../create/request.ts';
 import { badOption } from '../errors.ts';
 import type { RunLink } from '../join/run-link.ts';
@@ -156,9 +156,9 @@ export async function startPeer(request: PeerRequest, link?: RunLink): Promise<P
   const init = await (link ? linkedInit(request, link) : settledInitOf(request));
   const saved = savedIn(directory);
   if (data && role === undefined && saved.role === 'observer')
-    notify(
+    warn(
       request,
-      'Warning: this peer does not train on --data, because --observer is saved. Pass --no-observer to train.',
+      'this peer does not train on --data, because --observer is saved. Pass --no-observer to train.',
     );
   signal?.throwIfAborted();
   const peer = await createPeer({ ...link, ...init }, request);

@@ -17,7 +17,7 @@ import {
 import { overridesIn } from '@murmuration/recipe';
 import { checkSurvivesUpdate } from '@murmuration/store';
 import { removeTree } from '@murmuration/system';
-import { notify, withoutRepeats } from '../create/progress.ts';
+import { warn, withoutRepeats } from '../create/progress.ts';
 import {
   checkedRequest,
   isSetting,
@@ -85,7 +85,7 @@ async function withFindings(plan: TrainingPlan, request: PeerRequest): Promise<T
     dataSettingsOf(settings),
     settings.privacy?.unit,
   );
-  for (const warning of warnings) notify(request, `Warning: ${warning}`);
+  for (const warning of warnings) warn(request, warning);
   return { ...plan, ...found };
 }
 

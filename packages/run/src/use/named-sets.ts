@@ -41,7 +41,7 @@ async function openSet(path: string): Promise<EvaluationSet> {
     throw badSet(
       path,
       existsSync(path)
-        ? error.message.replace(`Cannot read ${path}: `, '')
+        ? `${error.facts.reason ?? error.message}`
         : `no such file or built-in set. The built-in sets are ${shippedNames.join(', ')}.`,
     );
   });

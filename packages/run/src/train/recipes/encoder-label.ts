@@ -1,9 +1,10 @@
 /** What a new text classifier predicts: one class for each record, or several labels. */
+
 import { classesSchema, namesInWords, type TableLabel } from '@murmuration/base';
 import { areFlagColumns, classRenamer } from '@murmuration/datasets';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, whyPrivate } from '../../create/private-data.ts';
-import { notify } from '../../create/progress.ts';
+import { warn } from '../../create/progress.ts';
 import { nameOfLabels, type Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 import { schemaOf } from './table-schema.ts';
@@ -54,7 +55,7 @@ export async function encoderLabelOf(name: string, request: Request): Promise<En
     const { patient } = await classesAndPatientOf(name, { ...request, classes });
     return { label: { name: nameOfLabels(columns), classes, multiLabel: 'columns' }, patient };
   }
-  if (columns) notify(request, `Warning: ${lastLabelInWords(request)}`);
+  if (columns) warn(request, lastLabelInWords(request));
   const { label, patient } = await classesAndPatientOf(name, request);
   return { label: { ...label, ...(multiLabel && { multiLabel: 'list' }) }, patient };
 }

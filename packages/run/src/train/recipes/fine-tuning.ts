@@ -35,7 +35,7 @@ import { nameFlag } from '../../create/choose-model.ts';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { roleIn } from '../../create/machine-check.ts';
 import { isPrivateRun, privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
-import { notify } from '../../create/progress.ts';
+import { notify, warn } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { settingsIn, type TaskSettings, withDefaults } from '../../create/settings.ts';
 import { badOption } from '../../errors.ts';
@@ -85,7 +85,7 @@ export async function fineTuningRecipe(
     (await measureAsPeer({ ...dataSettingsOf(request), paths, tokenizer, thinking: fixed }, { unit }).catch(
       nameFlag,
     ));
-  for (const warning of data?.warnings ?? []) notify(request, `Warning: ${warning}`);
+  for (const warning of data?.warnings ?? []) warn(request, warning);
   const thinks = fixed ?? data?.thinking;
   const thinking = thinks !== undefined && ({ thinking: thinks ? 'on' : 'off' } as const);
   // A trunk that was trained with its parts has no abilities of its own.
@@ -165,7 +165,7 @@ export async function fineTuningRecipe(
     data.textTokens === 0 &&
     (data.units ?? data.conversations) < fewPrivacyUnits.below
   )
-    notify(request, `Warning: ${fewPrivacyUnits.warning}`);
+    warn(request, fewPrivacyUnits.warning);
   const { train, frozenBits, steps } = plan.settings;
   // The layers below the first adapter are cached.
   const computedShare = privateAdapters?.isWhitened ? 1 - whitenedAdapters.depths[0] : 1;

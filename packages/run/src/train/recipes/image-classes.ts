@@ -11,7 +11,7 @@ import { type ImageClasses, listImageClasses } from '@murmuration/datasets';
 import { combinationsInWords } from '@murmuration/documents';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { privacyUnitOf, whyPrivate } from '../../create/private-data.ts';
-import { notify } from '../../create/progress.ts';
+import { notify, warn } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 
@@ -70,7 +70,7 @@ export async function settleClasses(
   if (!declared)
     notify(request, `Classes from --data: ${namesInWords(names)}; all peers will see these names.`);
   const combinations = !declared && !request.multiLabel && combinationsInWords(names);
-  if (combinations) notify(request, `Warning: ${combinations}`);
+  if (combinations) warn(request, combinations);
   return names;
 }
 

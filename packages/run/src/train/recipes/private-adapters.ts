@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { countOf } from '@murmuration/graph';
 import { adamw, learningRate, privateAdapters, whitenedAdapters } from '@murmuration/recipe/presets';
-import { notify } from '../../create/progress.ts';
+import { warn } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { flagOf, type TaskSettings } from '../../create/settings.ts';
 import { type ModelSize, scaleShareOf } from './fine-tuning-plan.ts';
@@ -65,9 +65,9 @@ export function privateAdaptersOf(request: Request, model: ModelSize): TaskSetti
     Object.entries(tuned).find(([key, value]) => !isDeepStrictEqual(Object(request)[key] ?? value, value)) ??
     [];
   if (!other) return { ...usual, ...tuned, schedule: 'wsd', isMadeForPrivacy: true };
-  notify(
+  warn(
     request,
-    `Warning: ${flagOf(other)} replaces the whole recipe for differential privacy, whose values work only together. ` +
+    `${flagOf(other)} replaces the whole recipe for differential privacy, whose values work only together. ` +
       'To change just one of them, use --set.',
   );
   return undefined;

@@ -14,7 +14,7 @@ import { combinationsInWords } from '@murmuration/documents';
 import { defaultUnit } from '@murmuration/privacy';
 import { settledDataPaths } from '../../create/data-paths.ts';
 import { exampleTableOf, privacyUnitOf, whyExampleIsPrivate, whyPrivate } from '../../create/private-data.ts';
-import { notify } from '../../create/progress.ts';
+import { notify, warn } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 import { followUpOf } from '../../prepare/with-duration.ts';
@@ -52,7 +52,7 @@ export async function checkTable(
   data: SettingsOf<'table'>,
 ): Promise<Pick<PlanFacts, 'patients'>> {
   if (!request.data) {
-    for (const warning of schemaWarnings(data)) notify(request, `Warning: ${warning}`);
+    for (const warning of schemaWarnings(data)) warn(request, warning);
     return {};
   }
   const options = { ...dataSettingsOf(request), unit: privacyUnitOf(request), hidesCells: true };
@@ -61,9 +61,8 @@ export async function checkTable(
     data,
     options,
   );
-  if (skipped)
-    notify(request, `Warning: Skipped ${skipped.count} of ${rows + skipped.count} rows: ${skipped.first}.`);
-  for (const warning of warnings) notify(request, `Warning: ${warning}`);
+  if (skipped) warn(request, `Skipped ${skipped.count} of ${rows + skipped.count} rows: ${skipped.first}.`);
+  for (const warning of warnings) warn(request, warning);
   return patients ? { patients: { column: patients.column, count: patients.count } } : {};
 }
 
@@ -91,7 +90,7 @@ export async function schemaOf(
   if (!schema.label) throw badOption('There is no label. Name the column to predict with --label COLUMN.');
   const combinations =
     !request.classes && 'classes' in schema.label && combinationsInWords(schema.label.classes);
-  if (combinations) notify(request, `Warning: ${combinations}`);
+  if (combinations) warn(request, combinations);
   if (schema.isMadeUp)
     notify(
       request,

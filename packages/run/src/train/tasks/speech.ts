@@ -14,7 +14,7 @@ import type { TokenizerSource } from '@murmuration/tokenizer';
 import { detectLanguage } from '@murmuration/training';
 import { generationThreads } from '../../chat/chosen-model.ts';
 import { settledDataPaths } from '../../create/data-paths.ts';
-import { notify } from '../../create/progress.ts';
+import { notify, warn } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { configOf, resolveModel, trainingUse } from '../../create/resolve-model.ts';
 import { withAdapterOverrides } from '../../create/training-request.ts';
@@ -41,7 +41,7 @@ async function sampledClips(request: Request): Promise<readonly Float32Array[]> 
     for await (const { samples } of readClips(sounds.length > 0 ? [] : clips, (each) => skipped.push(each)))
       if (sounds.push(samples) === speechDefaults.detectedClips) break;
   if (sounds.length === 0 || usable.length < 2) throw noClips(data, skipped);
-  for (const warning of found.warnings) notify(request, `Warning: ${warning}`);
+  for (const warning of found.warnings) warn(request, warning);
   if (skipped.length > 0)
     notify(
       request,

@@ -3,7 +3,7 @@ import { hasClearEvent, type TableSchema } from '@murmuration/datasets';
 import { prepareTraining, tableHeadOf, tableNetwork } from '@murmuration/graph';
 import { checkPlan, freshNonce } from '@murmuration/peer';
 import { exampleTableOf } from '../../create/private-data.ts';
-import { notify } from '../../create/progress.ts';
+import { notify, warn } from '../../create/progress.ts';
 import { labelInNameMax, type Request } from '../../create/request.ts';
 import { badOption } from '../../errors.ts';
 import { withDuration } from '../../prepare/with-duration.ts';
@@ -84,7 +84,7 @@ export const survival: Task = {
       );
     const allowsCompeting = request.plan !== undefined && !checkPlan(request.plan).training;
     return prepareTable(request, (data, leftOut) =>
-      withDuration(data, leftOut, { ...request, allowsCompeting }, (warning) => notify(request, warning)),
+      withDuration(data, leftOut, { ...request, allowsCompeting }, (warning) => warn(request, warning)),
     );
   },
 };
