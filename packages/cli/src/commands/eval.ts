@@ -172,26 +172,11 @@ async function checkPatterns({ data, evaluation, exclude, include }: EvalOptions
 }
 
 async function runEval(options: EvalOptions): Promise<void> {
-  const {
-    store,
-    json,
-    model,
-    best,
-    round,
-    personal,
-    data,
-    evaluation,
-    all,
-    heldOut,
-    report,
-    threads,
-    part: modelPart,
-    ...how
-  } = options;
+  const { store, json, model, best, round, personal, data, evaluation, report, threads } = options;
   if (model && !data && !evaluation) throw badOption('--model requires --data or --evaluation.');
   if (report !== undefined && !data) throw badOption('--report requires --data or --all-sites.');
   await checkPatterns(options);
-  const part: EvaluateOptions['part'] = all ? 'all' : heldOut ? 'held-out' : undefined;
+  const part: EvaluateOptions['part'] = options.all ? 'all' : options.heldOut ? 'held-out' : undefined;
   const place = model
     ? { file: (await downloadModels({ model })).model }
     : {
@@ -199,10 +184,10 @@ async function runEval(options: EvalOptions): Promise<void> {
         best,
         round,
         personal,
-        modelPart,
+        modelPart: options.part,
         threads,
         report,
-        classMap: dataSettingsIn(how).classMap,
+        classMap: dataSettingsIn(options).classMap,
       };
   if (!model) await warnOfStatistics(store);
   await havePersonal({ store, personal });
@@ -217,10 +202,10 @@ async function runEval(options: EvalOptions): Promise<void> {
         ...place,
         ...chosen,
         data: paths,
-        examples: how.examples,
-        ...textSettingsOf(how),
-        exclude: how.exclude,
-        include: how.include,
+        examples: options.examples,
+        ...textSettingsOf(options),
+        exclude: options.exclude,
+        include: options.include,
         ...(part && { part }),
       },
       (result) => {

@@ -105,6 +105,9 @@ async function havePart({ store: directory, part }: ExportCommandOptions): Promi
     );
 }
 
+const stateOf = ({ store, best, round, release, part, personal, allowUnprotected }: ExportCommandOptions) =>
+  ({ directory: store, best, round, release, modelPart: part, personal, allowUnprotected }) as const;
+
 async function runExport(path: string, options: ExportCommandOptions): Promise<void> {
   if (options.best && options.release)
     throw badOption('Cannot combine --best and --release. Pass only one of them.');
@@ -118,19 +121,7 @@ async function runExport(path: string, options: ExportCommandOptions): Promise<v
   await untilInterrupted(async (signal) => {
     const kind = kindOf(path, options);
     const saved = await whileSaying(`writing ${path}`, () =>
-      saveModel({
-        directory: options.store,
-        best: options.best,
-        round: options.round,
-        release: options.release,
-        modelPart: options.part,
-        personal: options.personal,
-        allowUnprotected: options.allowUnprotected,
-        path,
-        kind,
-        storage: options.dtype,
-        signal,
-      }),
+      saveModel({ ...stateOf(options), path, kind, storage: options.dtype, signal }),
     );
     if (options.json) console.log(JSON.stringify(saved));
     else for (const line of savedInWords(saved)) sayWrapped(line, 0);
@@ -191,25 +182,13 @@ function releaseInWords({ release, newestRelease }: StateEvaluation): string {
   return `This model is not a release: the founders have not signed it.${other}`;
 }
 
-async function exportFile(
-  file: string,
-  { store, json, merge, best, release, part, personal, allowUnprotected, ...options }: ExportCommandOptions,
-): Promise<void> {
+async function exportFile(file: string, options: ExportCommandOptions): Promise<void> {
+  const { store, json, merge, part, personal } = options;
   const stray = (['adapter', 'onnx', 'ollama', 'dtype'] as const).find((name) => options[name]);
   if (stray)
     throw badOption(`Cannot use --${stray} with the ONNX file ${file}. Name an output folder instead.`);
   const { round, evaluation, keptCard, ...others } = await whileSaying(`writing ${file}`, () =>
-    exportModel({
-      directory: store,
-      file,
-      merge,
-      best,
-      release,
-      round: options.round,
-      modelPart: part,
-      personal,
-      allowUnprotected,
-    }),
+    exportModel({ ...stateOf(options), file, merge }),
   );
   await warnOfStatistics(store);
   if (json) {

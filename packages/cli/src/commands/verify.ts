@@ -117,41 +117,13 @@ function amendmentLines({ amendments = [] }: Verification, parameters: boolean):
 }
 
 function tell(verification: Verification, { json, parameters }: VerifyOptions): void {
-  const {
-    run,
-    runId,
-    fault,
-    checkpoint,
-    provenEpochs,
-    height,
-    stateRoot,
-    epoch,
-    members,
-    tokens,
-    uncovered,
-    replayed,
-    openings,
-    sums,
-  } = verification;
+  const { run, runId, fault, ...facts } = verification;
+  const { checkpoint, provenEpochs, height, stateRoot, epoch, members, tokens, uncovered, openings, sums } =
+    facts;
   const follows = !fault && !(sums && 'fault' in sums);
   if (!follows) process.exitCode = exitCodes.failure;
   if (json) {
-    const facts = {
-      checkpoint,
-      provenEpochs,
-      height,
-      stateRoot,
-      epoch,
-      members,
-      tokens,
-      uncovered,
-      replayed,
-      openings,
-      sums,
-      amendments: verification.amendments,
-      fault: fault ?? null,
-    };
-    console.log(JSON.stringify({ run: runId, follows, ...facts }));
+    console.log(JSON.stringify({ run: runId, follows, ...facts, fault: fault ?? null }));
     return;
   }
   for (const line of amendmentLines(verification, parameters)) console.log(printable(line));

@@ -77,20 +77,11 @@ async function exportCard(
  * `RunError` `store-exists` if the destination may not be replaced, and `PeerError` `forbidden` if the policy forbids
  * exports.
  */
-export async function exportModel({
-  directory,
-  file,
-  best,
-  release,
-  round,
-  modelPart,
-  personal,
-  allowUnprotected,
-  ...options
-}: ExportModelOptions): Promise<ExportedFiles> {
+export async function exportModel(options: ExportModelOptions): Promise<ExportedFiles> {
+  const { directory, file, best, release, round, modelPart, personal, allowUnprotected: _, ...how } = options;
   const { checkLocalPartMayLeave } = await import('@murmuration/peer');
   const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
-  await checkMayExport(directory, file, { best, release, round, modelPart, personal, allowUnprotected });
+  await checkMayExport(directory, file, options);
   checkOwnFiles(directory, [file, `${file}_data`]);
   const { checkOnnxFileFits } = await import('./export-room.ts');
   // Opening the engine has the better message for a folder without a run.
@@ -107,7 +98,7 @@ export async function exportModel({
       const changed = files.filter(([path, bytes]) => !existsSync(path) || !readFileSync(path).equals(bytes));
       const paths = changed.map(([path]) => path);
       checkOwnFiles(directory, paths);
-      await offline.engine.exportOnnx(file, options);
+      await offline.engine.exportOnnx(file, how);
       const data = statSync(`${file}_data`, { throwIfNoEntry: false });
       const weights = data && data.mtimeMs >= startedMs ? { weights: `${file}_data` } : {};
       const tokenizer = files.length > 0 && { tokenizer: folder };
