@@ -44,7 +44,7 @@ test('murmur sent says from when on a folder of an earlier release has a book', 
   const directory = temporaryFolder(t);
   openStore({ directory }).close();
   const ledger = new DatabaseSync(join(directory, 'ledger.sqlite'));
-  ledger.exec('DROP TABLE sent; DROP TABLE readers;');
+  ledger.exec('DROP TABLE sent; DROP TABLE readers; PRAGMA user_version = 1;');
   ledger.close();
   assert.match((await runMurmur('sent', '--store', directory)).stdout, /^The egress log is empty/);
   openStore({ directory }).close();
