@@ -66,7 +66,7 @@ virtualTest(
     assert.equal((await readWith({ sentMail: null, languages: null })).documents, 20);
     await readWith({ data: ['a.csv'] });
     const saved = readStore('peer', savedConfig);
-    assert.deepEqual([saved.field, 'sentMail' in saved, 'languages' in saved], ['story', false, false]);
+    assert.deepEqual([saved.field, saved.sentMail, saved.languages], ['story', null, null]);
     await readWith({ sentMail: false });
     await assert.rejects(readWith({ sentMail: true, allow: 'missing.txt' }), /missing\.txt/);
     assert.equal((await readWith({ data: ['all.mbox'], field: null })).documents, 20);

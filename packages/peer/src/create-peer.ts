@@ -218,11 +218,8 @@ function earlierLife(
   wanted: Cid | undefined,
 ): { readonly saved: Partial<PeerConfigInput>; readonly runId?: Cid | undefined } {
   try {
-    const store = openStore({ directory, readOnly: true, ...(wanted && { runId: wanted }) });
-    const { runId } = store;
-    const saved = savedConfig(store);
-    store.close();
-    return { saved, runId };
+    using store = openStore({ directory, readOnly: true, ...(wanted && { runId: wanted }) });
+    return { saved: savedConfig(store), runId: store.runId };
   } catch (error) {
     if (wanted && error instanceof StoreError && error.code === 'missing') return { saved: {} };
     throw error;

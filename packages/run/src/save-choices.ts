@@ -14,10 +14,6 @@ export async function saveChoices(
 ): Promise<void> {
   if (memorize === undefined && !exclude && !columns && !set) return;
   const { saveConfig, settledPatterns } = await import('@murmuration/peer');
-  const store = openStore({ directory });
-  try {
-    saveConfig(store, { memorize, set, ...textSettingsOf(columns ?? {}), ...settledPatterns({ exclude }) });
-  } finally {
-    store.close();
-  }
+  using store = openStore({ directory });
+  saveConfig(store, { memorize, set, ...textSettingsOf(columns ?? {}), ...settledPatterns({ exclude }) });
 }

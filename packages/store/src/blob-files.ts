@@ -1,5 +1,5 @@
 /** Blobs of any size that come from files. Nothing here holds more of a file than a few chunks. */
-import { type FileHandle, open } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import {
   type BlobManifest,
   blobChunkBytes,
@@ -27,9 +27,8 @@ export async function hashFile(
   path: string,
   { signal, onProgress }: HashOptions = {},
 ): Promise<BlobManifest> {
-  let file: FileHandle | undefined;
   try {
-    file = await whenFree(() => open(path, 'r'));
+    await using file = await whenFree(() => open(path, 'r'));
     const { size } = await file.stat();
     const digests = new Uint8Array(chunkCount(size) * digestLength);
     const slice = new Uint8Array(Math.min(size, hashReadBytes));
@@ -51,8 +50,6 @@ export async function hashFile(
     return { size, chunks: [digests] };
   } catch (error) {
     throw signal?.aborted ? error : storeErrorOf(error, path);
-  } finally {
-    await file?.close();
   }
 }
 

@@ -103,7 +103,7 @@ export interface BlobsInit {
   readonly directory: string;
   readonly readOnly: boolean;
   /** A restored folder lacks the files of most rows. */
-  readonly isCopy?: boolean;
+  readonly isCopy: boolean;
   /** At first; `limitBlobs` changes it. */
   readonly blobBytesMax: number;
   readonly snapshotsKept: number;
@@ -117,7 +117,7 @@ export interface BlobsInit {
 export function createBlobs(first: BlobsInit, database: Database): Blobs & History & { countMax(): number } {
   const init = { ...first };
   const index = createBlobIndex(database, init.directory);
-  if (!init.readOnly) index.reconcile(init.isCopy ?? false);
+  if (!init.readOnly) index.reconcile(init.isCopy);
   let puts = 0;
   const readers = new SnapshotReaders(
     init.now,
@@ -336,7 +336,6 @@ async function adoptSnapshot(
   } catch (error) {
     throw storeErrorOf(error, target);
   }
-  // A rename between two hard links of one file leaves both.
   if (path !== target) removeFile(path);
   await flushFolder(dirname(target));
 }

@@ -80,14 +80,11 @@ async function readInto(
 }
 
 async function withFile(path: string, check: (handle: FileHandle) => Promise<boolean>): Promise<boolean> {
-  let handle: FileHandle | undefined;
   try {
-    handle = await open(path, 'r');
+    await using handle = await open(path, 'r');
     return await check(handle);
   } catch (error) {
     if (isLost(error)) return false;
     throw storeErrorOf(error, path);
-  } finally {
-    await handle?.close();
   }
 }

@@ -120,16 +120,12 @@ async function intactChunks(path: string, manifest: BlobManifest): Promise<Set<n
   if (!statSync(path, { throwIfNoEntry: false })) return intact;
   const digests = packDigests(manifest);
   const buffer = new Uint8Array(blobChunkBytes);
-  const file = await open(path, 'r');
-  try {
-    for (let position = 0; position < chunkCount(manifest.size); position++) {
-      const bytes = buffer.subarray(0, chunkLength(manifest.size, position));
-      const { bytesRead } = await file.read(bytes, 0, bytes.length, position * blobChunkBytes);
-      if (bytesRead < bytes.length) break;
-      if (Buffer.compare(hashBytes(bytes), digestAt(digests, position)) === 0) intact.add(position);
-    }
-  } finally {
-    await file.close();
+  await using file = await open(path, 'r');
+  for (let position = 0; position < chunkCount(manifest.size); position++) {
+    const bytes = buffer.subarray(0, chunkLength(manifest.size, position));
+    const { bytesRead } = await file.read(bytes, 0, bytes.length, position * blobChunkBytes);
+    if (bytesRead < bytes.length) break;
+    if (Buffer.compare(hashBytes(bytes), digestAt(digests, position)) === 0) intact.add(position);
   }
   return intact;
 }

@@ -2,7 +2,7 @@
  * How a file comes to be: written beside its place under a temporary name, flushed, renamed into place, and the folder
  * flushed. A crash leaves either no file, or the whole one, or a temporary file that the next start removes.
  */
-import { copyFile, type FileHandle, open } from 'node:fs/promises';
+import { copyFile, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import {
   flushFile as flush,
@@ -28,15 +28,12 @@ export const temporaryName = (path: string): string =>
  */
 export async function stageFile(path: string, bytes: Uint8Array): Promise<string> {
   const temporary = temporaryName(path);
-  let file: FileHandle | undefined;
   try {
-    file = await open(temporary, 'wx', 0o600);
+    await using file = await open(temporary, 'wx', 0o600);
     await file.writeFile(bytes);
     await file.sync();
-    await file.close();
     return temporary;
   } catch (error) {
-    await file?.close().catch(() => undefined);
     removeFile(temporary);
     throw storeErrorOf(error, path);
   }

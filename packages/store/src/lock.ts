@@ -52,12 +52,8 @@ export function lockFolder(directory: string): Lock {
 
 /** Runs `work` under the same kind of lock on the file at `path`, after waiting for its holder. Throws `StoreError`. */
 export function withLock<Result>(path: string, work: () => Result): Result {
-  const database = whenFreeSync(() => takeLock(path));
-  try {
-    return work();
-  } finally {
-    database.close();
-  }
+  using _ = whenFreeSync(() => takeLock(path));
+  return work();
 }
 
 function takeLock(path: string): DatabaseSync {

@@ -43,7 +43,8 @@ export interface StoreInit {
 
 /** A peer's open data directory: keys, ledger, blobs, metrics and egress log. */
 export interface Store
-  extends Ledger,
+  extends Disposable,
+    Ledger,
     Blobs,
     History,
     Downloads,
@@ -71,7 +72,7 @@ export interface Store
   isOutdated(): boolean;
   /** From then on, earlier versions refuse the directory. */
   raiseFormat(): void;
-  /** Merges the write-ahead log into the ledger and releases the lock. Idempotent. */
+  /** Merges the write-ahead log into the ledger and releases the lock, as `using` does. Idempotent. */
   close(): void;
 }
 
@@ -128,6 +129,12 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
   // Only the writer changes it, so a running peer need not read a file that another program may hold.
   let ownSecret: Uint8Array | undefined;
   let isOpen = true;
+  function close(): void {
+    if (!isOpen) return;
+    isOpen = false;
+    database.close();
+    release();
+  }
   return {
     ...ledger,
     ...blobs,
@@ -170,12 +177,8 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
     },
     isOutdated: () => database.row('PRAGMA user_version')?.user_version !== storeFormat,
     raiseFormat: () => database.run(`PRAGMA user_version = ${storeFormat}`),
-    close() {
-      if (!isOpen) return;
-      isOpen = false;
-      database.close();
-      release();
-    },
+    close,
+    [Symbol.dispose]: close,
   };
 }
 

@@ -11,10 +11,9 @@ import { savedConfig } from '../peer-config.ts';
 const setting = 'inherited-steps-without-noise';
 
 function sourceIn(directory: string) {
-  const store = openStore({ directory, readOnly: true });
-  const [{ privacy }, { runId }] = [savedConfig(store), store];
-  store.close();
-  return { privacy, steps: runId ? checkpointStepsWithoutNoise(join(directory, 'engine')) : 0 };
+  using store = openStore({ directory, readOnly: true });
+  const { privacy } = savedConfig(store);
+  return { privacy, steps: store.runId ? checkpointStepsWithoutNoise(join(directory, 'engine')) : 0 };
 }
 
 /** Why the local part in `from` lacks differential privacy, or the guarantee that a new run would claim for it. */
@@ -32,12 +31,8 @@ export function whyLocalPartIsUncovered(from: string, asked?: AskedPrivacy | nul
 /** So that a guarantee which the new peer adds later lists these steps as not covered. */
 export function inheritStepsWithoutNoise(from: string, directory: string): void {
   const { steps } = sourceIn(from);
-  const store = openStore({ directory });
-  try {
-    putJson(store, setting, steps);
-  } finally {
-    store.close();
-  }
+  using store = openStore({ directory });
+  putJson(store, setting, steps);
 }
 
 export const inheritedStepsIn = (store: Pick<Store, 'getSetting'>): number => getJson(store, setting) ?? 0;

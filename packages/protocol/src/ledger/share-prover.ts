@@ -18,14 +18,6 @@ import {
 import { leafOf, type StatePart, stateLeaves } from './next-state.ts';
 import { shareProofKind, shareProofVersion } from './share-proof.ts';
 
-/** Reads a ledger and gathers what a proof needs of it. */
-export interface ShareProver {
-  /** Takes the next entry, from the first one on; says what is wrong with the first that does not follow. */
-  take(entry: Uint8Array): LedgerFault | undefined;
-  /** The proof's bytes; of any member unless one is given. Throws `ProtocolError` `no-share` for a peer that the ledger does not know, `too-long`. */
-  prove(peer?: PeerId): Uint8Array;
-}
-
 type Certified = Pick<Step, 'record' | 'certificate'>;
 
 /** A part of the state after a block, and the way from it to the block's state root. */
@@ -97,7 +89,8 @@ export class EpochSteps {
   }
 }
 
-export class LedgerProver implements ShareProver {
+/** Reads a ledger and gathers what a proof needs of it. */
+export class LedgerProver {
   readonly #rules: Rules;
   readonly #steps: EpochSteps;
   readonly #epochs: Uint8Array[] = [];
@@ -110,10 +103,12 @@ export class LedgerProver implements ShareProver {
     for (const step of earlier) this.#add(step);
   }
 
+  /** Takes the next entry, from the first one on; says what is wrong with the first that does not follow. */
   take(entry: Uint8Array): LedgerFault | undefined {
     return this.#steps.take(entry);
   }
 
+  /** The proof's bytes; of any member unless one is given. Throws `ProtocolError` `no-share` for a peer that the ledger does not know, `too-long`. */
   prove(peer: PeerId = this.#steps.newest?.record.state.members[0]?.peer as PeerId): Uint8Array {
     const rules = this.#rules;
     const state = this.#steps.newest?.record.state;

@@ -7,14 +7,12 @@ export type SumsVerdict =
   { readonly valid: number; readonly pending: Findings['pending'] } | { readonly fault: string };
 
 export async function verifySums(directory: string): Promise<SumsVerdict> {
-  const store = openStore({ directory, readOnly: true });
+  using store = openStore({ directory, readOnly: true });
   try {
     const { sums = 0, pending = [] } = (await storedFindings(store)) ?? {};
     return { valid: sums, pending };
   } catch (error) {
     if (!(error instanceof SecureError)) throw error;
     return { fault: error.message };
-  } finally {
-    store.close();
   }
 }

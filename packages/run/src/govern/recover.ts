@@ -75,49 +75,45 @@ export async function recover(options: RecoverOptions): Promise<Recovery> {
   const { directory } = options;
   // A folder that is not there stays so.
   openStore({ directory, readOnly: true }).close();
-  const store = openStore({ directory });
-  try {
-    const { run, runId } = await runOf(store);
-    const { peer } = store.identity;
-    if (!run.founders.includes(peer))
-      throw new RunError(
-        `Only a founder can recover a run. ${directory} belongs to ${peer}, which is not a founder. ` +
-          "Use a founder's data directory.",
-        { code: 'bad-option' },
-      );
-    // A folder that was put back votes by a new key, and a new opening is how the others learn it at once.
-    if (options.opening === undefined && store.isRestored) store.renewVoteKey();
-    const view = await viewOf(store, run, runId);
-    const spares = (options.spares ?? []).map(openSpare);
-    const signers = [founderIn(store), ...spares];
-    const isAlone = spares.length > 0 && view.members.length === 2 && view.members.includes(peer);
-    const listed = options.listed ?? (isAlone ? [peer] : view.members);
-    const unsigned = options.opening ? readOpening(options.opening) : newOpening(runId, view, listed);
-    const opening = parseOpening(unsigned);
-    checkPlace(run, view, opening);
-    const signing = [...new Set([...opening.signatures, ...signers].map((signer) => signer.peer))];
-    checkSigners(run, opening, signing);
-    checkRivals(run, view, opening, signing);
-    const overtaken = signers
-      .map((signer) => checkOnce(signer, opening, { signing, isOnChain: hasFork(store, runId) })?.height)
-      .find((height) => height !== undefined);
-    const plan = {
-      ...planOf(run, view, opening, overtaken),
-      exposed: (options.spares ?? []).filter((_, index) => spares[index]?.isExposed),
-    };
-    if (!(await options.confirm(plan))) throw new RunError('Nothing was signed.', { code: 'not-confirmed' });
-    const signed = signers.reduce((bytes, signer) => signBy(signer, bytes), unsigned);
-    const isComplete = signaturesMissing(parseOpening(signed), run) === 0;
-    if (isComplete) saveOpening(store, signed);
-    return {
-      ...plan,
-      signed: parseOpening(signed).signatures.map((entry) => entry.peer),
-      opening: toText(signed, 'base64url'),
-      isComplete,
-    };
-  } finally {
-    store.close();
-  }
+  using store = openStore({ directory });
+  const { run, runId } = await runOf(store);
+  const { peer } = store.identity;
+  if (!run.founders.includes(peer))
+    throw new RunError(
+      `Only a founder can recover a run. ${directory} belongs to ${peer}, which is not a founder. ` +
+        "Use a founder's data directory.",
+      { code: 'bad-option' },
+    );
+  // A folder that was put back votes by a new key, and a new opening is how the others learn it at once.
+  if (options.opening === undefined && store.isRestored) store.renewVoteKey();
+  const view = await viewOf(store, run, runId);
+  const spares = (options.spares ?? []).map(openSpare);
+  const signers = [founderIn(store), ...spares];
+  const isAlone = spares.length > 0 && view.members.length === 2 && view.members.includes(peer);
+  const listed = options.listed ?? (isAlone ? [peer] : view.members);
+  const unsigned = options.opening ? readOpening(options.opening) : newOpening(runId, view, listed);
+  const opening = parseOpening(unsigned);
+  checkPlace(run, view, opening);
+  const signing = [...new Set([...opening.signatures, ...signers].map((signer) => signer.peer))];
+  checkSigners(run, opening, signing);
+  checkRivals(run, view, opening, signing);
+  const overtaken = signers
+    .map((signer) => checkOnce(signer, opening, { signing, isOnChain: hasFork(store, runId) })?.height)
+    .find((height) => height !== undefined);
+  const plan = {
+    ...planOf(run, view, opening, overtaken),
+    exposed: (options.spares ?? []).filter((_, index) => spares[index]?.isExposed),
+  };
+  if (!(await options.confirm(plan))) throw new RunError('Nothing was signed.', { code: 'not-confirmed' });
+  const signed = signers.reduce((bytes, signer) => signBy(signer, bytes), unsigned);
+  const isComplete = signaturesMissing(parseOpening(signed), run) === 0;
+  if (isComplete) saveOpening(store, signed);
+  return {
+    ...plan,
+    signed: parseOpening(signed).signatures.map((entry) => entry.peer),
+    opening: toText(signed, 'base64url'),
+    isComplete,
+  };
 }
 
 /** The ledger's end, as a replica reads it. */

@@ -14,14 +14,12 @@ interface NextBackup extends BackupFacts {
 
 /** `undefined` for what is no backup, or one that this release cannot read. */
 async function factsOfFile(path: string): Promise<BackupFacts | undefined> {
-  const file = await open(path, 'r');
+  await using file = await open(path, 'r');
   try {
     return await new BackupReader(path, file, undefined).facts();
   } catch (error) {
     if (error instanceof RunError) return undefined;
     throw error;
-  } finally {
-    await file.close();
   }
 }
 

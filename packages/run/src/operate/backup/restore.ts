@@ -76,7 +76,7 @@ export async function restore({ file, directory, signal }: RestoreOptions): Prom
   const place = resolve(directory);
   checkSurvivesUpdate(place);
   checkPlace(place);
-  const handle = await open(file, 'r');
+  await using handle = await open(file, 'r');
   const missing = missingFolders(place);
   const workplace = join(place, workplaceName);
   try {
@@ -100,8 +100,6 @@ export async function restore({ file, directory, signal }: RestoreOptions): Prom
     for (const folder of missing)
       if (existsSync(folder) && readdirSync(folder).length === 0) rmdirSync(folder);
     throw error;
-  } finally {
-    await handle.close();
   }
 }
 
@@ -112,12 +110,8 @@ async function completeRecords(
   isAlone: boolean,
 ): Promise<void> {
   const { noteBackup, recordChoices, upgrade } = await import('@murmuration/peer');
-  const store = openStore({ directory });
-  try {
-    upgrade(store);
-    if (kind === 'key') recordChoices(store, { ...choices, unknown: 0 });
-    else if (isAlone) noteBackup(store);
-  } finally {
-    store.close();
-  }
+  using store = openStore({ directory });
+  upgrade(store);
+  if (kind === 'key') recordChoices(store, { ...choices, unknown: 0 });
+  else if (isAlone) noteBackup(store);
 }
