@@ -1,9 +1,11 @@
 import {
   type AggregationRuleName,
   type Cid,
+  computeDefaults,
   encodeRunConfig,
   formatFor,
   frozenBytes,
+  hour,
   nameBlob,
   type PeerId,
   parseRunConfig,
@@ -31,13 +33,14 @@ import {
   nameSource,
   type Store,
 } from '@murmuration/store';
+import { writeShares } from '@murmuration/system';
 import { byteTokenizer, specialTokensMetadata, type TokenizerSource } from '@murmuration/tokenizer';
 import { checkParameterCount, momentCount, sharedOf, statisticsLayersOf } from '@murmuration/training';
 import { toString as toText } from 'uint8arrays/to-string';
+import { plannedRoundMs, snapshotEveryMax } from './defaults.ts';
 import { afterHold, defaultPools, positionsOf } from './founding/pool-settings.ts';
 import type { RunModel } from './founding/run-model.ts';
 import { type RunWeights, sizesOfWeights, weightsOf } from './founding/run-weights.ts';
-import { snapshotInterval } from './snapshot-interval.ts';
 
 /** Sizes of a transformer; the vocabulary is that of its tokenizer unless a larger one is wanted. */
 export type TextModelConfig = Omit<GptConfig, 'vocabulary'> &
@@ -351,4 +354,11 @@ export async function storeRun(store: Store, { runId, blobs }: CreatedRun): Prom
     store.pinBlob(cid);
     await store.putBlob(cid, bytes);
   }
+}
+
+/** `snapshotEvery` of a new run: the smallest power of two that keeps snapshots within their share of the write budget. */
+export function snapshotInterval(parameters: number): number {
+  const bytesPerRound = (writeShares.snapshots * computeDefaults.dailyWrites * plannedRoundMs) / (24 * hour);
+  const rounds = 2 ** Math.ceil(Math.log2((4 * parameters) / bytesPerRound));
+  return Math.min(snapshotEveryMax, Math.max(runDefaults.snapshotEvery, rounds));
 }

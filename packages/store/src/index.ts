@@ -21,7 +21,6 @@ export type { Entries, Settings } from './ledger.ts';
 export { type Lock, lockFolder, processUsing, withLock } from './lock.ts';
 export { type OpenedBook, openSentBook } from './open-sent-book.ts';
 export { checkSurvivesUpdate } from './portable-folder.ts';
-export { readStore } from './read-store.ts';
 export type { Sending, SentLine, SentSum } from './sent-book.ts';
 export { requestStop, takeStopRequest } from './stop-request.ts';
-export { openStore, type Store } from './store.ts';
+export { openStore, readStore, type Store } from './store.ts';

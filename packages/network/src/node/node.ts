@@ -6,8 +6,9 @@ import type { Connection, ConnectionGater, Libp2p, PeerInfo, PrivateKey, Upgrade
 import { type KadDHT, kadDHT, passthroughMapper } from '@libp2p/kad-dht';
 import { mdns } from '@libp2p/mdns';
 import { type Ping, ping } from '@libp2p/ping';
+import { tcp } from '@libp2p/tcp';
 import type { Cid, Release } from '@murmuration/base';
-import { createLibp2p } from 'libp2p';
+import { createLibp2p, type Libp2pOptions } from 'libp2p';
 import { parseAddress } from '../addresses/address.ts';
 import type { OwnAddresses } from '../addresses/own-addresses.ts';
 import {
@@ -28,6 +29,7 @@ import {
 } from '../defaults.ts';
 import { NetworkError, reasonOf } from '../errors.ts';
 import type { CertificateFiles } from '../websocket/certificate.ts';
+import { webSockets } from '../websocket/transport.ts';
 import { formatAgent } from './agent.ts';
 import { BoundedDatastore } from './bounded-datastore.ts';
 import { DialFloor } from './dial-floor.ts';
@@ -38,7 +40,21 @@ import type { NodeStart } from './node-start.ts';
 import { privateNetwork } from './private-network.ts';
 import { skipRepeatedProtocolNotes } from './protocol-notes.ts';
 import type { TrafficMeter } from './traffic.ts';
-import { transports } from './transports.ts';
+
+/** The ways to carry a connection. libp2p takes for each address the one that understands it. */
+const transports = (
+  socketsMax: number,
+  tls: CertificateFiles | undefined,
+  floor: DialFloor,
+): NonNullable<Libp2pOptions['transports']> =>
+  [
+    tcp({
+      dialOpts: { noDelay: true },
+      listenOpts: { noDelay: true },
+      maxConnections: socketsMax,
+    }),
+    webSockets({ tls, socketsMax }),
+  ].map((create) => (components) => floor.guard(create(components), components.events));
 
 /** The libp2p services that every node runs. */
 export type Services = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRandom, type PeerId } from '@murmuration/base';
-import { sourcesOf } from '../../src/exchange/sources.ts';
+import { sourcesOf } from '../../src/exchange/pulls.ts';
 
 const [author, holder, other, far] = ['author', 'holder', 'other', 'far'] as PeerId[] as [
   PeerId,

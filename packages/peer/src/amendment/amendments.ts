@@ -1,5 +1,12 @@
 /** The follower of amendments over a real peer's store, network, policy and links. */
-import { type Cid, encodeCbor, encodeRunConfig, type RunConfig, runIdOf } from '@murmuration/base';
+import {
+  type Cid,
+  encodeCbor,
+  encodeRunConfig,
+  type PeerId,
+  type RunConfig,
+  runIdOf,
+} from '@murmuration/base';
 import type { PoolNetwork } from '@murmuration/network';
 import { differencesOf } from '@murmuration/protocol';
 import {
@@ -18,12 +25,26 @@ import { storedSuccessions, successionsSetting } from '../ledger/stored-successi
 import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import { whyForbidden } from '../policy/check-policy.ts';
 import { isVolunteer } from '../pool/pool-role.ts';
+import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
 import type { Session } from '../session/session.ts';
-import { needsConsent } from './consent.ts';
 import { surveyHead } from './head-survey.ts';
 import { hasRun, hasSecret, linkedRun, nextTowards } from './linked-run.ts';
 import { moveStore } from './move.ts';
 import { forkAt, ownAmendment, signSuccession } from './own-amendment.ts';
+
+interface Owner {
+  readonly peer: PeerId;
+  readonly trains: boolean;
+  readonly isVolunteer: boolean;
+}
+
+/** R605: Whether the successor's settings change what this peer reveals, or to whom. */
+function needsConsent(run: RunConfig, successor: RunConfig, owner: Owner): boolean {
+  if (!owner.trains) return false;
+  // A member's deltas reach everybody, a volunteer's only its host.
+  if (owner.isVolunteer && successor.founders.includes(owner.peer)) return true;
+  return differencesOf(run, successor).some(({ follow }) => follow === 'consent');
+}
 
 interface AmendmentsComponents {
   readonly store: Store;
@@ -109,4 +130,20 @@ export class Amendments extends AmendmentFollower {
     );
     this.#signal.throwIfAborted();
   }
+}
+
+export function attachAmendments(peer: PeerScope): ProcessAttachment {
+  const amendments = new Amendments({ ...peer, signal: peer.life.signal });
+  return {
+    notices: amendments.notices,
+    beforeRun: () => amendments.arrive(),
+    whenRunEnds: () => amendments.whenEnded(),
+    onSession: () => amendments.applyHold(),
+    status: () => amendments.pending && { amendment: amendments.pending },
+    lingerMs: () => (amendments.isUnderWay ? Number.POSITIVE_INFINITY : 0),
+    handle({ kind }) {
+      if (kind === 'amendment-pending') peer.saveStatus('now');
+      if (kind === 'amended') peer.saveStatus('soon');
+    },
+  };
 }

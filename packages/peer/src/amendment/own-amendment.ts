@@ -16,7 +16,7 @@ import { flushFolderSync, makeFolder } from '@murmuration/system';
 import type { Clock } from '../clock.ts';
 import { readCommand, writeCommand } from '../commands/commands.ts';
 import { PeerError } from '../errors.ts';
-import { writeRound } from '../history/write-round.ts';
+import { writeRound } from '../history/read-round.ts';
 import { startBefore } from '../ledger/ledger-base.ts';
 import { currentPorts } from '../ports.ts';
 

@@ -2,7 +2,7 @@
 
 import { type Cid, EngineError } from '@murmuration/base';
 import type { Store } from '@murmuration/store';
-import { nameVector } from '@murmuration/system';
+import { nameVector, saveVector } from '@murmuration/system';
 import { PeerError } from '../errors.ts';
 import { isRolledBack, runAt, type StoredRun, storedChain } from '../ledger/stored-chain.ts';
 import { applyStored } from './apply-stored.ts';
@@ -83,4 +83,11 @@ export async function readRound(store: Store, round: number): Promise<RebuiltRou
   const rebuilt = await rebuild(storedRuns(store), round);
   if (!rebuilt) throw noRound(store, round);
   return rebuilt;
+}
+
+/** Writes the common θ after a round as a raw file, and returns its verified name. Throws `PeerError` `no-round`. */
+export async function writeRound(store: Store, round: number, path: string): Promise<Cid> {
+  const { parameters, tensors } = await readRound(store, round);
+  saveVector(path, parameters);
+  return tensors;
 }

@@ -1,4 +1,4 @@
-import { attachAmendments } from '../amendment/attach-amendments.ts';
+import { attachAmendments } from '../amendment/amendments.ts';
 import { type Admission, attachAdmission } from '../connecting/admission.ts';
 import { ClassOrderCheck } from '../connecting/class-order.ts';
 import { attachFiles } from '../files/attach-files.ts';

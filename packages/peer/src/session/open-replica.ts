@@ -1,10 +1,25 @@
+import type { PeerId, RunConfig } from '@murmuration/base';
 import { createReplica, type Replica, type Role } from '@murmuration/protocol';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { restartOf } from '../ledger/ledger-base.ts';
+import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import type { EngineScope } from '../running/engine-attachment.ts';
-import { isAlwaysOn } from './always-on.ts';
 import { hasHandOvers } from './hand-over.ts';
 import { loggedReplica } from './logged.ts';
+
+/**
+ * R150: Whether this peer asks for a seat as an always-on peer. Sites that start together (`minPeers`) outlast a failure of
+ * their coordinator, so it is not one by default. Scores and evaluation results come with the deltas of voters.
+ */
+function isAlwaysOn(
+  run: RunConfig,
+  self: PeerId,
+  config: Pick<PeerConfig, 'alwaysOn' | 'data' | 'role'>,
+): boolean {
+  const observes = !trainsWith(config);
+  if (!run.trusted?.alwaysOn || (observes && (run.scores || run.evaluation))) return false;
+  return config.alwaysOn ?? (observes && run.founders.includes(self) && !run.trusted.minPeers);
+}
 
 function replicaRoleOf({ run, role, config, isVolunteer }: EngineScope): Role {
   if (isVolunteer) return 'observer';

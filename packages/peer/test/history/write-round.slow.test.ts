@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { decodeRunConfig, encodeRunConfig, nameBlob, runIdOf } from '@murmuration/base';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { importBlob, openStore } from '@murmuration/store';
-import { writeRound } from '../../src/history/write-round.ts';
+import { writeRound } from '../../src/history/read-round.ts';
 import { createPeer } from '../../src/index.ts';
 import { collectEvents, createTinyRun, loopback } from '../tiny-run.ts';
 
