@@ -43,6 +43,7 @@ function handleOf(caller: Process, fd: number): object {
       handle.fd = -1;
       await later(caller, 'close', fd);
     },
+    [Symbol.asyncDispose]: (): Promise<void> => handle.close(),
   };
   return handle;
 }
