@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type PeerEvent, pastChoices, saveConfig, savedConfig, upgrade } from '@murmuration/peer';
+import { createPeer, type PeerEvent, pastChoices, saveConfig, savedConfig, upgrade } from '@murmuration/peer';
 import { backUp, describeTexts, evaluate, restore, statusOf } from '@murmuration/run';
 import { openStore, readStore, type Store } from '@murmuration/store';
 import { zipOf } from '../packages/documents/test/setting.ts';
@@ -16,6 +16,10 @@ import {
   workbookOf,
 } from '../packages/documents/test/translations/samples.ts';
 import { earlierFilesOf } from '../packages/peer/src/upgrade/earlier-files.ts';
+import { collectEvents, loopback } from '../packages/peer/test/tiny-run.ts';
+import { lonePeerOf, openLoneEngine } from '../packages/run/src/personal/baseline/lone-engine.ts';
+import { followedExclusions } from '../packages/run/src/review/followed-exclusions.ts';
+import { runOf } from '../packages/run/src/run-of.ts';
 import { resume } from './releases/resume.ts';
 import { unpack } from './releases/unpack.ts';
 import { virtualTest } from './virtual-test.ts';
@@ -38,9 +42,8 @@ function withSkipped(t: TestContext): (name: string) => string {
 }
 
 function change(directory: string, work: (store: Store) => void): void {
-  const store = openStore({ directory });
+  using store = openStore({ directory });
   work(store);
-  store.close();
 }
 
 const readIn = (events: readonly PeerEvent[]) => events.find(({ kind }) => kind === 'documents');
@@ -185,5 +188,38 @@ virtualTest(
       assert.equal(readIn(await resume(at, answer)).translations?.length, format);
       await resume(at, { until: 'opened' });
     }
+  },
+);
+
+virtualTest('a path that returns while the peer runs is compared before it is read', async (t) => {
+  const at = withSkipped(t);
+  mkdirSync(at('unplugged'));
+  writeFileSync(at('unplugged/more.tmx'), tmxOf(pairsOf(25)));
+  change(at('a'), (store) => saveConfig(store, { data: [at('data-a'), at('drive')] }));
+  const { onEvent, until } = collectEvents();
+  const reads: PeerEvent[] = [];
+  const reloaded = Promise.withResolvers<void>();
+  const running = await createPeer({ fork: true, config: { directory: at('a'), ...loopback } }, { onEvent });
+  t.after(() => running.stop());
+  await until('opened');
+  running.on((event) => event.kind === 'documents' && reads.push(event) && reloaded.resolve());
+  renameSync(at('unplugged'), at('drive'));
+  await Promise.race([reloaded.promise, running.finished]);
+  assert.equal(readIn(reads).files, 1);
+  assert.ok(exclusionsIn(at('a')).includes('more.tmx'));
+});
+
+virtualTest(
+  'local models and the home screen leave the skipped files out before the first start',
+  async (t) => {
+    const at = withSkipped(t);
+    const [directory, data] = [at('a'), [at('data-a')]];
+    change(directory, (store) => saveConfig(store, { data }));
+    assert.equal((await followedExclusions({ exclude: [] }, { directory, data })).length, 4);
+    using store = openStore({ directory, readOnly: true });
+    const own = { directory: at('lone'), threads: 1, onReading() {} };
+    const { engine, state } = await openLoneEngine(lonePeerOf(store, await runOf(store)), own);
+    await engine.close();
+    assert.equal(state.documents.files, 1);
   },
 );

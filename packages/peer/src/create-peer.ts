@@ -107,11 +107,13 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
     const checkFiles = (isConfirmed = false): void => {
       if (trainsWith(config)) checkLeftOut(store, { ...config, saved }, isConfirmed);
     };
-    checkFiles(init.confirmData);
-    if (trainsWith(config)) {
-      const skipped = await excludeSkipped(store, config, init.confirmData ?? false, components);
+    // Also before each engine: a missing path may return while the peer runs.
+    const keepSkippedOut = async (isConfirmed = false): Promise<void> => {
+      const skipped = trainsWith(config) ? await excludeSkipped(store, config, isConfirmed, components) : [];
       config.exclude = settled.exclude = patternsOf({ exclude: skipped }, config).exclude;
-    }
+    };
+    checkFiles(init.confirmData);
+    await keepSkippedOut(init.confirmData);
     if (init.discardUnsent) discardUnsent(store);
     withdraw = () => protectedData.withdraw();
     await protectedData.check();
@@ -158,7 +160,7 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
         config.privacy = settled.privacy = guarantee;
         protectedData.adopt(guarantee);
       },
-      checkData: () => protectedData.check(),
+      checkData: () => keepSkippedOut().then(() => protectedData.check()),
       checkFiles,
       promise: () => save({ privacy: config.privacy }),
       onPrivacyRuledOut: () => protectedData.withdrawOwn(),
