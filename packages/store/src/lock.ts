@@ -52,8 +52,12 @@ export function lockFolder(directory: string): Lock {
 
 /** Runs `work` under the same kind of lock on the file at `path`, after waiting for its holder. Throws `StoreError`. */
 export function withLock<Result>(path: string, work: () => Result): Result {
-  using _ = whenFreeSync(() => takeLock(path));
-  return work();
+  const database = whenFreeSync(() => takeLock(path));
+  try {
+    return work();
+  } finally {
+    database.close();
+  }
 }
 
 function takeLock(path: string): DatabaseSync {
