@@ -215,7 +215,10 @@ virtualTest(
     const at = withSkipped(t);
     const [directory, data] = [at('a'), [at('data-a')]];
     change(directory, (store) => saveConfig(store, { data }));
-    assert.equal((await followedExclusions({ exclude: [] }, { directory, data })).length, 4);
+    assert.equal(
+      (await followedExclusions({ exclude: [] }, { directory, data, exclude: ['drafts'] })).length,
+      4,
+    );
     using store = openStore({ directory, readOnly: true });
     const own = { directory: at('lone'), threads: 1, onReading() {} };
     const { engine, state } = await openLoneEngine(lonePeerOf(store, await runOf(store)), own);
