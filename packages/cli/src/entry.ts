@@ -2,8 +2,6 @@ import { FactError } from '@murmuration/base/start';
 import { type Command, CommanderError } from 'commander';
 import { useCompileCache } from './compile-cache.ts';
 import { exitCodes } from './exit-codes.ts';
-import { printError } from './print-error.ts';
-import { systemErrorInWords, withRemedy } from './words/remedy.ts';
 
 /** Whoever reads our output (`murmur log | head`) has seen enough; Windows says so by `EOF`. */
 function endWithReader(error: NodeJS.ErrnoException): void {
@@ -47,6 +45,8 @@ export async function main(argv: readonly string[]): Promise<number> {
     return Number(process.exitCode ?? exitCodes.success);
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? exitCodes.success : exitCodes.usage;
+    const { printError } = await import('./print-error.ts');
+    const { systemErrorInWords, withRemedy } = await import('./words/remedy.ts');
     if (error instanceof FactError) {
       printError(`murmur: ${withRemedy(error, command)}`, Object.values(error.facts));
       const isUsage = error.code === 'bad-option';

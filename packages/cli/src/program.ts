@@ -1,7 +1,6 @@
 import { thisRelease } from '@murmuration/base/start';
 import { Command, Help, type HelpConfiguration, type Option } from 'commander';
 import { commandGroups } from './command-groups.ts';
-import { printError } from './print-error.ts';
 import { hideRareOptions, shortenHelp } from './short-help.ts';
 
 const standard = new Help();
@@ -56,9 +55,13 @@ export async function createProgram(argv?: readonly string[]): Promise<Command> 
     .version(thisRelease.version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print help')
     .configureHelp(helpFormat)
-    .configureOutput({ outputError: (text) => printError(text.trimEnd()) })
     .showHelpAfterError('(see --help)')
     .exitOverride();
+  // These words cannot be wrong, and loading what measures an error's lines would slow their answer by a quarter.
+  if (!argv?.every((word) => ['help', '--help', '-h', '--version', '-V'].includes(word))) {
+    const { printError } = await import('./print-error.ts');
+    program.configureOutput({ outputError: (text) => printError(text.trimEnd()) });
+  }
   for (const [heading, commands] of Object.entries(commandGroups)) {
     program.commandsGroup(heading);
     for (const [name, { summary, load }] of Object.entries(commands)) {
