@@ -15,8 +15,11 @@ const ownPackage = /^@murmuration\/([^/]+)(?:\/(.+))?$/;
 
 /** Writes `<into>/<package>/…d.ts`; each package must have been compiled. */
 export function writeTypes({ root, into, libraries }: TypesInit): void {
-  const compiled = (name: string, entry = 'index'): string =>
-    join(root, 'packages', name, `dist/${entry}.d.ts`);
+  function compiled(name: string, entry?: string): string {
+    const folder = join(root, 'packages', name);
+    const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+    return join(folder, exports[entry ? `./${entry}` : '.'].types);
+  }
   const placeOf = (file: string): string => {
     const [name = '', , ...rest] = relative(join(root, 'packages'), file).split(sep);
     return join(into, name, ...rest);
