@@ -3,8 +3,8 @@
 import { wrapLine } from './terminal/wrap-line.ts';
 import { printableLines } from './words/text-width.ts';
 
-/** Stands for a space at which a line must not break. Printable text has none. */
-const glue = '\0';
+/** Stands for a space at which a line must not break. A noncharacter of Unicode, one column wide. */
+const glue = '\ufdd0';
 
 const program = '(?:sudo |[A-Z_]+=\\S+ )*(?:murmur|npm|python3?|chmod|loginctl|hf)';
 const restOfClause = '(?:(?![.,;)](?: |$)).)*';

@@ -48,3 +48,7 @@ test('printError wraps in a terminal only, and removes control characters', (t) 
     [message, wrapError(message, 40)],
   );
 });
+
+test('wrapError counts the spaces inside a command', () => {
+  assert.equal(wrapError('Run `murmur data show` now', 24), 'Run `murmur data show`\n  now');
+});
