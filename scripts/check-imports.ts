@@ -109,9 +109,20 @@ const rules: Readonly<Record<string, Rule>> = {
   },
   session: { layer: 7, doors: pure },
   peer: { layer: 8, doors: ['node:async_hooks', 'node:os', 'node:perf_hooks'] },
-  run: { layer: 9, doors: ['node:fs', 'node:http', 'node:crypto', 'node:os', 'node:v8', '@multiformats/'] },
+  run: {
+    layer: 9,
+    doors: [
+      'node:fs',
+      'node:http',
+      'node:crypto',
+      'node:os',
+      'node:v8',
+      'node:child_process',
+      '@multiformats/',
+    ],
+  },
   simulator: { layer: 8, doors: pure },
-  page: { layer: 10, doors: ['node:fs'] },
+  page: { layer: 10, doors: ['node:fs', 'node:os', 'node:crypto', 'node:child_process'] },
   cli: {
     layer: 11,
     doors: [

@@ -1,5 +1,5 @@
 /** The sections of docs/reference/cli.md that commander does not describe. */
-import { exitCodes } from '../../packages/cli/src/exit-codes.ts';
+import { exitCodes } from '../../packages/system/src/command/exit-codes.ts';
 import { table } from './markdown.ts';
 
 const meanings: Readonly<Record<keyof typeof exitCodes, string>> = {

@@ -16,7 +16,7 @@ import {
   simulate,
 } from '@murmuration/simulator';
 import { formatTable } from '../../packages/cli/src/terminal/table.ts';
-import { formatBytes } from '../../packages/cli/src/words/format.ts';
+import { formatBytes } from '../../packages/system/src/command/format.ts';
 
 interface ScenarioOptions {
   readonly seed: string | undefined;

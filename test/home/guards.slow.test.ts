@@ -13,7 +13,7 @@ import { createPage } from '@murmuration/page';
 import { textModel } from '@murmuration/peer';
 import { found } from '@murmuration/run';
 import { murmur as entryFile } from '../../packages/cli/test/murmur-process.ts';
-import { homeFields } from '../../packages/page/src/home-actions.ts';
+import { homeFields } from '../../packages/page/src/home/requests.ts';
 import { until } from '../until.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'murmuration-guards-'));

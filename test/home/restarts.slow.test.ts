@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { hour } from '@murmuration/base';
 import { stopPeer, train } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
-import { ManagedRun } from '../../packages/cli/src/home/managed-run.ts';
+import { ManagedRun } from '../../packages/page/src/home/managed-run.ts';
 import { writeTinyChatModel } from '../tiny-chat-model.ts';
 import { enterFolder, peerOptions } from '../train/local-peer.ts';
 import { until } from '../until.ts';

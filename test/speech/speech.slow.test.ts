@@ -17,7 +17,7 @@ import {
 } from '@murmuration/run';
 import { createSpeechEndpoint } from '@murmuration/run/endpoint';
 import OpenAI from 'openai';
-import { attendanceOf } from '../../packages/cli/src/words/absence-in-words.ts';
+import { attendanceOf } from '../../packages/base/src/task-kind.ts';
 import { murmur as command } from '../../packages/cli/test/murmur-process.ts';
 import { earlyStoppingOf } from '../../packages/peer/src/session/early-stopping.ts';
 import { errorRates } from '../../packages/run/src/use/eval/error-rates.ts';

@@ -18,3 +18,9 @@ export function adviceIn(message: string): Advice {
     ? { problem: message.slice(0, at), remedy: message.slice(at + marker.length) }
     : { problem: message };
 }
+
+/** Appends a sentence. A message that may end in a path, link or command gets no period: the sentence gets a new line. */
+export function withSentence(message: string, sentence: string): string {
+  if (/[.!?]$/.test(message)) return `${message} ${sentence}`;
+  return /["'`)]$/.test(message) ? `${message}. ${sentence}` : `${message}\n${sentence}`;
+}

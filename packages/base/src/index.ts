@@ -55,7 +55,7 @@ export * from './errors.ts';
 export * from './example-run.ts';
 export { noPattern, patternsOf, problemOfPatterns } from './file-patterns.ts';
 export * from './half-precision.ts';
-export { adviceIn, withHint } from './hint.ts';
+export { adviceIn, withHint, withSentence } from './hint.ts';
 export { type ImageResize, imageResizeInWords, imageResizeOf, imageResizeSchema } from './image-resize.ts';
 export * from './layout.ts';
 export * from './local-settings.ts';
@@ -140,6 +140,7 @@ export {
   withColumnsReading,
 } from './table-codes.ts';
 export {
+  attendanceOf,
   fineTunesText,
   rulesOutPrivacy,
   stopsByLoss,

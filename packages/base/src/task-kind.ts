@@ -116,3 +116,9 @@ export const rulesOutPrivacy = (run: RunConfig): boolean =>
 
 /** The traits of a run's task, from its `data`. */
 export const taskTraitsOf = (data: SampleSettings): TaskTraits => taskTraits[taskKindOf(data)];
+
+/** Whether a run's peers can take turns, or need a quorum or all sites online. */
+export function attendanceOf({ trusted, sites, data }: RunConfig): 'turns' | 'quorum' | 'sites' {
+  if (sites) return 'sites';
+  return trusted && taskTraitsOf(data).trainsAlone ? 'turns' : 'quorum';
+}

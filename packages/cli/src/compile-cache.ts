@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync } fr
 import nodeModule from 'node:module';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, sep } from 'node:path';
-import { entryFile, isBundled } from './entry-file.ts';
+import { entryFile, isBundled } from '@murmuration/system/command';
 import { userCache } from './user-cache.ts';
 
 /** Installations whose code is kept, about 10 MB each. */

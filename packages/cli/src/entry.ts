@@ -1,7 +1,7 @@
 import { FactError } from '@murmuration/base/start';
+import { exitCodes } from '@murmuration/system/command';
 import { type Command, CommanderError } from 'commander';
 import { useCompileCache } from './compile-cache.ts';
-import { exitCodes } from './exit-codes.ts';
 
 /** Whoever reads our output (`murmur log | head`) has seen enough; Windows says so by `EOF`. */
 function endWithReader(error: NodeJS.ErrnoException): void {

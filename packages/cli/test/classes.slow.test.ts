@@ -10,9 +10,9 @@ import { createRandom } from '@murmuration/base';
 import { cnn, readModel, writeModel } from '@murmuration/graph';
 import { readLedgerWork } from '@murmuration/protocol';
 import { openStore } from '@murmuration/store';
+import { exitCodes } from '@murmuration/system/command';
 import { writeFiles } from '../../../test/image-files.ts';
 import { virtualTest } from '../../../test/virtual-test.ts';
-import { exitCodes } from '../src/exit-codes.ts';
 import { exitOf, isKind, lineOf, runMurmur, startMurmur } from './murmur-process.ts';
 
 const quiet = '--listen /ip4/127.0.0.1/tcp/0 --no-mdns --threads 1 --on-battery --json'.split(' ');

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { formatRunLink, formatRunWord, parseRunLink, RunError } from '@murmuration/run';
+import { CliError } from '@murmuration/system/command';
 import { readLinkArguments } from '../src/commands/join.ts';
-import { CliError } from '../src/errors.ts';
 import { runMurmur } from './simulated-murmur.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'murmuration-link-'));

@@ -1,5 +1,5 @@
 /** A run's state while friends are offline, for the dashboard and the home screen. */
-import type { Absence } from '../src/home-actions.ts';
+import type { Absence } from '../src/home/requests.ts';
 import { shortName } from './facts.tsx';
 import { isolated, type Words } from './words.ts';
 

@@ -7,16 +7,18 @@
  * console.log(page.address); // http://127.0.0.1:7645/#…
  * await page.close();
  */
-export type {
-  Actions,
-  ChatPiece,
-  ChatRequest,
-  ComparisonState,
-  ExportChoice,
-  ExportFormat,
-} from './actions.ts';
-export { createHome } from './home.ts';
-export type { Activity, Folder, HomeActions, HomeForm, HomeRun, Problem } from './home-actions.ts';
+export type { ChatPiece } from './actions.ts';
+export { activityEveryMs, launchMs, launchPollMs } from './home/defaults.ts';
+export { homeActions } from './home/home-actions.ts';
+export type { JobNews, Task } from './home/job.ts';
+export { inHomeWords, problemOf } from './home/problem.ts';
+export type { Activity } from './home/requests.ts';
+export { RunList } from './home/run-list.ts';
+export { createHome } from './home/server.ts';
 export { takesStrangers } from './join-offer.ts';
-export { createPage, type Dashboard, openDashboard, type Page } from './page.ts';
+export { createModelProcess } from './own/model-process.ts';
+export { openOwnPage } from './own/open-page.ts';
+export { addressOf, forgetKey, noteAddress, servedPage } from './own/page-files.ts';
+export { runTasks } from './own/worker-tasks.ts';
+export { createPage, type Page } from './page.ts';
 export type { ShownPicture } from './updates.ts';

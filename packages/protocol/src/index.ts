@@ -6,7 +6,6 @@
  * The driver performs the effects of one call in order, and each before the next: a `persist` is durable before the
  * `publish` that follows it. `execute`, `fetch` and `sync` are answered later by events.
  */
-
 export { type Amendment, nameSecret, parseAmendment, type RollBack } from './amendment/amendment.ts';
 export { differencesOf, type SettingChange, whyUnamendable } from './amendment/differences.ts';
 export { hasQuorum, isAuthentic, type SigningKey, signedBy, signersOf } from './amendment/signatures.ts';

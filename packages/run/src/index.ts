@@ -223,6 +223,14 @@ export { flagOf, type NamedWeights, type RunSettings, settingsIn } from './creat
 export { knownOf, type TrainingOptions, trainingRequest } from './create/training-request.ts';
 export { baseModelIn } from './monitor/open-watch.ts';
 export { bagOfWordsWarnings, outcomeWarnings } from './monitor/outcome-warnings.ts';
+export {
+  amountOfBytes,
+  type LimitOptions,
+  limitReaders,
+  limitsChangeOf,
+  orNone,
+} from './operate/limits-from-words.ts';
+export { policyInWords, rulesInWords } from './operate/policy-in-words.ts';
 export { stopHolder } from './operate/stop-peer.ts';
 export { replayOf } from './operate/withdraw.ts';
 export { checkHasClassSums } from './operate/withdraw-sums.ts';
@@ -232,9 +240,17 @@ export type { AskedTable } from './review/questions.ts';
 export type { ReviewedFile } from './review/review-files.ts';
 export type { ReviewQuestions, StartReview } from './review/review-start.ts';
 export type { Reading, StartForm } from './review/start-form.ts';
+export { environmentFileOf, proxyVariables } from './service/environment-file.ts';
+export { launchdPlan } from './service/launchd.ts';
+export { ServiceManager } from './service/manager.ts';
+export type { ServiceInit, ServiceOptions } from './service/service.ts';
+export { appendLog, supervise } from './service/supervisor.ts';
+export { systemdPlan } from './service/systemd.ts';
+export { taskPlan } from './service/task-scheduler.ts';
 export { savedData, startPeer } from './train/open-training.ts';
 export { resultSections } from './use/all-sites/result-sections.ts';
 export { checkMayExport } from './use/export/exported-state.ts';
+export { nextStepsInWords, nextStepsOf } from './use/export/next-steps.ts';
 export { driftInWords, metricRows, outcomeRows } from './use/metrics-in-words.ts';
 export { temperatureDefault } from './use/use-model.ts';
 

@@ -22,7 +22,7 @@ export { makeFolder } from './files/make-folder.ts';
 export { type NamedFile, openNamed } from './files/named-file.ts';
 export { nameVector, readNamed, readVector, saveVector, sha256 } from './files/named-vectors.ts';
 export { pathKeys } from './files/path-keys.ts';
-export { hasLauncher, portableFolder } from './files/portable-folder.ts';
+export { portableFolder } from './files/portable-folder.ts';
 export { readErrorOf } from './files/read-error.ts';
 export { readInto } from './files/read-into.ts';
 export { realPathOf } from './files/real-path.ts';

@@ -12,7 +12,7 @@ import { formatRunLink } from '@murmuration/run';
 import { verifySignature } from '@murmuration/store';
 import { foundRun } from '../../../packages/cli/src/demo/found-run.ts';
 import { PeerProcess } from '../../../packages/cli/src/demo/peer-process.ts';
-import { CliError } from '../../../packages/cli/src/errors.ts';
+import { CliError } from '../../../packages/system/src/command/errors.ts';
 import { model, stallSeconds, training } from './defaults.ts';
 import { readFolder } from './folder.ts';
 import { areEqual, Ledgers, type Round } from './ledgers.ts';

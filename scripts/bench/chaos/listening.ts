@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Cid } from '@murmuration/base';
 import { exitInWords, launch } from '../../../packages/cli/src/demo/peer-process.ts';
-import { CliError } from '../../../packages/cli/src/errors.ts';
+import { CliError } from '../../../packages/system/src/command/errors.ts';
 
 export interface ListenerInit {
   readonly runId: Cid;

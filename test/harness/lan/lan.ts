@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import { createInterface, type Interface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { second } from '@murmuration/base';
-import { CliError } from '../../../packages/cli/src/errors.ts';
+import { CliError } from '../../../packages/system/src/command/errors.ts';
 
 export interface LanInit {
   readonly ports: number;

@@ -1,6 +1,6 @@
 /** Where a chat's questions come from. */
 import { createInterface } from 'node:readline';
-import { stopOnSignals } from '../terminal/signals.ts';
+import { stopOnSignals } from '@murmuration/system/command';
 
 export interface Turns {
   /** Whether somebody sits there and can ask again. */

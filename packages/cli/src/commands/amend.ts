@@ -11,10 +11,10 @@ import {
   settingTable,
 } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
+import { commandLine } from '@murmuration/system/command';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
-import { commandLine } from '../words/command-line.ts';
 import { consequencesOf, reviewInWords } from '../words/review-in-words.ts';
 import { addOverride, collect, type StoreOptions, wholeNumber, withJson, withStore } from './options.ts';
 import { settingOption } from './setting-options.ts';

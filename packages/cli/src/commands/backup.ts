@@ -1,10 +1,9 @@
 import { type Backup, backUp, restore } from '@murmuration/run';
+import { formatBytes, untilInterrupted } from '@murmuration/system/command';
 import type { Command } from 'commander';
-import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { advise } from '../words/advice.ts';
 import { peerInWords, restoredInWords } from '../words/backup-in-words.ts';
-import { formatBytes } from '../words/format.ts';
 import { type StoreOptions, withJson, withStore } from './options.ts';
 
 interface BackupCommandOptions extends StoreOptions {

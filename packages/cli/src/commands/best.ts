@@ -1,7 +1,7 @@
 import { type BestRound, bestRound } from '@murmuration/run';
+import { lossInWords } from '@murmuration/system/command';
 import type { Command } from 'commander';
 import { formatTable } from '../terminal/table.ts';
-import { lossInWords } from '../words/format.ts';
 import { missedBestInWords } from './missed-best.ts';
 import { type StoreOptions, withJson, withStore } from './options.ts';
 

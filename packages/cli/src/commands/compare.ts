@@ -7,12 +7,11 @@ import {
   type ModelComparison,
   trainAlone,
 } from '@murmuration/run';
+import { counted, untilInterrupted } from '@murmuration/system/command';
 import type { Command } from 'commander';
-import { untilInterrupted } from '../terminal/signals.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
 import { comparisonInWords } from '../words/comparison-in-words.ts';
-import { counted } from '../words/format.ts';
 import { readingLine } from '../words/progress-in-words.ts';
 import { collect, type StoreOptions, wholeNumber, withJson, withStore } from './options.ts';
 import { type PersonalChoice, withProgress } from './personal-option.ts';

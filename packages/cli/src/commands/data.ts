@@ -9,15 +9,14 @@ import {
   describeTexts,
   savedData,
 } from '@murmuration/run';
+import { counted, exitCodes, formatBytes, formatCount } from '@murmuration/system/command';
 import { type Command, Option } from 'commander';
 import { defaultStore } from '../default-store.ts';
-import { exitCodes } from '../exit-codes.ts';
 import { createProgressLine } from '../terminal/live-view.ts';
 import { downloadModels } from '../terminal/preparation-view.ts';
 import { formatTable } from '../terminal/table.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
 import { findingsInWords } from '../words/findings-in-words.ts';
-import { counted, formatBytes, formatCount } from '../words/format.ts';
 import { readingLine } from '../words/progress-in-words.ts';
 import { unitsInWords } from '../words/samples-in-words.ts';
 import { clipsInWords } from '../words/speech-in-words.ts';

@@ -1,10 +1,9 @@
+import { exitCodes, stopOnSignals } from '@murmuration/system/command';
 import { type Command, Option } from 'commander';
 import { languages } from '../demo/defaults.ts';
 import type { DemoOptions } from '../demo/demo.ts';
 import { createDemoView, type DemoView } from '../demo/demo-view.ts';
 import { describeResult, resultOf } from '../demo/result.ts';
-import { exitCodes } from '../exit-codes.ts';
-import { stopOnSignals } from '../terminal/signals.ts';
 import { wholeNumber, withJson } from './options.ts';
 
 interface DemoCommandOptions {

@@ -1,11 +1,9 @@
 import { type Diagnosis, diagnose, parseRunLink, type Stall, stallIn, type Verdict } from '@murmuration/run';
+import { exitCodes, formatDuration, untilInterrupted } from '@murmuration/system/command';
 import { isTorch } from '@murmuration/trainer';
 import type { Command } from 'commander';
-import { exitCodes } from '../exit-codes.ts';
-import { untilInterrupted } from '../terminal/signals.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
 import { diagnosisInWords } from '../words/diagnosis-in-words.ts';
-import { formatDuration } from '../words/format.ts';
 import { programFromWords } from '../words/program-from-words.ts';
 import { stallInWords } from '../words/stall-in-words.ts';
 import { trainerTestInWords } from '../words/trainer-test-in-words.ts';

@@ -14,8 +14,8 @@ import {
   type SetProgress,
   valueInWords,
 } from '@murmuration/run';
+import { badOption, counted } from '@murmuration/system/command';
 import { type Command, Option } from 'commander';
-import { badOption } from '../errors.ts';
 import { allSitesView } from '../terminal/all-sites-view.ts';
 import { metricsParagraphs } from '../terminal/metrics-view.ts';
 import { downloadModels } from '../terminal/preparation-view.ts';
@@ -23,7 +23,6 @@ import { formatTable } from '../terminal/table.ts';
 import { createTimedLine, type TimedLine } from '../terminal/timed-line.ts';
 import { wrapLine } from '../terminal/wrap-line.ts';
 import { partInWords } from '../words/edition-in-words.ts';
-import { counted } from '../words/format.ts';
 import { type Figures, ownOutcomeRows } from '../words/own-outcome-in-words.ts';
 import { remarksInWords } from '../words/samples-in-words.ts';
 import { speechParagraphs } from '../words/speech-in-words.ts';

@@ -1,8 +1,8 @@
 import { type ExclusionState, exclude } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
+import { commandLine } from '@murmuration/system/command';
 import type { Command } from 'commander';
 import { sendingInWords } from '../words/amendment-in-words.ts';
-import { commandLine } from '../words/command-line.ts';
 import { type StoreOptions, withJson, withStore } from './options.ts';
 
 interface ExcludeCommandOptions extends StoreOptions {

@@ -3,6 +3,8 @@ import { pixelRangeInWords, pixelRangeOf } from '@murmuration/base';
 import {
   checkMayExport,
   exportModel,
+  nextStepsInWords,
+  nextStepsOf,
   partOperations,
   type SavedModel,
   type SaveModelOptions,
@@ -10,13 +12,11 @@ import {
   saveModel,
   settingsOf,
 } from '@murmuration/run';
+import { badOption, untilInterrupted } from '@murmuration/system/command';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { badOption } from '../errors.ts';
 import { withDownloads } from '../terminal/preparation-view.ts';
-import { untilInterrupted } from '../terminal/signals.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
-import { nextStepsInWords, nextStepsOf } from '../words/next-steps.ts';
 import { partOption, withBest, withJson, withStore } from './options.ts';
 import { havePersonal, type PersonalChoice, personalOption, withConsent } from './personal-option.ts';
 import { warnOfStatistics } from './warn-of-statistics.ts';

@@ -1,8 +1,8 @@
 import { type Extension, extend } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
+import { formatShare } from '@murmuration/system/command';
 import type { Command } from 'commander';
 import { sendingInWords } from '../words/amendment-in-words.ts';
-import { formatShare } from '../words/format.ts';
 import { type StoreOptions, wholeNumber, withJson, withStore } from './options.ts';
 
 interface ExtendCommandOptions extends StoreOptions {

@@ -10,13 +10,12 @@ import {
   parseRunLink,
   type RunSettings,
 } from '@murmuration/run';
+import { commandLine, formatBytes } from '@murmuration/system/command';
 import type { GroupCost } from '@murmuration/tokenizer';
 import type { Command } from 'commander';
 import { printError } from '../print-error.ts';
 import { withPreparation } from '../terminal/preparation-view.ts';
 import { advise } from '../words/advice.ts';
-import { commandLine } from '../words/command-line.ts';
-import { formatBytes } from '../words/format.ts';
 import { rulesInWords } from '../words/rules-in-words.ts';
 import { classesInWords } from '../words/samples-in-words.ts';
 import { printable } from '../words/text-width.ts';

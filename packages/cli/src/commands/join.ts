@@ -1,8 +1,7 @@
 import { join, parseRunLink, planJoin, RunError, type RunLink } from '@murmuration/run';
+import { badOption, untilInterrupted } from '@murmuration/system/command';
 import type { Command } from 'commander';
-import { badOption } from '../errors.ts';
 import { printJoinPlan } from '../terminal/data-review.ts';
-import { untilInterrupted } from '../terminal/signals.ts';
 import { type PeerOptions, savedOptionsNote, withPeerOptions } from './options.ts';
 
 /**

@@ -2,14 +2,13 @@ import { join } from 'node:path';
 import { second } from '@murmuration/base';
 import { checkHasClassSums, leaveWaitMs, removeFolder, stopPeer } from '@murmuration/run';
 import { openStore, readStore } from '@murmuration/store';
+import { CliError, commandLine } from '@murmuration/system/command';
 import type { Command } from 'commander';
-import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
 import { sayFarewell } from '../terminal/farewell.ts';
 import { type LeaveOptions, settleReplay, withdrawSums } from '../terminal/withdrawal.ts';
 import { advise } from '../words/advice.ts';
-import { commandLine } from '../words/command-line.ts';
 import { decimalNumber, withStore } from './options.ts';
 
 export function addLeave(program: Command): void {

@@ -1,9 +1,8 @@
 /** `murmur limits`, `pause` and `resume`: what an owner allows a peer. */
 
 import { isStatisticsOnly } from '@murmuration/base';
-import { limitsOf, peerOf, settingsOf } from '@murmuration/run';
+import { type LimitOptions, limitsChangeOf, limitsOf, peerOf, settingsOf } from '@murmuration/run';
 import type { Command } from 'commander';
-import { type LimitOptions, limitsChangeOf } from '../words/limits-from-words.ts';
 import { limitsInWords, pauseInWords } from '../words/limits-in-words.ts';
 import { type StoreOptions, withJson, withLimitOptions, withStore } from './options.ts';
 

@@ -1,6 +1,6 @@
 import { currentLink, formatRunLink, formatRunWord, statusOf } from '@murmuration/run';
+import { CliError } from '@murmuration/system/command';
 import type { Command } from 'commander';
-import { CliError } from '../errors.ts';
 import { printError } from '../print-error.ts';
 import { printInvitationNotes, reachInWords } from './invitation-notes.ts';
 import { type StoreOptions, withJson, withStore } from './options.ts';

@@ -7,13 +7,12 @@ import {
   readLog,
   readVolunteers,
 } from '@murmuration/run';
+import { badOption, formatBytes, formatCount, formatShare, lossInWords } from '@murmuration/system/command';
 import { type Command, Option } from 'commander';
-import { badOption } from '../errors.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
 import { formatTable } from '../terminal/table.ts';
 import { openingInWords, planInWords } from '../words/amendment-in-words.ts';
 import { releaseInWords, resultsInWords } from '../words/evaluations-in-words.ts';
-import { formatBytes, formatCount, formatShare, lossInWords } from '../words/format.ts';
 import { shortName } from '../words/peer-names.ts';
 import { guaranteeInBrief } from '../words/privacy-in-words.ts';
 import { printable } from '../words/text-width.ts';

@@ -1,8 +1,8 @@
 import { FactError } from '@murmuration/base';
 import { type BestRound, bestRound } from '@murmuration/run';
+import { lossInWords } from '@murmuration/system/command';
 import type { Command } from 'commander';
 import { printError } from '../print-error.ts';
-import { lossInWords } from '../words/format.ts';
 
 /** Why `--best` may not give the best model. Nothing where it does, or gives none. */
 export function missedBestInWords({ best, available, unit, isPooled }: BestRound): string | undefined {

@@ -1,12 +1,10 @@
 import { FactError, second } from '@murmuration/base';
 import type { InspectionProgress } from '@murmuration/engine';
 import { knownOf, settledDataPaths, trainingRequest } from '@murmuration/run';
-import { exitCodes } from '../exit-codes.ts';
+import { exitCodes, formatBytes, formatDuration, stopOnSignals } from '@murmuration/system/command';
 import { downloadModels } from '../terminal/preparation-view.ts';
-import { stopOnSignals } from '../terminal/signals.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
-import { formatBytes, formatDuration } from '../words/format.ts';
 import { gradientReport } from '../words/gradient-report.ts';
 import { operatorRows, type ShowOptions } from './model-show.ts';
 

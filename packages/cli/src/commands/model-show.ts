@@ -14,10 +14,10 @@ import {
   type ValueInfo,
 } from '@murmuration/graph';
 import { knownOf, type TrainingOptions, trainingRequest } from '@murmuration/run';
+import { formatCount } from '@murmuration/system/command';
 import { downloadModels } from '../terminal/preparation-view.ts';
 import { formatTable } from '../terminal/table.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
-import { formatCount } from '../words/format.ts';
 import { printable, printableLines } from '../words/text-width.ts';
 import { tieText } from './training-options.ts';
 

@@ -12,11 +12,11 @@ import {
 } from '@murmuration/base';
 import { type Guarantee, PrivacyError, parseGuarantee } from '@murmuration/privacy';
 import { type Overrides, parseOverride } from '@murmuration/recipe';
+import { amountOfBytes, type LimitOptions, limitReaders } from '@murmuration/run';
 import type { DeviceWish } from '@murmuration/training';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { defaultStore } from '../default-store.ts';
 import { restoringCommas } from '../words/comma-lists.ts';
-import { amountOfBytes, type LimitOptions, limitReaders } from '../words/limits-from-words.ts';
 import { programFromWords } from '../words/program-from-words.ts';
 import { type Listening, parseListening } from './listening.ts';
 import { warnOfMissedBest } from './missed-best.ts';
@@ -26,6 +26,17 @@ const devices = ['auto', 'cpu', 'cuda', 'webgpu', 'dml', 'coreml'] as const sati
 
 /** Linux's `PATH_MAX`. */
 const pathLengthMax = 4_096;
+
+/** Commander names the option and its value only in an error of its own class. */
+export const argument =
+  <Value>(read: (text: string) => Value) =>
+  (text: string): Value => {
+    try {
+      return read(text);
+    } catch (error) {
+      throw new InvalidArgumentError((error as Error).message);
+    }
+  };
 
 /** For commander: a whole number in [min, max]; its error names what was expected. */
 export const wholeNumber =
@@ -103,14 +114,22 @@ function spentEpsilon(text: string): number {
 /** What the owner allows a peer; `join`, `start` and `limits` have these. All of it is remembered. */
 export const withLimitOptions = (command: Command): Command =>
   command
-    .option('--memory <size>', 'memory limit, such as 2GB, or none', limitReaders.memory)
-    .option('--disk <size>', 'size limit of the data directory, such as 20GB, or none', limitReaders.disk)
-    .option('--up <rate>', 'upload bandwidth limit, such as 1MB/s or 8Mbit/s, or none', limitReaders.up)
-    .option('--down <rate>', 'download bandwidth limit, such as 5MB/s, or none', limitReaders.down)
+    .option('--memory <size>', 'memory limit, such as 2GB, or none', argument(limitReaders.memory))
+    .option(
+      '--disk <size>',
+      'size limit of the data directory, such as 20GB, or none',
+      argument(limitReaders.disk),
+    )
+    .option(
+      '--up <rate>',
+      'upload bandwidth limit, such as 1MB/s or 8Mbit/s, or none',
+      argument(limitReaders.up),
+    )
+    .option('--down <rate>', 'download bandwidth limit, such as 5MB/s, or none', argument(limitReaders.down))
     .option(
       '--hours <from-to>',
       'train only in these hours of local time, such as 20-7, or none; the peer votes and serves all day',
-      limitReaders.hours,
+      argument(limitReaders.hours),
     )
     .option('--when-idle', 'train only while the machine is otherwise idle')
     .option('--no-when-idle', 'train alongside other programs, at a lower priority (default)')
@@ -386,7 +405,7 @@ const withEngineOptions = (command: Command): Command =>
     .option(
       '--daily-writes <size>',
       'how much the peer writes per day for checkpoints and other copies of the model, or none (default: 50GB)',
-      (text: string) => amountOfBytes(1e6, '50GB')(text) || Number.MAX_SAFE_INTEGER,
+      (text: string) => argument(amountOfBytes(1e6, '50GB'))(text) || Number.MAX_SAFE_INTEGER,
     )
     .option('--observer', 'follow the run without training')
     .option('--no-observer', 'train (default)');

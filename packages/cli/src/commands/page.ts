@@ -3,12 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from '@murmuration/page';
 import { acceptAmendment, formatRunWord, settingsOf } from '@murmuration/run';
+import { CliError, exitCodes, stopOnSignals } from '@murmuration/system/command';
 import { type Command, Option } from 'commander';
-import { CliError } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
-import { openInBrowser } from '../page/open-in-browser.ts';
 import { printError } from '../print-error.ts';
-import { stopOnSignals } from '../terminal/signals.ts';
+import { openInBrowser } from '../terminal/open-in-browser.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { readLinkArguments } from './join.ts';
 import { type Listening, parseListening } from './listening.ts';
@@ -58,8 +56,7 @@ function refusePublicOptions({ peerListen, mdns, about, publishLink }: PageOptio
 }
 
 async function showOwn({ store, listen, open }: PageOptions): Promise<void> {
-  const { openOwnPage } = await import('../page/open-page.ts');
-  const { servedPage } = await import('../page/page-files.ts');
+  const { openOwnPage, servedPage } = await import('@murmuration/page');
   const found = await servedPage(store);
   const isThere = found !== undefined && (!listen || new URL(found).host === `${listen.host}:${listen.port}`);
   const served = isThere ? found : undefined;
@@ -143,7 +140,7 @@ async function showRun(
 async function show(words: readonly string[], options: PageOptions, command: Command): Promise<void> {
   const { store, home, worker } = options;
   if (worker && home) return (await import('../home/job-process.ts')).runJob();
-  if (worker) return (await import('../page/worker-tasks.ts')).runTasks(store);
+  if (worker) return (await import('@murmuration/page')).runTasks(store);
   if (words.length > 0 && !home) return showRun(words, options);
   refusePublicOptions(options);
   const hasRun = command.getOptionValueSource('store') !== 'default' || existsSync(store);

@@ -2,8 +2,8 @@ import { resolve } from 'node:path';
 import { computeSettingsOf, type TextSettings } from '@murmuration/base';
 import { type PeerConfigInput, readSites } from '@murmuration/peer';
 import type { PeerRequest } from '@murmuration/run';
-import { badOption } from '../errors.ts';
-import { limitsChangeOf, orNone } from '../words/limits-from-words.ts';
+import { limitsChangeOf, orNone } from '@murmuration/run';
+import { badOption } from '@murmuration/system/command';
 import { dataSettingsIn, type PeerOptions } from './options.ts';
 
 /** Programs and scripts wait for the end of the command; people see that it keeps running. */

@@ -1,9 +1,9 @@
 /** `--personal`, for the commands that use a model. */
 
 import { type PersonalProgress, trainPersonal } from '@murmuration/run';
+import { stopOnSignals } from '@murmuration/system/command';
 import { type Command, Option } from 'commander';
 import { printError } from '../print-error.ts';
-import { stopOnSignals } from '../terminal/signals.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
 import { readingLine } from '../words/progress-in-words.ts';
 

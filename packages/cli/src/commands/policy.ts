@@ -18,7 +18,7 @@ async function showPolicy({ store, json, example }: PolicyOptions): Promise<void
     console.log(JSON.stringify(report));
     return;
   }
-  const { policyInWords } = await import('../words/policy-in-words.ts');
+  const { policyInWords } = await import('@murmuration/run');
   for (const line of policyInWords(report)) sayWrapped(line, line.startsWith('line ') ? 9 : 0);
 }
 

@@ -1,8 +1,8 @@
 import { formatSchema } from '@murmuration/datasets';
 import type { DescribedTable } from '@murmuration/run';
+import { counted } from '@murmuration/system/command';
 import { printError } from '../print-error.ts';
 import { formatTable } from '../terminal/table.ts';
-import { counted } from '../words/format.ts';
 import { remarksInWords, unitsInWords } from '../words/samples-in-words.ts';
 import { printable } from '../words/text-width.ts';
 

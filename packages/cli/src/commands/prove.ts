@@ -8,10 +8,10 @@ import {
   writeProofFile,
 } from '@murmuration/run';
 import { readStore } from '@murmuration/store';
+import { counted, formatBytes } from '@murmuration/system/command';
 import type { Command } from 'commander';
 import { printError } from '../print-error.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
-import { counted, formatBytes } from '../words/format.ts';
 import { type StoreOptions, withJson, withStore } from './options.ts';
 
 interface ProveOptions extends StoreOptions {

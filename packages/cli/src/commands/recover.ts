@@ -1,8 +1,8 @@
 import { type RecoveryPlan, recover, type SparePlan, signWithSpare } from '@murmuration/run';
+import { commandLine } from '@murmuration/system/command';
 import type { Command } from 'commander';
 import { printError } from '../print-error.ts';
 import { confirm } from '../terminal/confirm.ts';
-import { commandLine } from '../words/command-line.ts';
 import { exposedInWords } from './id.ts';
 import { collect, type StoreOptions, withJson, withStore } from './options.ts';
 

@@ -1,7 +1,7 @@
 import { evaluationsIn, type Release, type RunEvaluations, release, statusOf } from '@murmuration/run';
 import { processUsing } from '@murmuration/store';
+import { badOption } from '@murmuration/system/command';
 import type { Command } from 'commander';
-import { badOption } from '../errors.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
 import { sendingInWords } from '../words/amendment-in-words.ts';
 import { resultsInWords, signersInWords } from '../words/evaluations-in-words.ts';

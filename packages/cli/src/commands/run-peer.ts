@@ -1,15 +1,17 @@
+import { withSentence } from '@murmuration/base';
 import type { Page } from '@murmuration/page';
 import { type Peer, type PeerEvent, type PeerStatus, savePeer } from '@murmuration/peer';
 import {
   currentLink,
   formatRunWord,
+  limitsChangeOf,
   type PeerRequest,
   partOperations,
   reviewOperations,
   settingsOf,
   type TrainingPlan,
 } from '@murmuration/run';
-import { exitCodes } from '../exit-codes.ts';
+import { commandLine, exitCodes, type SignalWatch, stopOnSignals } from '@murmuration/system/command';
 import { printError } from '../print-error.ts';
 import { checkTensorboardFolder } from '../tensorboard/check-folder.ts';
 import { logToTensorboard } from '../tensorboard/log-peer.ts';
@@ -21,12 +23,8 @@ import { createPeerLog } from '../terminal/peer-log.ts';
 import { createPeerScreen } from '../terminal/peer-screen.ts';
 import { type HeldView, type PeerView, withHold } from '../terminal/peer-view.ts';
 import { createPreparationView, withPreparation } from '../terminal/preparation-view.ts';
-import { type SignalWatch, stopOnSignals } from '../terminal/signals.ts';
 import { endedWarning } from '../words/absence-in-words.ts';
-import { commandLine } from '../words/command-line.ts';
-import { limitsChangeOf } from '../words/limits-from-words.ts';
 import { excessInWords } from '../words/limits-in-words.ts';
-import { withSentence } from '../words/remedy.ts';
 import { invitationNotes, reachInWords } from './invitation-notes.ts';
 import type { PeerOptions } from './options.ts';
 import { peerRequestOf } from './peer-request.ts';
@@ -143,7 +141,7 @@ function showPage(peer: Peer, { store, page: place }: PeerOptions, view: PeerVie
   });
   async function open(): Promise<Page | undefined> {
     try {
-      const { openOwnPage } = await import('../page/open-page.ts');
+      const { openOwnPage } = await import('@murmuration/page');
       const page = await openOwnPage({ store, peer, ...(place || {}) });
       if (process.stdout.isTTY) {
         view.tell('dashboard:');

@@ -1,5 +1,5 @@
+import { badOption } from '@murmuration/system/command';
 import type { Command } from 'commander';
-import { badOption } from '../errors.ts';
 import type { SentCommandOptions } from '../terminal/sent-view.ts';
 import { momentFromWords } from '../words/moment-from-words.ts';
 import { withJson, withStore } from './options.ts';

@@ -1,10 +1,9 @@
 import { hostname } from 'node:os';
 import type { Answered, Endpoint } from '@murmuration/run/endpoint';
 import { type OpenedBook, openSentBook } from '@murmuration/store';
+import { exitCodes, stopOnSignals } from '@murmuration/system/command';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { exitCodes } from '../exit-codes.ts';
 import { createLogLines } from '../terminal/log-lines.ts';
-import { stopOnSignals } from '../terminal/signals.ts';
 import { printable } from '../words/text-width.ts';
 import { type Listening, parseListening } from './listening.ts';
 import { type NewestModelOptions, withNewestModel } from './newest-model.ts';

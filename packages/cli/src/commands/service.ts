@@ -1,14 +1,15 @@
-import { savedData, statusOf } from '@murmuration/run';
+import type { ServiceOptions } from '@murmuration/run';
+import {
+  environmentFileOf,
+  proxyVariables,
+  ServiceManager,
+  savedData,
+  statusOf,
+  supervise,
+} from '@murmuration/run';
+import { CliError, commandLine, entryFile, exitCodes } from '@murmuration/system/command';
 import type { Command } from 'commander';
-import { entryFile } from '../entry-file.ts';
-import { CliError } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
-import { environmentFileOf, proxyVariables } from '../service/environment-file.ts';
-import { ServiceManager } from '../service/manager.ts';
-import type { ServiceOptions } from '../service/service.ts';
-import { supervise } from '../service/supervisor.ts';
-import { commandLine } from '../words/command-line.ts';
 import { withStore } from './options.ts';
 
 async function install(options: ServiceOptions): Promise<void> {

@@ -13,8 +13,16 @@ import {
   settingsOf,
   stallOf,
 } from '@murmuration/run';
+import {
+  counted,
+  exitCodes,
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatShare,
+  lossInWords,
+} from '@murmuration/system/command';
 import type { Command } from 'commander';
-import { exitCodes } from '../exit-codes.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
 import { absenceParts } from '../words/absence-in-words.ts';
 import { advise } from '../words/advice.ts';
@@ -22,14 +30,6 @@ import { planInWords } from '../words/amendment-in-words.ts';
 import { reachableInWords } from '../words/dial-in-words.ts';
 import { copiesInWords, editionRows } from '../words/edition-in-words.ts';
 import { evaluationRows } from '../words/evaluations-in-words.ts';
-import {
-  counted,
-  formatBytes,
-  formatCount,
-  formatDuration,
-  formatShare,
-  lossInWords,
-} from '../words/format.ts';
 import { restReason, unenforcedInWords } from '../words/limits-in-words.ts';
 import { metricsLine } from '../words/metrics-in-words.ts';
 import { ownOutcomeRows } from '../words/own-outcome-in-words.ts';

@@ -1,7 +1,7 @@
 /** `--loss` and `--train`: a kind, and settings behind a colon, as in `lora:r=8,targets=q_proj,v_proj`. */
 
 import type { LossSettings, Trainable } from '@murmuration/graph';
-import { badOption, type CliError } from '../errors.ts';
+import { badOption, type CliError } from '@murmuration/system/command';
 import { restoringCommas } from '../words/comma-lists.ts';
 
 const invalid = (option: string, expected: string, got: string): CliError =>

@@ -1,7 +1,6 @@
 import type { CheckedEdition } from '@murmuration/protocol';
-import { CliError } from '../errors.ts';
+import { CliError, counted, formatCount } from '@murmuration/system/command';
 import { formatTable } from '../terminal/table.ts';
-import { counted, formatCount } from '../words/format.ts';
 import { printable } from '../words/text-width.ts';
 
 /** Prints an edition that has passed its checks. `expected` is the trunk's id in a link. */

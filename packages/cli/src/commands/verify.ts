@@ -8,12 +8,10 @@ import {
   type Verification,
   verify,
 } from '@murmuration/run';
+import { CliError, counted, exitCodes, formatCount } from '@murmuration/system/command';
 import type { Command } from 'commander';
-import { CliError } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
 import { createAuditView } from '../terminal/audit-progress.ts';
 import { openingInWords, planInWords } from '../words/amendment-in-words.ts';
-import { counted, formatCount } from '../words/format.ts';
 import { shortName } from '../words/peer-names.ts';
 import { printable } from '../words/text-width.ts';
 import { type StoreOptions, withJson, withStore } from './options.ts';

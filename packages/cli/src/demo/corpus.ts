@@ -6,7 +6,7 @@ import { existsSync, renameSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeTree, whenFree } from '@murmuration/system';
-import { CliError } from '../errors.ts';
+import { CliError } from '@murmuration/system/command';
 import { cleanMarkdown, isMostlyAscii, usesLatinScript } from './prose.ts';
 import { type FetchOptions, publishedFiles } from './published-files.ts';
 

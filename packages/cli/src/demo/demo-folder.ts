@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkSurvivesUpdate, processUsing } from '@murmuration/store';
 import { removeTree } from '@murmuration/system';
-import { CliError } from '../errors.ts';
+import { CliError } from '@murmuration/system/command';
 import { languages } from './defaults.ts';
 
 /** Where the demo keeps what. */

@@ -1,8 +1,8 @@
 /** What the demo shows while it runs: one row per peer, kept at the bottom; events in words above. */
 
+import { formatBytes, formatCount, formatDuration } from '@murmuration/system/command';
 import { createLiveView } from '../terminal/live-view.ts';
 import { fittingTable } from '../terminal/table.ts';
-import { formatBytes, formatCount, formatDuration } from '../words/format.ts';
 import { languageName } from './defaults.ts';
 import type { DemoWatcher } from './demo.ts';
 import type { PeerProcess } from './peer-process.ts';

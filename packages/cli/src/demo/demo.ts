@@ -7,8 +7,7 @@ import { availableParallelism } from 'node:os';
 import type { Cid } from '@murmuration/base';
 import type { PeerEvent } from '@murmuration/peer';
 import { formatRunLink, formatRunWord, invite, peerOf } from '@murmuration/run';
-import { CliError } from '../errors.ts';
-import { formatBytes } from '../words/format.ts';
+import { CliError, formatBytes } from '@murmuration/system/command';
 import { prepareCorpus } from './corpus.ts';
 import {
   absenceMinMs,

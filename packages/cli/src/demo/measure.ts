@@ -5,7 +5,7 @@ import { assert } from '@murmuration/base';
 import { createEngine } from '@murmuration/engine';
 import { engineInitOf, openOffline } from '@murmuration/peer';
 import { removeTree } from '@murmuration/system';
-import { CliError } from '../errors.ts';
+import { CliError } from '@murmuration/system/command';
 import { evaluationBytesMax, languageName } from './defaults.ts';
 import type { DemoRun } from './demo.ts';
 

@@ -16,8 +16,7 @@ import {
   partOperations,
   type RunningKeeper,
 } from '@murmuration/run';
-import { CliError } from '../errors.ts';
-import { formatCount } from '../words/format.ts';
+import { CliError, formatCount } from '@murmuration/system/command';
 import { prepareCorpus } from './corpus.ts';
 import { languageName, partsStory, stallTimeoutMs } from './defaults.ts';
 import type { DemoOptions } from './demo.ts';

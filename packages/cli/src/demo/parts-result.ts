@@ -1,6 +1,5 @@
+import { commandLine, formatCount } from '@murmuration/system/command';
 import { formatTable } from '../terminal/table.ts';
-import { commandLine } from '../words/command-line.ts';
-import { formatCount } from '../words/format.ts';
 import { languageName, partsStory } from './defaults.ts';
 import type { PartsDemoResult } from './parts-demo.ts';
 

@@ -5,8 +5,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
-import { entryFile } from '../entry-file.ts';
-import { CliError } from '../errors.ts';
+import { CliError, entryFile } from '@murmuration/system/command';
 import { stderrLinesMax, stopGraceMs } from './defaults.ts';
 
 interface LaunchInit {

@@ -12,7 +12,7 @@ import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { minute } from '@murmuration/base';
 import { portableFolder, removeTree, whenFree } from '@murmuration/system';
-import { CliError } from '../errors.ts';
+import { CliError } from '@murmuration/system/command';
 import { userCache } from '../user-cache.ts';
 
 export interface PublishedPackage {

@@ -1,8 +1,7 @@
 /** The demo's closing table, and the same facts as one JSON object. */
 
+import { commandLine, formatBytes } from '@murmuration/system/command';
 import { formatTable } from '../terminal/table.ts';
-import { commandLine } from '../words/command-line.ts';
-import { formatBytes } from '../words/format.ts';
 import { languageName } from './defaults.ts';
 import type { DemoRun } from './demo.ts';
 import type { Measurement } from './measure.ts';

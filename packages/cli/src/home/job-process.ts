@@ -1,7 +1,8 @@
 /** Runs one task of the home screen. It stops cleanly when its input closes, also after a crash of its parent. */
 import { once } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
-import type { Activity } from '@murmuration/page';
+import type { Activity, JobNews, Task } from '@murmuration/page';
+import { activityEveryMs, inHomeWords, problemOf } from '@murmuration/page';
 import type { PeerEvent } from '@murmuration/peer';
 import {
   leave,
@@ -11,13 +12,9 @@ import {
   settledDataPaths,
   startPeer,
 } from '@murmuration/run';
-import { exitCodes } from '../exit-codes.ts';
+import { exitCodes, stopOnSignals } from '@murmuration/system/command';
 import { createPeerLog } from '../terminal/peer-log.ts';
-import { stopOnSignals } from '../terminal/signals.ts';
-import { activityEveryMs } from './defaults.ts';
-import type { JobNews, Task } from './job.ts';
 import { createNotices } from './notices.ts';
-import { inHomeWords, problemOf } from './problem.ts';
 
 const send = (news: JobNews): Promise<unknown> => new Promise((resolve) => process.send?.(news, resolve));
 

@@ -7,20 +7,22 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { second } from '@murmuration/base';
-import { createHome } from '@murmuration/page';
+import {
+  addressOf,
+  createHome,
+  forgetKey,
+  homeActions,
+  launchMs,
+  launchPollMs,
+  noteAddress,
+  problemOf,
+  RunList,
+} from '@murmuration/page';
 import { stateFolder } from '@murmuration/peer';
 import { lockFolder, processUsing, StoreError } from '@murmuration/store';
+import { CliError, entryFile, exitCodes, stopOnSignals } from '@murmuration/system/command';
 import type { Listening } from '../commands/listening.ts';
-import { entryFile } from '../entry-file.ts';
-import { CliError } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
-import { openInBrowser } from '../page/open-in-browser.ts';
-import { addressOf, forgetKey, noteAddress } from '../page/page-files.ts';
-import { stopOnSignals } from '../terminal/signals.ts';
-import { launchMs, launchPollMs } from './defaults.ts';
-import { homeActions } from './home-actions.ts';
-import { problemOf } from './problem.ts';
-import { RunList } from './run-list.ts';
+import { openInBrowser } from '../terminal/open-in-browser.ts';
 
 interface LaunchOptions {
   readonly listen?: Listening;

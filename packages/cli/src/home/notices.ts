@@ -1,9 +1,10 @@
 /** The warnings of a peer's start, for its card. The dashboard reports the conditions that come and go. */
+
+import { inHomeWords } from '@murmuration/page';
 import type { PeerEvent } from '@murmuration/peer';
 import type { Progress } from '@murmuration/run';
 import { eventInWords } from '../words/event-in-words.ts';
 import { levelOf } from '../words/event-level.ts';
-import { inHomeWords } from './problem.ts';
 
 type Source = PeerEvent | Extract<Progress, { kind: 'notice' }>;
 

@@ -1,15 +1,12 @@
-import { second } from '@murmuration/base';
 import type { PeerStatus } from '@murmuration/peer';
+import type { RunGlance } from '@murmuration/run/read-run';
+import { noteMs, statusNow } from '@murmuration/run/read-run';
+import { formatDuration } from '@murmuration/system/command';
 import { defaultStore } from '../default-store.ts';
 import { absenceParts, lacksQuorum } from '../words/absence-in-words.ts';
-import { formatDuration } from '../words/format.ts';
 import { restInBrief } from '../words/limits-in-words.ts';
 import { isQueued, poolParts } from '../words/pool-in-words.ts';
 import { lacksMembers } from '../words/status-rows.ts';
-import type { RunGlance } from './read-run.ts';
-
-/** A running peer notes every five seconds how it is; what is older is from before its start. */
-const noteMs = 20 * second;
 
 /** A command that helps, and what it does. */
 export type Step = readonly [words: readonly string[], purpose: string];
@@ -31,10 +28,6 @@ function headlineOf({ isRunning, round, saved, problem }: RunGlance, nowMs: numb
   const [absence] = absenceParts(saved.status);
   return `${run}, ${where}; peer running${isSilent ? ', no status reported yet' : `${rest}${absence ? `, ${absence}` : ''}`}`;
 }
-
-/** The newest status of a running peer. */
-export const statusNow = ({ isRunning, saved }: RunGlance, nowMs: number): PeerStatus | undefined =>
-  isRunning && saved && nowMs - saved.timeMs <= noteMs ? saved.status : undefined;
 
 /** What keeps a running peer from its work, or costs it something. */
 function problemOf(status: PeerStatus): string | undefined {

@@ -1,13 +1,13 @@
 /** What `murmur` says without arguments: where things stand, and what one can do next. */
 import { relative } from 'node:path';
+import { type RunGlance, readRun, statusNow } from '@murmuration/run/read-run';
+import { commandLine } from '@murmuration/system/command';
 import { printRows } from '../terminal/lay-rows.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
-import { commandLine } from '../words/command-line.ts';
 import { statusRows } from '../words/status-rows.ts';
 import { printable } from '../words/text-width.ts';
 import { findRuns } from './find-runs.ts';
-import { type RunGlance, readRun } from './read-run.ts';
-import { runInWords, type Step, statusNow } from './run-in-words.ts';
+import { runInWords, type Step } from './run-in-words.ts';
 
 const firstSteps: readonly Step[] = [
   [['train', 'MODEL', '--data', 'PATH'], 'fine-tune a pretrained model with friends'],

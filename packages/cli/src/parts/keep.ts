@@ -1,12 +1,16 @@
 import { second } from '@murmuration/base';
-import { type EditionReport, partOperations } from '@murmuration/run';
+import {
+  type EditionReport,
+  type LimitOptions,
+  limitReaders,
+  limitsChangeOf,
+  partOperations,
+} from '@murmuration/run';
+import { exitCodes, stopOnSignals } from '@murmuration/system/command';
 import { type Command, Option } from 'commander';
-import { collect, collectAddresses, collectListening, nicknameOf } from '../commands/options.ts';
-import { exitCodes } from '../exit-codes.ts';
+import { argument, collect, collectAddresses, collectListening, nicknameOf } from '../commands/options.ts';
 import { printError } from '../print-error.ts';
 import { withDownloads } from '../terminal/preparation-view.ts';
-import { stopOnSignals } from '../terminal/signals.ts';
-import { type LimitOptions, limitReaders, limitsChangeOf } from '../words/limits-from-words.ts';
 import { printable } from '../words/text-width.ts';
 import { type PartsOptions, placeOf, withPartsOptions } from './part-options.ts';
 
@@ -95,7 +99,11 @@ export function addKeep(part: Command): void {
     )
     .option('--part <name>', 'keep only this part; repeatable (default: all, also future ones)', collect)
     .addOption(new Option('--all', 'keep all parts again, after an earlier --part').conflicts('part'))
-    .option('--disk <size>', 'size limit of the data directory, such as 20GB, or none', limitReaders.disk)
+    .option(
+      '--disk <size>',
+      'size limit of the data directory, such as 20GB, or none',
+      argument(limitReaders.disk),
+    )
     .option(
       '--listen <address>',
       'TCP port or multiaddr to listen on; repeatable (default: any free port, and later the same one)',

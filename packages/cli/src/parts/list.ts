@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { basename } from 'node:path';
 import { type TextSettings, textSettingsOf } from '@murmuration/base';
 import { type ListedEdition, partOperations, settledDataPaths } from '@murmuration/run';
+import { formatCount } from '@murmuration/system/command';
 import type { Command } from 'commander';
 import { collect, withTextOptions } from '../commands/options.ts';
 import { printRows } from '../terminal/lay-rows.ts';
@@ -9,7 +10,6 @@ import { formatTable } from '../terminal/table.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
 import { copiesInWords, editionRows } from '../words/edition-in-words.ts';
-import { formatCount } from '../words/format.ts';
 import { printable } from '../words/text-width.ts';
 import { type PartsOptions, placeOf, withPartsOptions } from './part-options.ts';
 

@@ -1,10 +1,9 @@
 import { type Offered, partOperations } from '@murmuration/run';
+import { commandLine, counted } from '@murmuration/system/command';
 import type { Command } from 'commander';
 import { warnOfMissedBest } from '../commands/missed-best.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
-import { commandLine } from '../words/command-line.ts';
-import { counted } from '../words/format.ts';
 import { type PartsOptions, placeOf, withPartsOptions } from './part-options.ts';
 
 function offerInWords(

@@ -7,6 +7,7 @@ import {
   settingsOf,
   settledDataPaths,
 } from '@murmuration/run';
+import { badOption, counted, exitCodes, formatDuration, untilInterrupted } from '@murmuration/system/command';
 import type { Command } from 'commander';
 import {
   collect,
@@ -19,12 +20,8 @@ import {
 } from '../commands/options.ts';
 import { havePersonal, personalOption } from '../commands/personal-option.ts';
 import { warnOfStatistics } from '../commands/warn-of-statistics.ts';
-import { badOption } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
 import { printError } from '../print-error.ts';
-import { untilInterrupted } from '../terminal/signals.ts';
 import { createTimedLine } from '../terminal/timed-line.ts';
-import { counted, formatDuration } from '../words/format.ts';
 import { printableLines } from '../words/text-width.ts';
 import { csvLine } from './csv-line.ts';
 import { withOutputFile } from './output-file.ts';

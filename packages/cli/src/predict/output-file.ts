@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { diskError, removeFile, whenFreeSync } from '@murmuration/system';
-import { CliError } from '../errors.ts';
+import { CliError } from '@murmuration/system/command';
 
 /** Equal for all names of one file or folder. */
 function identityOf(path: string): string | undefined {

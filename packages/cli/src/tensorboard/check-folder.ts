@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
-import { CliError } from '../errors.ts';
+import { CliError } from '@murmuration/system/command';
 
 /** Throws `CliError` `bad-option` for a `--tensorboard` that cannot be written. It leaves nothing behind. */
 export function checkTensorboardFolder(folder: string): void {

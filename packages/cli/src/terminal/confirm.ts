@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline/promises';
-import { CliError } from '../errors.ts';
+import { CliError } from '@murmuration/system/command';
 
 /** Asks at the terminal; only a yes is one. Throws `CliError` `not-confirmed` where there is no terminal. */
 export async function confirm(question: string): Promise<boolean> {

@@ -1,6 +1,6 @@
 import { second } from '@murmuration/base';
 import type { DownloadProgress } from '@murmuration/models/hub';
-import { formatBytes, formatDuration } from '../words/format.ts';
+import { formatBytes, formatDuration } from '@murmuration/system/command';
 import { fitWidth } from '../words/text-width.ts';
 import { canRedraw, createLiveView, type LiveOutput } from './live-view.ts';
 

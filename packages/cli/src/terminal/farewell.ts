@@ -1,10 +1,9 @@
 /** What `murmur leave` shows while the others retire the member. */
 import { second } from '@murmuration/base';
 import { type Farewell, leave, type PeerStatus } from '@murmuration/run';
-import { exitCodes } from '../exit-codes.ts';
+import { exitCodes, stopOnSignals } from '@murmuration/system/command';
 import { advise } from '../words/advice.ts';
 import { createLiveView } from './live-view.ts';
-import { stopOnSignals } from './signals.ts';
 
 const farewells: Readonly<Record<Farewell, string>> = {
   retired: '',

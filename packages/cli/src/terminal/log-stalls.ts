@@ -2,8 +2,8 @@
 import { minute, second } from '@murmuration/base';
 import type { Peer } from '@murmuration/peer';
 import { type Stall, stallIn } from '@murmuration/run';
+import { commandLine } from '@murmuration/system/command';
 import { lacksQuorum } from '../words/absence-in-words.ts';
-import { commandLine } from '../words/command-line.ts';
 import { stallInWords } from '../words/stall-in-words.ts';
 import type { PeerView } from './peer-view.ts';
 

@@ -3,10 +3,9 @@
 import { isStatisticsOnly, type RunConfig, taskTraitsOf, tokenizerFileOf } from '@murmuration/base';
 import { notableRise, type Peer, type PeerEvent, type PeerStatus } from '@murmuration/peer';
 import { bagOfWordsWarnings, bestRound, outcomeWarnings, settingsOf } from '@murmuration/run';
+import { commandLine, formatShare } from '@murmuration/system/command';
 import { defaultStore } from '../default-store.ts';
 import { absenceParts } from '../words/absence-in-words.ts';
-import { commandLine } from '../words/command-line.ts';
-import { formatShare } from '../words/format.ts';
 import { ownOutcomeRows } from '../words/own-outcome-in-words.ts';
 import { probeWarnings } from '../words/probe-in-words.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';

@@ -2,10 +2,10 @@
 import type { PeerEvent } from '@murmuration/peer';
 import { fewPrivacyUnits } from '@murmuration/recipe/presets';
 import { type ModelUse, type Progress, resolveModelOptions } from '@murmuration/run';
+import { type SignalWatch, stopOnSignals } from '@murmuration/system/command';
 import { printError } from '../print-error.ts';
 import { createDownloadView, type DownloadView } from './download-view.ts';
 import { createProgressBar, type ProgressBar } from './progress-bar.ts';
-import { type SignalWatch, stopOnSignals } from './signals.ts';
 
 export interface Following {
   readonly signal: AbortSignal;

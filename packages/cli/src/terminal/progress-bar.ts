@@ -1,5 +1,5 @@
 import { second } from '@murmuration/base';
-import { formatDuration } from '../words/format.ts';
+import { formatDuration } from '@murmuration/system/command';
 import { canRedraw, createProgressLine, type ProgressLine } from './live-view.ts';
 
 /** Time between two lines in a terminal, and in a log. Work that ends sooner shows nothing. */

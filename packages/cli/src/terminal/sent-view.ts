@@ -2,8 +2,8 @@
 
 import { type Leaving, leavingElsewhere, leavingKinds, safeties } from '@murmuration/peer';
 import { type OpenedDelta, type OpenedThing, openSent, readSent, type SentReport } from '@murmuration/run';
+import { formatBytes, formatCount, formatMoment, formatShare } from '@murmuration/system/command';
 import type { StoreOptions } from '../commands/options.ts';
-import { formatBytes, formatCount, formatMoment, formatShare } from '../words/format.ts';
 import { peersInWords, shortName } from '../words/peer-names.ts';
 import { printable } from '../words/text-width.ts';
 import { formatTable } from './table.ts';

@@ -1,5 +1,5 @@
 import { minute, second } from '@murmuration/base';
-import { formatDuration } from '../words/format.ts';
+import { formatDuration } from '@murmuration/system/command';
 import { createLiveView, type LiveOutput } from './live-view.ts';
 import { createLogLines } from './log-lines.ts';
 

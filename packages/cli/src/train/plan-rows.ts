@@ -17,7 +17,7 @@ import { sumsLength } from '@murmuration/delta';
 import type { TrainingPlan } from '@murmuration/run';
 import { roundsMax } from '@murmuration/run';
 import { summedDataOf } from '@murmuration/secure';
-import { counted, formatBytes, formatCount, formatDuration } from '../words/format.ts';
+import { counted, formatBytes, formatCount, formatDuration } from '@murmuration/system/command';
 import { anonymousInWords } from '../words/pool-in-words.ts';
 import { classesInWords, splitInWords } from '../words/samples-in-words.ts';
 import { speechPrivacyParts } from '../words/speech-in-words.ts';

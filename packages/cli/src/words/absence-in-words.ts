@@ -1,6 +1,7 @@
 /** Peers that are online at different times: who must be online, and whom a run waits for. */
+
 import type { RunConfig } from '@murmuration/base';
-import { isStatisticsOnly, taskTraitsOf } from '@murmuration/base';
+import { attendanceOf, isStatisticsOnly } from '@murmuration/base';
 import type { PeerStatus } from '@murmuration/peer';
 import { shortName, withNickname } from './peer-names.ts';
 import { printable } from './text-width.ts';
@@ -32,12 +33,6 @@ export function absenceParts(status: PeerStatus): readonly string[] {
     `waiting for ${names ?? 'a friend'}${lacksQuorum(status) ? ' to come online' : ' to send a delta'}`,
     ...(alone?.steps ? ['your work is saved and will be shared then'] : []),
   ];
-}
-
-/** Whether a run's peers can take turns, or need a quorum or all sites online. */
-export function attendanceOf({ trusted, sites, data }: RunConfig): 'turns' | 'quorum' | 'sites' {
-  if (sites) return 'sites';
-  return trusted && taskTraitsOf(data).trainsAlone ? 'turns' : 'quorum';
 }
 
 export function whoMustBeOnline(run: RunConfig): string {

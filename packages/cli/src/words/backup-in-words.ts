@@ -1,5 +1,5 @@
 import type { BackupFacts, Restored } from '@murmuration/run';
-import { commandLine } from './command-line.ts';
+import { commandLine } from '@murmuration/system/command';
 import { printable } from './text-width.ts';
 
 /** Which peer a backup is of, and how much of it. */

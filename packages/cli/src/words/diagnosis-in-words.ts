@@ -1,8 +1,7 @@
 /** What `murmur doctor` says: one line for each finding, and below it what helps. */
 import type { Diagnosis, MachineDiagnosis, NetworkDiagnosis, Verdict } from '@murmuration/run';
-import { commandLine } from './command-line.ts';
+import { commandLine, formatBytes, formatCount, formatDuration } from '@murmuration/system/command';
 import { type outcomeInWords, reachableInWords, reportInWords, withoutPeer } from './dial-in-words.ts';
-import { formatBytes, formatCount, formatDuration } from './format.ts';
 import { isolationInWords } from './rendezvous-in-words.ts';
 import { syncedInWords } from './synced-in-words.ts';
 

@@ -6,7 +6,7 @@ import {
   speakersInWords,
 } from '@murmuration/documents';
 import type { PeerEvent } from '@murmuration/peer';
-import { counted, formatBytes, formatCount } from './format.ts';
+import { counted, formatBytes, formatCount } from '@murmuration/system/command';
 import { unitsInWords } from './samples-in-words.ts';
 import { regularizationParts, studyParts } from './study-in-words.ts';
 import { printable } from './text-width.ts';

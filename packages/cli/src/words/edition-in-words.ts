@@ -1,5 +1,5 @@
 import type { EditionReport, PartReport } from '@murmuration/run';
-import { counted, formatBytes, formatCount } from './format.ts';
+import { counted, formatBytes, formatCount } from '@murmuration/system/command';
 import type { StatusRow } from './status-rows.ts';
 
 const sizeInWords = ({ parameters, bytes }: EditionReport['sizes']['whole']): string =>

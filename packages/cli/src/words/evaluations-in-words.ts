@@ -4,7 +4,7 @@ import {
   type RunEvaluations,
   resultInWords,
 } from '@murmuration/run';
-import { formatMoment } from './format.ts';
+import { formatMoment } from '@murmuration/system/command';
 import { shortName } from './peer-names.ts';
 
 /** Founders write names and notes: whoever prints them makes them `printable`. */

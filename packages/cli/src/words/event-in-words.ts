@@ -1,9 +1,9 @@
 import type { PeerEvent } from '@murmuration/peer';
+import { counted, formatBytes, formatCount, formatDuration } from '@murmuration/system/command';
 import { amendedInWords, pendingInWords } from './amendment-in-words.ts';
 import { dialInWords, reachableInWords, withoutPeer } from './dial-in-words.ts';
 import { documentsInWords, memorizedInWords } from './documents-in-words.ts';
 import { resultsInWords } from './evaluations-in-words.ts';
-import { counted, formatBytes, formatCount, formatDuration } from './format.ts';
 import { restInWords, unenforcedInWords } from './limits-in-words.ts';
 import { metricsLine } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';

@@ -1,5 +1,5 @@
 import type { TextSurvey } from '@murmuration/documents';
-import { counted } from './format.ts';
+import { counted } from '@murmuration/system/command';
 import { printable } from './text-width.ts';
 
 /** Of each kind, outside `murmur data show`. */

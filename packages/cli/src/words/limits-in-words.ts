@@ -2,7 +2,7 @@ import { totalmem } from 'node:os';
 import { clock, isLate } from '@murmuration/page/limit-display';
 import type { PeerLimits, Rest, UnenforcedLimit } from '@murmuration/peer';
 import type { LimitCost, LimitsReport } from '@murmuration/run';
-import { formatBytes, formatDuration, formatShare } from './format.ts';
+import { formatBytes, formatDuration, formatShare } from '@murmuration/system/command';
 
 /** `20:00`, by this machine's clock. */
 const clockTime = (timeMs: number): string => {

@@ -1,6 +1,6 @@
 import type { MetricsReport } from '@murmuration/peer';
 import { metricRows } from '@murmuration/run';
-import { counted } from './format.ts';
+import { counted } from '@murmuration/system/command';
 
 /** The metrics of a status line, or the longer list of a log line. */
 export const metricParts = (report: MetricsReport, within: 'status' | 'log' = 'status'): readonly string[] =>

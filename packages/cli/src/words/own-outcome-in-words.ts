@@ -1,7 +1,7 @@
 /** Gain and recitation, beside recall and drift. Only the peer's owner sees them. */
 import type { Outcome } from '@murmuration/peer';
 import { outcomeRows } from '@murmuration/run';
-import { counted, formatBytes, formatShare } from './format.ts';
+import { counted, formatBytes, formatShare } from '@murmuration/system/command';
 
 type Figure<Name extends keyof Outcome> = Omit<NonNullable<Outcome[Name]>, 'round'> & {
   readonly round?: number;

@@ -1,6 +1,6 @@
 import type { RunConfig } from '@murmuration/base';
 import type { PeerStatus } from '@murmuration/peer';
-import { counted, formatCount, formatDuration, formatShare } from './format.ts';
+import { counted, formatCount, formatDuration, formatShare } from '@murmuration/system/command';
 import { shortName } from './peer-names.ts';
 
 type Volunteer = NonNullable<PeerStatus['volunteer']>;

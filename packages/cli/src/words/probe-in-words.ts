@@ -1,5 +1,5 @@
 import type { PeerStatus } from '@murmuration/peer';
-import { counted } from './format.ts';
+import { counted } from '@murmuration/system/command';
 
 type Probe = NonNullable<PeerStatus['probe']>;
 

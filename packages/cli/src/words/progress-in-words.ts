@@ -3,7 +3,7 @@
 import { second } from '@murmuration/base';
 import type { ReadingProgress } from '@murmuration/datasets';
 import type { PeerEvent } from '@murmuration/peer';
-import { formatBytes, formatDuration } from './format.ts';
+import { formatBytes, formatDuration } from '@murmuration/system/command';
 import { peersInWords } from './peer-names.ts';
 
 type RunPart = Extract<PeerEvent, { kind: 'waiting' }>['for'];

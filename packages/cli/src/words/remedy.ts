@@ -2,6 +2,7 @@
 
 import { resolve, sep } from 'node:path';
 import type { FactError } from '@murmuration/base';
+import { withSentence } from '@murmuration/base';
 import type { Command, Option } from 'commander';
 import { blamesJoinedNames, quoteLists } from './comma-lists.ts';
 
@@ -130,12 +131,6 @@ const systemRemedies: Readonly<Record<string, string>> = {
   EROFS: 'The file system is read-only. Choose another path.',
   ENOSPC: 'The disk is full. Free some space and try again.',
 };
-
-/** Appends a sentence. A message that may end in a path, link or command gets no period: the sentence gets a new line. */
-export function withSentence(message: string, sentence: string): string {
-  if (/[.!?]$/.test(message)) return `${message} ${sentence}`;
-  return /["'`)]$/.test(message) ? `${message}. ${sentence}` : `${message}\n${sentence}`;
-}
 
 /** The message of an error of the operating system, with what helps. */
 export function systemErrorInWords({ code = '', message }: NodeJS.ErrnoException): string {

@@ -1,7 +1,7 @@
 /** How a run weighs what its peers bring, where it does more than to take the mean. */
 
 import type { RunRules } from '@murmuration/run';
-import { formatDuration, formatShare } from './format.ts';
+import { formatDuration, formatShare } from '@murmuration/system/command';
 import { anonymousInWords } from './pool-in-words.ts';
 
 /** Nothing of a run whose members count alike. */

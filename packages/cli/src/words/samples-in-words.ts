@@ -1,5 +1,5 @@
 import type { PictureClass, SamplesReport, UnitsReport } from '@murmuration/datasets';
-import { counted } from './format.ts';
+import { counted } from '@murmuration/system/command';
 import { speechPrivacyParts } from './speech-in-words.ts';
 
 /** A word whose plural ends in a plain s, unlike `family` or `patient_id`. */

@@ -1,6 +1,6 @@
 import type { DescribedClips } from '@murmuration/datasets';
 import type { EvaluatedData } from '@murmuration/run';
-import { counted, formatDuration, formatShare } from './format.ts';
+import { counted, formatDuration, formatShare } from '@murmuration/system/command';
 
 /** What an owner must know before sharing what a model learns from voices. */
 export const speechPrivacyParts: readonly string[] = [

@@ -1,8 +1,7 @@
 /** Why a run cannot progress, and what helps. */
 import type { Finding, Stall } from '@murmuration/run';
+import { commandLine, formatMoment } from '@murmuration/system/command';
 import { pendingInWords } from './amendment-in-words.ts';
-import { commandLine } from './command-line.ts';
-import { formatMoment } from './format.ts';
 import { exclusionInWords } from './rendezvous-in-words.ts';
 
 export const waitingForPeers = (missing: number): string =>

@@ -2,8 +2,14 @@
 
 import type { PeerStatus } from '@murmuration/peer';
 import { driftInWords } from '@murmuration/run';
+import {
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatShare,
+  lossInWords,
+} from '@murmuration/system/command';
 import { absenceParts, lacksQuorum, trainsAlone } from './absence-in-words.ts';
-import { formatBytes, formatCount, formatDuration, formatShare, lossInWords } from './format.ts';
 import { restInBrief } from './limits-in-words.ts';
 import { metricParts } from './metrics-in-words.ts';
 import { peersInWords } from './peer-names.ts';

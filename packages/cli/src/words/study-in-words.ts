@@ -1,5 +1,5 @@
 import type { TrainingPlan } from '@murmuration/run';
-import { counted } from './format.ts';
+import { counted } from '@murmuration/system/command';
 
 export const regularizationParts = (weight: number): readonly string[] => [
   `KL regularization of weight ${weight}`,

@@ -1,7 +1,7 @@
 /** The findings of `murmur doctor --trainer`. */
 import type { TrainerDiagnosis } from '@murmuration/run';
+import { counted, formatBytes, formatCount } from '@murmuration/system/command';
 import type { Finding } from './diagnosis-in-words.ts';
-import { counted, formatBytes, formatCount } from './format.ts';
 
 type Part<Name extends keyof TrainerDiagnosis> = NonNullable<TrainerDiagnosis[Name]>;
 

@@ -1,7 +1,7 @@
 /** What keeps the model from learning: problem, cause and remedy. */
 
 import { driftInWords, type Warning } from '@murmuration/run';
-import { formatShare, lossInWords } from './format.ts';
+import { formatShare, lossInWords } from '@murmuration/system/command';
 import { shortName } from './peer-names.ts';
 
 type LowWeight = Extract<Warning, { kind: 'low-weight' }>;

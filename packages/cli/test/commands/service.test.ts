@@ -4,10 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { launchdPlan } from '../../src/service/launchd.ts';
-import type { ServiceInit } from '../../src/service/service.ts';
-import { systemdPlan } from '../../src/service/systemd.ts';
-import { taskPlan } from '../../src/service/task-scheduler.ts';
+import type { ServiceInit } from '@murmuration/run';
+import { launchdPlan, systemdPlan, taskPlan } from '@murmuration/run';
 
 const init: ServiceInit = {
   store: '/srv/our $run 100%/"peer" <1>',

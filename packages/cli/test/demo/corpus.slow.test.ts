@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { CliError } from '@murmuration/system/command';
 import { prepareCorpus } from '../../src/demo/corpus.ts';
-import { CliError } from '../../src/errors.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'murmuration-corpus-'));
 after(() => rmSync(directory, { recursive: true, force: true }));

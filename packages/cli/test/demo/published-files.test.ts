@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { CliError } from '@murmuration/system/command';
 import { publishedFiles } from '../../src/demo/published-files.ts';
-import { CliError } from '../../src/errors.ts';
 import { userCache } from '../../src/user-cache.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'murmuration-published-'));

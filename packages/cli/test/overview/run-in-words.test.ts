@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runInWords, statusNow } from '../../src/overview/run-in-words.ts';
+import { statusNow } from '@murmuration/run/read-run';
+import { runInWords } from '../../src/overview/run-in-words.ts';
 import { memberStatus } from '../terminal/peer-status.ts';
 
 const nowMs = 1e12;

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { createModelProcess } from '@murmuration/page';
 import { textModel } from '@murmuration/peer';
 import { found, limitsOf } from '@murmuration/run';
-import { createModelProcess } from '../../src/page/model-process.ts';
 
 async function open(t: TestContext) {
   const directory = mkdtempSync(join(tmpdir(), 'murmuration-page-'));

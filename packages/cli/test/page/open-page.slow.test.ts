@@ -3,10 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { openOwnPage, servedPage } from '@murmuration/page';
 import { type Peer, textModel } from '@murmuration/peer';
 import { found } from '@murmuration/run';
-import { openOwnPage } from '../../src/page/open-page.ts';
-import { servedPage } from '../../src/page/page-files.ts';
 import { openDashboard } from './dashboard-client.ts';
 
 /** A folder with a run, and whatever is beside it. */

@@ -7,7 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { Screen } from './screen.ts';
 
-const signalsModule = pathToFileURL(join(import.meta.dirname, '../../src/terminal/signals.ts')).href;
+const signalsModule = pathToFileURL(join(import.meta.dirname, '../../../system/src/command/signals.ts')).href;
 
 /** A process that runs for ever unless `stop` ends it; resolves when its handlers are in place. */
 async function start(context: TestContext, stop: string, prelude = '') {
@@ -142,7 +142,7 @@ test('stopOnSignals finishes a stop by Ctrl-Break although the terminal closes',
 test("stopOnSignals's message outlasts a progress line in a terminal", async (context) => {
   const prelude = `process.stderr.isTTY = true;
     process.env = {};
-    const { createTimedLine } = await import(new URL('timed-line.ts', ${JSON.stringify(signalsModule)}));
+    const { createTimedLine } = await import(new URL('../../../cli/src/terminal/timed-line.ts', ${JSON.stringify(signalsModule)}));
     const line = createTimedLine('training');`;
   const stop = `() => { line.close(); clearInterval(work); watch.dispose(); }`;
   const { child, ended } = await start(context, stop, prelude);

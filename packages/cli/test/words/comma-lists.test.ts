@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { CliError } from '@murmuration/system/command';
 import { Command } from 'commander';
 import { settingParsers } from '../../src/commands/setting-parsers.ts';
-import { CliError } from '../../src/errors.ts';
 import { withRemedy } from '../../src/words/remedy.ts';
 
 test('a list means the same after PowerShell has turned its commas into spaces', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatMoment } from '../../src/words/format.ts';
+import { formatMoment } from '@murmuration/system/command';
 import { type MissingMembers, missingIn, missingInWords } from '../../src/words/stall-in-words.ts';
 
 const sinceMs = new Date(2026, 2, 9, 14, 5).getTime();

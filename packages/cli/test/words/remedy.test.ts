@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DigestError, EngineError } from '@murmuration/base';
+import { DigestError, EngineError, withSentence } from '@murmuration/base';
 import { StoreError } from '@murmuration/store';
 import { Command } from 'commander';
-import { withRemedy, withSentence } from '../../src/words/remedy.ts';
+import { withRemedy } from '../../src/words/remedy.ts';
 
 const parsed = (...words: string[]): Command =>
   new Command('init')

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { HomeAnswers } from '../../src/home-actions.ts';
+import type { HomeAnswers } from '../../src/home/requests.ts';
 import { Choice, Field, ProblemNote, submitting } from './controls.tsx';
 import { request, useAnswer, useSession, useWork } from './session.ts';
 

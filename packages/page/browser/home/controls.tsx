@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { Activity } from '../../src/home-actions.ts';
+import type { Activity } from '../../src/home/requests.ts';
 import { useSession } from './session.ts';
 
 /** Control characters could make one file's name look like another's. */

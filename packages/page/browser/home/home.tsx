@@ -1,6 +1,6 @@
 /** The address ends in `#key`, and then `/join/LINK`, `/files`, `/review` or `/run/ID/part`. A form is never part of it. */
 import { useCallback, useEffect, useState } from 'preact/hooks';
-import type { HomeAnswers, HomeForm, HomeRun } from '../../src/home-actions.ts';
+import type { HomeAnswers, HomeForm, HomeRun } from '../../src/home/requests.ts';
 import { Dashboard } from '../app.tsx';
 import type { ActionError } from '../connection.ts';
 import { Frame, type Language, useAddress, useLanguage } from '../frame.tsx';

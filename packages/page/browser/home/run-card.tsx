@@ -1,4 +1,4 @@
-import type { HomeFields, HomeRun } from '../../src/home-actions.ts';
+import type { HomeFields, HomeRun } from '../../src/home/requests.ts';
 import { absenceInWords } from '../absence.ts';
 import { AmendmentChanges } from '../overview/amendments-card.tsx';
 import { DialogButton } from '../views/dialog.tsx';

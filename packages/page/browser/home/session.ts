@@ -1,7 +1,7 @@
 /** What the screens share: their texts, and requests to the server. */
 import { createContext } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
-import type { HomeAnswers, HomeFields } from '../../src/home-actions.ts';
+import type { HomeAnswers, HomeFields } from '../../src/home/requests.ts';
 import { post } from '../connection.ts';
 import type { Words } from '../words.ts';
 import type { HomeTexts } from './texts/en.ts';

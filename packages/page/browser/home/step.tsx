@@ -1,4 +1,4 @@
-import type { HomeAnswers, HomeForm } from '../../src/home-actions.ts';
+import type { HomeAnswers, HomeForm } from '../../src/home/requests.ts';
 import { Choice } from './controls.tsx';
 import { useSession } from './session.ts';
 

@@ -1,6 +1,6 @@
 import type { ReviewQuestions, StartReview } from '@murmuration/run';
 import { useEffect, useState } from 'preact/hooks';
-import type { Activity, HomeForm } from '../../src/home-actions.ts';
+import type { Activity, HomeForm } from '../../src/home/requests.ts';
 import { errorOf, eventsOf, post } from '../connection.ts';
 import { request, useSession } from './session.ts';
 
