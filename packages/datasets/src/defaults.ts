@@ -189,9 +189,6 @@ export const attemptsMax = 3;
 /** Conversations that are evaluated however little is asked for: the loss of one answer is mostly chance. */
 export const evaluatedSpansMin = 8;
 
-/** Most bytes of one token stream: token counts and positions stay far below 2³². */
-export const textBytesMax: number = 1 * GiB;
-
 // batches/
 
 /** Values of one input of a micro-batch: 2 GiB of int64, more than any graph of 4 GiB of parameters has use for. */

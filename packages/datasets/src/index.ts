@@ -1,4 +1,5 @@
 /** Documents, images, recordings and tables to batches: see `readerOf`. `evaluations/` has the sets that score a model. */
+export { unlearned } from '@murmuration/recipe/ingredients';
 export { heldOutInputs } from './batches/held-out-inputs.ts';
 export {
   createInput,
@@ -65,7 +66,6 @@ export { drawUnits } from './sampling/draw-units.ts';
 export { splitByLabels } from './sampling/rows.ts';
 export { learnedLength } from './sampling/sample-plan.ts';
 export { createSampler, type TokenArray, writeRows } from './sampling/sampler.ts';
-export { unlearned } from './sampling/token-stream.ts';
 export { sharesRecords } from './sketch/shares-records.ts';
 export type { Sketch } from './sketch/sketch.ts';
 export { sketchData } from './sketch/sketch-data.ts';

@@ -1,6 +1,6 @@
 import { createRandom } from '@murmuration/base';
 import { fc } from '../../../test/properties.ts';
-import type { Document } from '../src/sampling/shard.ts';
+import type { Document } from './sampling/shard.ts';
 
 const words = [
   'the',

@@ -1,6 +1,6 @@
 import { EngineError } from '@murmuration/base';
+import { unlearned } from '@murmuration/recipe/ingredients';
 import { badBatchesMax } from '../defaults.ts';
-import { unlearned } from '../sampling/token-stream.ts';
 import type { Inputs, InputValues } from './inputs.ts';
 import type { EvaluationBatch, EvaluationBatches, RunData, SampleSource, SkippedSamples } from './samples.ts';
 import type { UnitData } from './unit-samples.ts';

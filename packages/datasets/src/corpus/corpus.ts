@@ -10,8 +10,8 @@
  */
 
 import type { TextTaker } from '@murmuration/documents';
+import type { TokenStream } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import type { TokenStream } from '../sampling/token-stream.ts';
 import type { UnitCount } from '../split/count-units.ts';
 import type { Units } from './choose-units.ts';
 import type { FilesRead } from './reading-pace.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import { type Span, type TokenStream, unlearned } from '@murmuration/recipe/ingredients';
 import { heldOutShare, measuredBytesMax, unitFormatVersion } from '../defaults.ts';
 import { DataError } from '../errors.ts';
-import { type Span, type TokenStream, unlearned } from '../sampling/token-stream.ts';
 import { countUnits, type UnitCount } from '../split/count-units.ts';
 import { createDraw } from '../split/split.ts';
 import { type ChosenUnits, chooseUnits } from './choose-units.ts';

@@ -1,7 +1,7 @@
+import { unlearned } from '@murmuration/recipe/ingredients';
 import type { ConversationPart, TokenIds, Tokenizer, Turn } from '@murmuration/tokenizer';
 import { encodePrompt } from '@murmuration/tokenizer';
 import { learnedLength } from '../sampling/sample-plan.ts';
-import { unlearned } from '../sampling/token-stream.ts';
 import { countReasoning, type ReasoningCount } from './count-reasoning.ts';
 
 /** Tokens of a text, and how much of it they predict. */

@@ -2,7 +2,7 @@
  * Held-out segments one after another, each as it is on disk: six uint32 (below), pairs of float64 for its lines, its
  * tokens as uint32, and zeros up to a multiple of eight bytes.
  */
-import type { Span } from '../sampling/token-stream.ts';
+import type { Span } from '@murmuration/recipe/ingredients';
 import type { Column, Extent } from './column.ts';
 import { spanKinds } from './spans.ts';
 

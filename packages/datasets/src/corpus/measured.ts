@@ -3,9 +3,9 @@
  * stand in the training text, line for line, are dropped.
  */
 
+import type { Span } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { measuredBytesMax, writtenPieceBytes } from '../defaults.ts';
-import type { Span } from '../sampling/token-stream.ts';
 import { isKnown } from '../split/split.ts';
 import type { Extent } from './column.ts';
 import { type FoundSegment, linesOf, segmentsIn, tokensOf } from './held-out-segment.ts';

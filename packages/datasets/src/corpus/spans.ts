@@ -3,9 +3,9 @@
  * among those of its file, and its length.
  */
 
+import type { Span } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { writtenPieceBytes } from '../defaults.ts';
-import type { Span } from '../sampling/token-stream.ts';
 import { Column } from './column.ts';
 import { tokenBytesOf } from './stored-tokens.ts';
 import type { StoredFile } from './token-store.ts';

@@ -1,9 +1,9 @@
 import { closeSync } from 'node:fs';
+import type { TokenStream } from '@murmuration/recipe/ingredients';
 import { openWhenFree } from '@murmuration/system';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { diskError } from '../errors.ts';
 import { lastAtMost } from '../sampling/sample-plan.ts';
-import type { TokenStream } from '../sampling/token-stream.ts';
 import { type Extent, readWhole } from './column.ts';
 import { tokenBytesOf, unpackTokens } from './stored-tokens.ts';
 

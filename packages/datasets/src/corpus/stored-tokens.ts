@@ -1,6 +1,7 @@
 /** Tokens as they are in a file: 16 or 32 bits, of which the highest says that a token is read and never predicted. */
+
+import { unlearned } from '@murmuration/recipe/ingredients';
 import type { TokenIds } from '@murmuration/tokenizer';
-import { unlearned } from '../sampling/token-stream.ts';
 
 export type TokenBytes = 2 | 4;
 

@@ -1,7 +1,7 @@
 import type { TextPiece } from '@murmuration/documents';
+import type { Span } from '@murmuration/recipe/ingredients';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { keptHeldOut, measuredBytesMax } from '../defaults.ts';
-import type { Span } from '../sampling/token-stream.ts';
 import { createSegmentCutter } from '../split/segments.ts';
 import { cutSentences } from '../split/sentences.ts';
 import { createDraw, type Draw } from '../split/split.ts';

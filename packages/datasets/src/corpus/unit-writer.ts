@@ -1,8 +1,8 @@
 import type { TextPiece } from '@murmuration/documents';
 import { isLongNumber, type TextDigests, TextMarker } from '@murmuration/documents';
+import { unlearned } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { DataError } from '../errors.ts';
-import { unlearned } from '../sampling/token-stream.ts';
 import type { Column } from './column.ts';
 import { type Encoded, encodeConversation } from './encoded.ts';
 import type { FileWriter, TextCounts, WriterState } from './file-writer.ts';

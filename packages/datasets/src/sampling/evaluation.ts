@@ -1,8 +1,8 @@
+import { type TokenStream, unlearned } from '@murmuration/recipe/ingredients';
 import { evaluatedSpansMin } from '../defaults.ts';
 import { DataError } from '../errors.ts';
 import { planSamples, type SamplePlan } from './sample-plan.ts';
 import { checkShape, writeRows } from './sampler.ts';
-import { type TokenStream, unlearned } from './token-stream.ts';
 
 /** Shape of the windows, and how much of the text they cover. */
 export interface EvaluationOptions {

@@ -1,5 +1,5 @@
 /** Which samples a stream makes at a context length: conversations and passages one by one, the rest in windows. */
-import { type Span, type TokenStream, unlearned } from './token-stream.ts';
+import { type Span, type TokenStream, unlearned } from '@murmuration/recipe/ingredients';
 
 /** How the conversations of a stream fit a context. */
 export interface ConversationFit {

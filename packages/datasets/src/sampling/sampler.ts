@@ -1,7 +1,7 @@
 import { createPermutation, createRandom } from '@murmuration/base';
+import { type TokenStream, unlearned } from '@murmuration/recipe/ingredients';
 import { DataError } from '../errors.ts';
 import { learnedLength, planSamples, type SamplePlan } from './sample-plan.ts';
-import { type TokenStream, unlearned } from './token-stream.ts';
 
 /** ONNX int64 or int32 values. */
 export type TokenArray = BigInt64Array | Int32Array;

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { appendFileSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { unlearned } from '@murmuration/recipe/ingredients';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { fc } from '../../../../test/properties.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { runsOf } from '../../../../test/thorough.ts';
 import type { ReadInto } from '../../src/corpus/corpus.ts';
 import { createCorpus, recallCorpus } from '../../src/corpus/create-corpus.ts';
-import { createShard, type Document } from '../../src/sampling/shard.ts';
-import { unlearned } from '../../src/sampling/token-stream.ts';
+import { createShard, type Document } from '../sampling/shard.ts';
 import { corpusOf, readInto, seed, type TestFile, textOf, tokensOf } from './setting.ts';
 
 /** Files of up to three texts from one pool of lines, so that passages occur twice. */

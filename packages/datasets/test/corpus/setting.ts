@@ -2,11 +2,11 @@
 import { createHash } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { createRandom } from '@murmuration/base';
+import type { TokenStream } from '@murmuration/recipe/ingredients';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import type { TextTaker } from '../../../documents/src/text-taker.ts';
 import type { Corpus, CorpusInit } from '../../src/corpus/corpus.ts';
 import { createCorpus } from '../../src/corpus/create-corpus.ts';
-import type { TokenStream } from '../../src/sampling/token-stream.ts';
 
 /** A file as somebody reads it: its texts. */
 export interface TestFile {

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { type TokenStream, unlearned } from '@murmuration/recipe/ingredients';
 import type { Turn } from '@murmuration/tokenizer';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import type { Corpus, CorpusInit } from '../../src/corpus/corpus.ts';
 import { createCorpus } from '../../src/corpus/create-corpus.ts';
 import { filesRead } from '../../src/corpus/files-read.ts';
-import { type TokenStream, unlearned } from '../../src/sampling/token-stream.ts';
 import { corpusOf, seed, textOf, tokensOf } from './setting.ts';
 
 const part = (text: string, isLearned: boolean) => ({ tokens: byteTokenizer.encode(text), isLearned });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { type TokenStream, unlearned } from '@murmuration/recipe/ingredients';
 import { fc } from '../../../../test/properties.ts';
 import { DataError } from '../../src/errors.ts';
 import { evaluationWindows } from '../../src/sampling/evaluation.ts';
-import { createTokenStream } from '../../src/sampling/shard.ts';
-import { streamOfTokens, type TokenStream, unlearned } from '../../src/sampling/token-stream.ts';
 import { documentOf, textOf } from '../texts.ts';
+import { createTokenStream, streamOfTokens } from './shard.ts';
 
 test('evaluationWindows predicts every token but the first once, in order, and counts every byte', async () => {
   await fc.assert(

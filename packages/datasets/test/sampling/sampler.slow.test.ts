@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { type TokenStream, unlearned } from '@murmuration/recipe/ingredients';
 import { fc } from '../../../../test/properties.ts';
 import { planSamples } from '../../src/sampling/sample-plan.ts';
 import type { Sampler } from '../../src/sampling/sampler.ts';
 import { createSampler } from '../../src/sampling/sampler.ts';
-import { createShard, createTokenStream } from '../../src/sampling/shard.ts';
-import { streamOfTokens, type TokenStream, unlearned } from '../../src/sampling/token-stream.ts';
 import { errorCode } from '../error-code.ts';
 import { documentOf, textOf } from '../texts.ts';
+import { createShard, createTokenStream, streamOfTokens } from './shard.ts';
 
 const stream = createTokenStream([documentOf('a', textOf('sampler', 300))]);
 

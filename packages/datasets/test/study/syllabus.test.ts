@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
+import { unlearned } from '@murmuration/recipe/ingredients';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { tokenizerWarnings } from '../../src/batches/text/tokenizer-fit.ts';
-import { unlearned } from '../../src/sampling/token-stream.ts';
 import { readStudy } from '../../src/study/read-study.ts';
 
 const applyChatTemplate = (turns) =>

@@ -1,11 +1,11 @@
 import { EngineError } from '@murmuration/base';
+import type { TokenStream } from '@murmuration/recipe/ingredients';
 import {
   type EvaluationOptions,
   type EvaluationWindow,
   evaluationWindows,
 } from '../../sampling/evaluation.ts';
 import { planSamples } from '../../sampling/sample-plan.ts';
-import type { TokenStream } from '../../sampling/token-stream.ts';
 import type { EvaluationRequest } from '../samples.ts';
 import { misfitsOf } from './text-report.ts';
 

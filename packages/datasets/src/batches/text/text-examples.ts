@@ -1,8 +1,9 @@
 /** Bounded random selections of a text's samples, without the masks of a training recipe. */
+
+import type { TokenStream } from '@murmuration/recipe/ingredients';
 import { examplesMax, exampleTokensMax } from '../../defaults.ts';
 import { planSamples } from '../../sampling/sample-plan.ts';
 import { createSampler, type SamplerOptions } from '../../sampling/sampler.ts';
-import type { TokenStream } from '../../sampling/token-stream.ts';
 
 /** As `SampleSource.sequences` gives them. */
 type Samples = readonly Uint32Array[];

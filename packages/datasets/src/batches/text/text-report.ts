@@ -1,12 +1,12 @@
 /** What a peer's text comes to as samples, and what its owner should know of that: for `start` and `data show` alike. */
 
 import { EngineError, withHint } from '@murmuration/base';
+import type { TokenStream } from '@murmuration/recipe/ingredients';
 import { type MaskedStream, type Masks, maskedStream } from '@murmuration/recipe/ingredients';
 import { fewPrivacyUnits } from '@murmuration/recipe/presets';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { type ConversationFit, planSamples, type SamplePlan } from '../../sampling/sample-plan.ts';
 import { createSampler } from '../../sampling/sampler.ts';
-import type { TokenStream } from '../../sampling/token-stream.ts';
 import type { TextSamplesReport } from '../reports.ts';
 import type { TextCorpus } from './corpus.ts';
 import { tokenizerWarnings } from './tokenizer-fit.ts';

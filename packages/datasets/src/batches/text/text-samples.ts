@@ -7,10 +7,10 @@ import {
   type SettingsOf,
   textSettingsOf,
 } from '@murmuration/base';
+import type { TokenStream } from '@murmuration/recipe/ingredients';
 import { filesRead } from '../../corpus/files-read.ts';
 import { beyondTokenBytes, evaluationContextMax, smallBytesMax } from '../../defaults.ts';
 import { createSampler, type TokenArray } from '../../sampling/sampler.ts';
-import type { TokenStream } from '../../sampling/token-stream.ts';
 import { withCheckedSamples } from '../checked-samples.ts';
 import type { InputValues } from '../inputs.ts';
 import type { SampleFiles, SampleReader } from '../reader.ts';

@@ -1,8 +1,8 @@
 import { EngineError } from '@murmuration/base';
+import type { TokenStream } from '@murmuration/recipe/ingredients';
 import type { Units } from '../../corpus/choose-units.ts';
 import { fittingLength, lastAtMost } from '../../sampling/sample-plan.ts';
 import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
-import type { TokenStream } from '../../sampling/token-stream.ts';
 import { fillerTarget, type UnitData } from '../unit-samples.ts';
 
 /**

@@ -1,6 +1,7 @@
 /** Whether a model's tokenizer suits the language of a peer's text. */
+
+import { type TokenStream, unlearned } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { type TokenStream, unlearned } from '../../sampling/token-stream.ts';
 
 const sampled = { windows: 32, tokens: 256 } as const;
 /** A smaller vocabulary is meant to spell. */

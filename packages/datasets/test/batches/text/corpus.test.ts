@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import type { TokenStream } from '@murmuration/recipe/ingredients';
 import { byteTokenizer } from '@murmuration/tokenizer';
 import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import {
@@ -10,7 +11,6 @@ import {
   removeOnceRead,
   type TextCorpus,
 } from '../../../src/batches/text/corpus.ts';
-import type { TokenStream } from '../../../src/sampling/token-stream.ts';
 import { french } from '../../setting.ts';
 
 const read = async (t: TestContext, paths: readonly string[], once?: 'all'): Promise<TextCorpus> => {

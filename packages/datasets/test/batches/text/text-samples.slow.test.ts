@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { presets } from '@murmuration/recipe';
+import { unlearned } from '@murmuration/recipe/ingredients';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { heldOutInputs } from '../../../src/batches/held-out-inputs.ts';
@@ -11,7 +12,6 @@ import { createInput, type Inputs } from '../../../src/batches/inputs.ts';
 import type { EvaluationRequest, RunData } from '../../../src/batches/samples.ts';
 import { readTextData, type TextDataInit } from '../../../src/batches/text/text-samples.ts';
 import { filesRead } from '../../../src/corpus/files-read.ts';
-import { unlearned } from '../../../src/sampling/token-stream.ts';
 
 const ignored = -100;
 const context = 24;

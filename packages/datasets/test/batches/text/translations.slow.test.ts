@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import type { TokenStream } from '@murmuration/recipe/ingredients';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { temporaryFolder } from '../../../../../test/temporary-folder.ts';
 import { readFiles } from '../../../../documents/test/setting.ts';
@@ -15,7 +16,6 @@ import {
 } from '../../../../documents/test/translations/samples.ts';
 import { readCorpus, type TextCorpus, type TextFiles } from '../../../src/batches/text/corpus.ts';
 import { eraseRemoved } from '../../../src/corpus/erase-removed.ts';
-import type { TokenStream } from '../../../src/sampling/token-stream.ts';
 import { releasedCorpusOf } from '../../corpus/released-corpus.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;

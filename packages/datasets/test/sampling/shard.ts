@@ -1,9 +1,27 @@
-import { byteTokenizer } from '@murmuration/tokenizer';
-import { heldOutShare, textBytesMax } from '../defaults.ts';
-import { DataError } from '../errors.ts';
-import { cutSegments } from '../split/segments.ts';
-import { createDraw, forEachLineKey, isKnown, thresholdOf } from '../split/split.ts';
-import { streamOfTokens, type TokenStream } from './token-stream.ts';
+/** The split of text in memory, against which the tests check the corpus on disk. */
+import { type TokenStream, unlearned } from '@murmuration/recipe/ingredients';
+import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
+import { heldOutShare } from '../../src/defaults.ts';
+import { DataError } from '../../src/errors.ts';
+import { cutSegments } from '../../src/split/segments.ts';
+import { createDraw, forEachLineKey, isKnown, thresholdOf } from '../../src/split/split.ts';
+
+/** A stream in memory. `bytes` counts its text: all of its tokens that are some unless given. */
+export function streamOfTokens(
+  tokens: Uint16Array | Uint32Array,
+  bytes?: number,
+  { isText }: Pick<Tokenizer, 'isText'> = byteTokenizer,
+): TokenStream {
+  let textTokens = 0;
+  for (const token of tokens) if (token < unlearned && isText(token)) textTokens++;
+  return {
+    length: tokens.length,
+    bytes: bytes ?? textTokens,
+    textTokens,
+    isText,
+    read: (start, target) => target.set(tokens.subarray(start, start + target.length)),
+  };
+}
 
 /** Text of one source. Any bytes will do; lines end with 0x0a. */
 export interface Document {
@@ -53,11 +71,6 @@ function checkSize(documents: readonly Document[]): void {
     throw new DataError(`no text: all ${documents.length} documents are empty.`, {
       code: 'no-text',
       documents: documents.length,
-    });
-  if (size > textBytesMax)
-    throw new DataError(`too much text: ${size} bytes, and the limit is ${textBytesMax}.`, {
-      code: 'bad-input',
-      size,
     });
 }
 
