@@ -30,7 +30,7 @@ export type {
   SkippedSamples,
   TargetScores,
 } from './batches/samples.ts';
-export { type CheckedRun, checkTexts, checkWithMasks, learnsAllIn } from './batches/text/check-texts.ts';
+export { type CheckedRun, checkTexts, learnsAllIn } from './batches/text/check-texts.ts';
 export { readCorpusOnce } from './batches/text/corpus.ts';
 export { withLearnedPrompts } from './batches/text/learned-prompts.ts';
 export { openRunTokenizer } from './batches/text/run-tokenizer.ts';

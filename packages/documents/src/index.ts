@@ -16,6 +16,7 @@ export {
   WithoutUnit,
 } from './errors.ts';
 export { excelSheets } from './formats/excel-sheets.ts';
+export { isTextName } from './formats/field-names.ts';
 export { elementsIn } from './formats/json-list.ts';
 export { beginsWithRecord, JsonColumns, recordIn, rowsOfJson } from './formats/json-rows.ts';
 export {
@@ -28,11 +29,10 @@ export {
 export { isParquet, withShownRounding } from './formats/parquet.ts';
 export { openParquet } from './formats/parquet-rows.ts';
 export type { ReadingOptions } from './formats/reading.ts';
-export { type FileRecord, isTextName, textFieldsOf } from './formats/records.ts';
+export { type FileRecord, textFieldsOf } from './formats/records.ts';
 export { isTooMany } from './formats/row-check.ts';
 export {
   type Cells,
-  columnKeyOf,
   countNames,
   type Sheet,
   type SheetFormat,
@@ -40,7 +40,7 @@ export {
 } from './formats/sheet.ts';
 export { type Cue, cuesOfSubtitles, secondsOf } from './formats/subtitles.ts';
 export { isRecordWith, isSureHeader } from './formats/sure-header.ts';
-export { type Cell, type DecimalMark, isMissing, unsavedFormula } from './formats/table-cell.ts';
+export { type Cell, columnKeyOf, type DecimalMark, isMissing, unsavedFormula } from './formats/table-cell.ts';
 export { delimiterOf, delimiters, usualWidth } from './formats/table-delimiter.ts';
 export { excelDelimiter, rowsIn, unclosed } from './formats/table-rows.ts';
 export { wholeLines } from './formats/whole-lines.ts';

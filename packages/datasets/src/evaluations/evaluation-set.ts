@@ -36,7 +36,6 @@ export const itemSchemas = {
 } as const;
 
 export type SetKind = keyof typeof itemSchemas;
-export const setKinds = Object.keys(itemSchemas) as readonly SetKind[];
 
 export type TextItem = z.output<typeof itemSchemas.text>;
 export type Question = z.output<typeof itemSchemas.choices>;

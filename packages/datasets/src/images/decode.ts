@@ -21,8 +21,6 @@ export interface Frame {
 
 type CreateSharp = (input: string | Uint8Array, options: SharpOptions) => Sharp;
 
-let loading: Promise<CreateSharp> | undefined;
-
 async function loadSharp(): Promise<CreateSharp> {
   try {
     const { default: sharp } = await import('sharp');
@@ -40,6 +38,9 @@ async function loadSharp(): Promise<CreateSharp> {
     );
   }
 }
+
+let loading: Promise<CreateSharp> | undefined;
+const sharpOnce = (): Promise<CreateSharp> => (loading ??= loadSharp());
 
 function open(create: CreateSharp, picture: string | GreyPicture, more?: SharpOptions): Sharp {
   const options = { failOn: 'truncated', limitInputPixels: pixelsMax, ...more } as const;
@@ -80,8 +81,7 @@ function inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
 
 /** As `transformers` reads an image: without its color profile and its opacity. */
 async function decodeAsPillow(picture: string | GreyPicture, frame: Frame): Promise<Uint8Array> {
-  loading ??= loadSharp();
-  const image = open(await loading, picture, { ignoreIcc: true })
+  const image = open(await sharpOnce(), picture, { ignoreIcc: true })
     .autoOrient()
     .toColourspace('srgb')
     .removeAlpha();
@@ -98,8 +98,7 @@ export async function decodePicture(picture: string | GreyPicture, frame: Frame)
   if (frame.resize) return inTurn(() => decodeAsPillow(picture, frame));
   if (typeof picture !== 'string' && picture.height === height && picture.width === width)
     return spread(picture, channels);
-  loading ??= loadSharp();
-  const scaled = open(await loading, picture)
+  const scaled = open(await sharpOnce(), picture)
     .autoOrient()
     .resize(width, height, { fit: 'cover', position: 'centre', kernel: 'linear' })
     .toColourspace('srgb');
@@ -110,8 +109,7 @@ export async function decodePicture(picture: string | GreyPicture, frame: Frame)
 
 const readDicom = (path: string): Promise<DeepPicture> =>
   readDicomPicture(path, async (jpeg, channels) => {
-    loading ??= loadSharp();
-    const image = (await loading)(jpeg, {
+    const image = (await sharpOnce())(jpeg, {
       failOn: 'truncated',
       limitInputPixels: pixelsMax,
       ignoreIcc: true,
@@ -129,8 +127,7 @@ export async function pixelsOf(picture: string | GreyPicture): Promise<Uint8Arra
     const deep = await readDicom(picture);
     return new Uint8Array(fitDeepPicture(deep, { ...deep, channels: 3 }, 'per-image').map(Math.round));
   }
-  loading ??= loadSharp();
-  const opaque = open(await loading, picture)
+  const opaque = open(await sharpOnce(), picture)
     .toColourspace('srgb')
     .flatten({ background: 'white' });
   return await opaque.raw({ depth: 'uchar' }).toBuffer();
@@ -158,8 +155,7 @@ const unsupportedFloats = (bits: number): Error =>
   new Error(`${bits}-bit floats are not supported: save it as float32`);
 
 async function metadataOf(path: string, isScaled: boolean): Promise<Metadata> {
-  loading ??= loadSharp();
-  const metadata = await open(await loading, path)
+  const metadata = await open(await sharpOnce(), path)
     .metadata()
     .catch((error: Error) => {
       throw error.message.includes('samples out of range') ? unsupportedFloats(64) : error;
@@ -179,10 +175,9 @@ export const checkPicture = async (path: string, range?: PixelRange): Promise<Pi
 
 async function readDeepPicture(path: string, metadata: Metadata): Promise<DeepPicture> {
   const { space, depth } = metadata;
-  loading ??= loadSharp();
   // sharp clips 16-bit grey at 0.
   const offset = space === 'grey16' && depth === 'short' ? 32_768 : 0;
-  const image = open(await loading, path, { ignoreIcc: true })
+  const image = open(await sharpOnce(), path, { ignoreIcc: true })
     .autoOrient()
     .toColourspace(space);
   if (offset) image.linear(1, offset);

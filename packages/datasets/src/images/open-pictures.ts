@@ -5,7 +5,7 @@ import { foldName, unknownClassesInWords } from '@murmuration/base';
 import { isPatientName, labelsIn, listInWords } from '@murmuration/documents';
 import { defaultUnit } from '@murmuration/privacy';
 import { readErrorOf, throwIfHeld } from '@murmuration/system';
-import { checkUnitIsPatient } from '../batches/unit-samples.ts';
+import { checkUnitIsPatient, type UnitField } from '../batches/unit-samples.ts';
 import {
   aheadBytesMax,
   checkedAtOnce,
@@ -35,8 +35,6 @@ import type {
   PictureProblem,
   Pictures,
   PicturesInit,
-  RunPictures,
-  UnitColumn,
 } from './pictures.ts';
 import { readFolders, trainingPartOf } from './read-folders.ts';
 import { idxPictures, readIdxPair } from './read-idx.ts';
@@ -141,7 +139,7 @@ export function decoderOf(
   { pictureAt, nameOf }: Pick<Collection, 'pictureAt' | 'nameOf'>,
   frame: Frame,
   range: PixelRange | undefined,
-): RunPictures['read'] {
+): Pictures['read'] {
   return async (index) => {
     try {
       return await unlessHeld(nameOf(index), () => decodeInRange(pictureAt(index), frame, range));
@@ -196,7 +194,7 @@ async function checkFiles(
 }
 
 /** Whose each picture is. Throws `ImagesError` `no-units` where no table or DICOM header has it. */
-function unitsIn(collection: Collection, path: string, { field, isOptional }: UnitColumn): Pictures['units'] {
+function unitsIn(collection: Collection, path: string, { field, isOptional }: UnitField): Pictures['units'] {
   const { table } = collection;
   if (table?.units || isOptional) return table?.units;
   const patients = dicomPatientsOf(collection);
@@ -215,7 +213,7 @@ function unitsIn(collection: Collection, path: string, { field, isOptional }: Un
  */
 export function listPictures(
   path: string,
-  unit: UnitColumn,
+  unit: UnitField,
   isMostly = false,
 ): Pick<Pictures, 'count' | 'units'> | undefined {
   if (isMostly && !hasMostlyPictures(path)) return undefined;
@@ -283,17 +281,11 @@ function classifyByPosition(
   return { classes, counted, classOrder: classOrderOf(counted, names) };
 }
 
-export async function openRunPictures(
-  {
-    path,
-    frame,
-    classes: count,
-    named,
-    unitField,
-    unit = unitField === undefined ? undefined : { field: unitField, isOptional: false },
-  }: PicturesInit,
-  range: PixelRange | undefined,
-): Promise<RunPictures | undefined> {
+/** Without a pixel range, all values are bytes. */
+export async function openPictures(
+  { path, frame, classes: count, named, unit }: PicturesInit,
+  range?: PixelRange,
+): Promise<Pictures | undefined> {
   const collection = collectionAt(path, unit?.field, range !== undefined);
   if (!collection || collection.labels.length === 0) return undefined;
   const units = unit && unitsIn(collection, path, unit);
@@ -347,9 +339,4 @@ export async function openRunPictures(
       ...[warning].flat(),
     ],
   };
-}
-
-export function openPictures(init: PicturesInit): Promise<Pictures | undefined> {
-  // Without a pixel range, all values are bytes.
-  return openRunPictures(init, undefined) as Promise<Pictures | undefined>;
 }

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { unitValueOf } from '@murmuration/documents';
 import type { Collection } from './collection.ts';
 import { patientOf } from './dicom/dicom-file.ts';
-import type { RunPictures } from './pictures.ts';
+import type { Pictures } from './pictures.ts';
 
 /** Absent where no file names a patient. */
 export function dicomPatientsOf({ labels, pictureAt }: Collection): readonly string[] | undefined {
@@ -20,7 +20,7 @@ const patientsMin = 3;
 /** For the validation split. A picture without an id is a patient by itself. */
 export function patientsOf(
   collection: Collection,
-): Pick<RunPictures, 'patients'> & { readonly warning?: string } {
+): Pick<Pictures, 'patients'> & { readonly warning?: string } {
   const { column = 'PatientID', ids = dicomPatientsOf(collection) } = collection.table?.patients ?? {};
   if (!ids) return {};
   const marks = BigUint64Array.from(ids, (id, index) =>

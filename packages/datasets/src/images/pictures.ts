@@ -10,6 +10,7 @@
  */
 import type { ClassMap } from '@murmuration/base';
 import type { Patients } from '@murmuration/documents';
+import type { UnitField } from '../batches/unit-samples.ts';
 import type { Frame, Pixels } from './decode.ts';
 
 export interface PicturesInit {
@@ -21,9 +22,7 @@ export interface PicturesInit {
   /** Present where the run names its classes: labels are then matched by name. */
   readonly named?: NamedClasses | undefined;
   /** Present where training is private. */
-  readonly unit?: UnitColumn | undefined;
-  /** Short for a `unit` whose column must exist. */
-  readonly unitField?: string | undefined;
+  readonly unit?: UnitField | undefined;
 }
 
 /** The run's class names by index, and this peer's `--map-class`. */
@@ -32,13 +31,6 @@ export interface NamedClasses {
   readonly map?: ClassMap | undefined;
   /** Whether a label lists any number of the classes. */
   readonly isMultiLabel?: boolean;
-}
-
-/** The column of the table that says whose a picture is. */
-export interface UnitColumn {
-  readonly field: string;
-  /** Whether it may be missing. */
-  readonly isOptional: boolean;
 }
 
 /** A picture that cannot be learned, and why. */
@@ -82,14 +74,9 @@ export interface Pictures {
    * Gives the values [height, width, channels]. Rejects with `ImagesError` `unreadable-picture`, which others of the
    * same folder do not share, and `no-decoder`.
    */
-  read(index: number): Promise<Uint8Array>;
+  read(index: number): Promise<Pixels>;
   /** Finds pictures without a class, and files that are no pictures, as far as their first bytes tell. */
   check(): Promise<readonly PictureProblem[]>;
-}
-
-/** As a run reads them, with its pixel range. */
-export interface RunPictures extends Omit<Pictures, 'read'> {
-  read(index: number): Promise<Pixels>;
   /** With several labels, `classOf` gives a position in these lists of class indices. */
   readonly sets?: readonly (readonly number[])[] | undefined;
   /** Present where the validation split keeps each patient on one side. */

@@ -7,7 +7,7 @@ import sharp from 'sharp';
 import { writeFiles } from '../../../../test/image-files.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { decodeInRange, decodePicture } from '../../src/images/decode.ts';
-import { openRunPictures } from '../../src/images/open-pictures.ts';
+import { openPictures } from '../../src/images/open-pictures.ts';
 import { sketchPicture } from '../../src/sketch/sketch-tensors.ts';
 
 const scan = (name: string): string => fileURLToPath(new URL(`fixtures/scans/${name}`, import.meta.url));
@@ -60,14 +60,14 @@ test('decodeInRange changes neither 8-bit images nor runs without a range', asyn
     );
 });
 
-test('openRunPictures warns of blank images, and of dropped pages, channels and bits', async (t) => {
+test('openPictures warns of blank images, and of dropped pages, channels and bits', async (t) => {
   const files = ['stack.tif', 'float32.tif', 'channels.tif'].map((name) => [
     `a/${name}`,
     readFileSync(scan(name)),
   ]);
   const path = await writeFiles(temporaryFolder(t), { ...Object.fromEntries(files), 'b/grey.png': 7 });
   const warningsOf = async (range) =>
-    (await (await openRunPictures({ path, frame: square(4, 3), classes: 2 }, range)).warnings()).join('\n');
+    (await (await openPictures({ path, frame: square(4, 3), classes: 2 }, range)).warnings()).join('\n');
   assert.match(
     await warningsOf('per-image'),
     /^1 of 4 .*stack.tif: only the first.*\n1 of 4 .*: channels.*\n2 of 4 .*: blank.*$/,

@@ -10,7 +10,7 @@ import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 import { arrayReader } from '../../src/batches/rows/array-samples.ts';
 import { countRows } from '../../src/batches/rows/count-rows.ts';
 import { decodeInRange } from '../../src/images/decode.ts';
-import { openRunPictures } from '../../src/images/open-pictures.ts';
+import { openPictures } from '../../src/images/open-pictures.ts';
 
 const frame = { height: 2, width: 2, channels: 1 } as const;
 const stored = Int16Array.of(-100, 0, 100, 410);
@@ -115,13 +115,13 @@ test('a folder mixes DICOM and PNG, and reports what cannot be read', async (t) 
     'b/2.dcm': dicomFile(2, stored, {}, '4.102'),
     'b/3.dcm': 'Not an image.',
   });
-  const pictures = await openRunPictures({ path, frame, classes: 2 }, 'per-image');
+  const pictures = await openPictures({ path, frame, classes: 2 }, 'per-image');
   const [video, text, ...others] = await pictures.check();
   assert.deepEqual([pictures.count, others], [4, []]);
   assert.match(video.problem, /2\.dcm.*compression.*gdcmconv/);
   assert.match(text.problem, /3\.dcm: unreadable image: the DICOM file/);
   assert.match((await pictures.warnings()).join(), /1\.2\.840\.1: only the first of several pages/);
-  const earlier = await openRunPictures({ path, frame, classes: 2, named: { names: ['a', 'b'] } }, undefined);
+  const earlier = await openPictures({ path, frame, classes: 2, named: { names: ['a', 'b'] } }, undefined);
   assert.equal(earlier.count, 1, 'an earlier run keeps its images');
 });
 

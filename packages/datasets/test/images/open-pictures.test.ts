@@ -223,8 +223,14 @@ test('openPictures says whose pictures are where a column of their table does', 
     'P8',
     '',
   ]);
-  assert.deepEqual((await open(folder, 2, { unitField: 'Patient' })).units, ['P7', 'P8', '']);
-  await assert.rejects(open(folder, 2, { unitField: 'person' }), { code: 'no-units' });
+  assert.deepEqual((await open(folder, 2, { unit: { field: 'Patient', isOptional: false } })).units, [
+    'P7',
+    'P8',
+    '',
+  ]);
+  await assert.rejects(open(folder, 2, { unit: { field: 'person', isOptional: false } }), {
+    code: 'no-units',
+  });
   assert.equal((await open(folder, 2)).units, undefined);
   await assert.rejects(open(folder, 2, { unit: { field: 'person', isOptional: false } }), {
     code: 'no-units',

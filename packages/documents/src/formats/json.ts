@@ -4,17 +4,10 @@ import { jsonBytesMax } from '../defaults.ts';
 import { inOneLine, LeftOut } from '../errors.ts';
 import { parseJson } from '../parse-json.ts';
 import type { TextContent } from '../source/source-file.ts';
+import { isTextName } from './field-names.ts';
 import { type Format, type FormatOptions, learnedFields, namedFields } from './format.ts';
 import { elementsIn } from './json-list.ts';
-import {
-  asRecord,
-  type FileRecord,
-  flattened,
-  isTextName,
-  textsOfList,
-  textsOfRecords,
-  valueIn,
-} from './records.ts';
+import { asRecord, type FileRecord, flattened, textsOfList, textsOfRecords, valueIn } from './records.ts';
 import { RowCheck } from './row-check.ts';
 import { unreadFieldsIn } from './unread-fields.ts';
 

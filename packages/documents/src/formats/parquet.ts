@@ -8,18 +8,12 @@ import { sampledRecords } from '../defaults.ts';
 import { LeftOut, WithoutUnit } from '../errors.ts';
 import type { SourceFile } from '../source/source-file.ts';
 import { mayHaveTranslations, namedColumns } from '../translations/language-columns.ts';
+import { isTextName } from './field-names.ts';
 import { type Format, learnedFields } from './format.ts';
 import { openParquet } from './parquet-rows.ts';
 import { requiredFieldOf } from './reading.ts';
 import { isUnnamedUnit, nameLike } from './record-owners.ts';
-import {
-  type FileRecord,
-  fieldMissing,
-  isTextName,
-  textFieldsOf,
-  textsOfRecords,
-  withoutText,
-} from './records.ts';
+import { type FileRecord, fieldMissing, textFieldsOf, textsOfRecords, withoutText } from './records.ts';
 import type { RowCheck } from './row-check.ts';
 import type { Texts } from './texts.ts';
 import { unreadFieldsIn } from './unread-fields.ts';

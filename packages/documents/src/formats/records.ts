@@ -38,8 +38,6 @@ import { classFieldsIn, unreadFieldsIn, words } from './unread-fields.ts';
 
 export type FileRecord = Readonly<Record<string, unknown>>;
 
-export { isTextName };
-
 const lettersIn = (value: unknown): number =>
   typeof value === 'string' ? (value.slice(0, 10_000).match(/\p{L}/gu)?.length ?? 0) : 0;
 

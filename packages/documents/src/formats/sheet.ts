@@ -44,8 +44,6 @@ export interface WantedColumns {
 /** Returns `undefined` for a file of another format. Throws `LeftOut`, or anything for a damaged file. */
 export type SheetFormat = (file: SourceFile, wanted: WantedColumns) => Promise<readonly Sheet[] | undefined>;
 
-export { columnKeyOf };
-
 /** How many of `names` a row contains. */
 export function countNames(row: Cells, names: readonly string[]): number {
   const keys = new Set(row.map(columnKeyOf));

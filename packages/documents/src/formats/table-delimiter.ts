@@ -5,7 +5,7 @@
 import Papa from 'papaparse';
 import { isConversationColumn } from '../conversations/conversation.ts';
 import { headerRowMax } from '../defaults.ts';
-import { isTextName } from './records.ts';
+import { isTextName } from './field-names.ts';
 
 export type Row = readonly string[];
 

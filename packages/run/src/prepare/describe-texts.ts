@@ -131,7 +131,7 @@ async function check(
   { tokenizer, run, unit, weights, lossOf }: Reader,
   bytes: number,
 ): Promise<Pick<DescribedTexts, 'training' | 'study' | 'warnings' | 'refusal'>> {
-  const { checkWithMasks, readStudy, reportAsStudied } = await import('@murmuration/datasets');
+  const { checkTexts, readStudy, reportAsStudied } = await import('@murmuration/datasets');
   const isWhole = bytes <= checkedBytesMax;
   const bytesMax = isWhole ? undefined : checkedBytesMax;
   const ofPart = (text: string): string =>
@@ -145,7 +145,7 @@ async function check(
       bytesMax,
     };
     const loss = lossOf?.({ memorize: options.memorize, unit });
-    const asText = await checkWithMasks(files, run, loss);
+    const asText = await checkTexts(files, run, loss);
     const context = run?.data.context ?? Number.POSITIVE_INFINITY;
     const { material, warnings = [] } =
       (loss?.studyMaterial ?? unit === undefined) ? await readStudy({ ...files, context, weights }) : {};

@@ -6,8 +6,8 @@ import { isHeld } from '@murmuration/system';
 import { pictureSide } from '../../defaults.ts';
 import { engineErrorOf } from '../../errors.ts';
 import type { Frame, Pixels } from '../../images/decode.ts';
-import { listPictures, openRunPictures } from '../../images/open-pictures.ts';
-import type { NamedClasses, Pictures, RunPictures } from '../../images/pictures.ts';
+import { listPictures, openPictures } from '../../images/open-pictures.ts';
+import type { NamedClasses, Pictures } from '../../images/pictures.ts';
 import type { InputArray } from '../inputs.ts';
 import type { UnitField } from '../unit-samples.ts';
 import type { ValueRules } from '../value-rules.ts';
@@ -58,7 +58,7 @@ function writePicture(
       target[to] = type === 'uint8' ? Math.round(pixels[from] as number) : (pixels[from] as number) / 255;
 }
 
-export function pictureColumnOf(pictures: Pick<RunPictures, 'count' | 'read'>, input: PictureInput): Column {
+export function pictureColumnOf(pictures: Pick<Pictures, 'count' | 'read'>, input: PictureInput): Column {
   const { height, width, channels } = input.frame;
   return {
     input: input.name,
@@ -76,7 +76,7 @@ export function pictureColumnOf(pictures: Pick<RunPictures, 'count' | 'read'>, i
   };
 }
 
-function columnsOf(pictures: RunPictures, input: PictureInput, target: ValueInfo): readonly Column[] {
+function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): readonly Column[] {
   const { count: rows, sets } = pictures;
   const isWide = target.type === 'int64';
   return [
@@ -171,7 +171,7 @@ export async function openPictureColumns(
   try {
     const classes = rules.get(target.name)?.classes;
     const frame = { ...input.frame, resize };
-    const pictures = await openRunPictures({ path, frame, classes, named, unit }, pixelRange);
+    const pictures = await openPictures({ path, frame, classes, named, unit }, pixelRange);
     if (pictures) return columnsOf(pictures, input, target);
   } catch (error) {
     throw engineErrorOf(error);

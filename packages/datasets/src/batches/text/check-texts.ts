@@ -25,14 +25,9 @@ export const learnsAllIn = (run: CheckedRun | undefined): boolean =>
   run?.graph !== undefined && classesOf(readModel(run.graph))?.ignore === undefined;
 
 /** Without a run, any length fits. Throws `EngineError` as `createEngine` does for these texts. */
-export const checkTexts = (
+export async function checkTexts(
   files: Omit<TextFiles, 'seed' | 'learnsAll' | 'hasPassages'>,
   run?: CheckedRun,
-): Promise<TextSamplesReport> => checkWithMasks(files, run);
-
-export async function checkWithMasks(
-  files: Parameters<typeof checkTexts>[0],
-  run: CheckedRun | undefined,
   loss: Masks | undefined = files.memorize === false ? presets['no-memorize'].loss : undefined,
 ): Promise<TextSamplesReport> {
   const model = run?.graph && readModel(run.graph);

@@ -1,6 +1,7 @@
 /** Whether two lists of paths stand for some of the same files, by whatever names. */
 import { existsSync, globSync, realpathSync } from 'node:fs';
-import { relative, resolve, sep } from 'node:path';
+import { resolve } from 'node:path';
+import { isWithin } from '@murmuration/documents';
 import { pathKeys } from '@murmuration/system';
 
 /** Where a path leads, links followed; a pattern such as `texts/*.md` leads to all that it matches. */
@@ -9,11 +10,6 @@ function placesOf(path: string): string[] {
   const matches = /[*?[{]/.test(path) ? globSync(path) : [];
   return matches.length > 0 ? matches.map((match) => realpathSync(match)) : [resolve(path)];
 }
-
-const isWithin = (path: string, folder: string): boolean => {
-  const way = relative(folder, path);
-  return way === '' || !(way === '..' || way.startsWith(`..${sep}`) || resolve(way) === way);
-};
 
 /** True when a file or folder of one list is, holds, or lies in one of the other. */
 export function shareFiles(paths: readonly string[], others: readonly string[]): boolean {
