@@ -116,10 +116,3 @@ export function createSegmentCutter(): SegmentCutter {
     },
   };
 }
-
-/** The ends of a whole text's segments, rising; the last is its length. */
-export function cutSegments(bytes: Uint8Array): number[] {
-  const ends: number[] = [];
-  createSegmentCutter().take(bytes, true, (_, __, end) => ends.push(end));
-  return ends;
-}

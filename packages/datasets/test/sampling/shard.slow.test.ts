@@ -6,11 +6,10 @@ import { byteTokenizer } from '@murmuration/tokenizer';
 import { fc } from '../../../../test/properties.ts';
 import { runsOf } from '../../../../test/thorough.ts';
 import { DataError } from '../../src/errors.ts';
-import { cutSegments } from '../../src/split/segments.ts';
 import { errorCode } from '../error-code.ts';
 import { anyDocuments, documentOf, textOf } from '../texts.ts';
 import type { Document, Shard, ShardOptions, TokensInMemory } from './shard.ts';
-import { createShard, createTokenStream } from './shard.ts';
+import { createShard, createTokenStream, cutSegments } from './shard.ts';
 
 const { begin, end, isText } = byteTokenizer;
 

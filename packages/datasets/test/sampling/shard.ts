@@ -3,7 +3,7 @@ import { type TokenStream, unlearned } from '@murmuration/recipe/ingredients';
 import { byteTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { heldOutShare } from '../../src/defaults.ts';
 import { DataError } from '../../src/errors.ts';
-import { cutSegments } from '../../src/split/segments.ts';
+import { createSegmentCutter } from '../../src/split/segments.ts';
 import { createDraw, forEachLineKey, isKnown, thresholdOf } from '../../src/split/split.ts';
 
 /** A stream in memory. `bytes` counts its text: all of its tokens that are some unless given. */
@@ -21,6 +21,13 @@ export function streamOfTokens(
     isText,
     read: (start, target) => target.set(tokens.subarray(start, start + target.length)),
   };
+}
+
+/** The ends of a whole text's segments, rising; the last is its length. */
+export function cutSegments(bytes: Uint8Array): number[] {
+  const ends: number[] = [];
+  createSegmentCutter().take(bytes, true, (_, __, end) => ends.push(end));
+  return ends;
 }
 
 /** Text of one source. Any bytes will do; lines end with 0x0a. */

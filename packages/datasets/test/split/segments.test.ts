@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { fc } from '../../../../test/properties.ts';
 import { runsOf } from '../../../../test/thorough.ts';
-import { createSegmentCutter, cutSegments } from '../../src/split/segments.ts';
+import { createSegmentCutter } from '../../src/split/segments.ts';
+import { cutSegments } from '../sampling/shard.ts';
 import { textOf } from '../texts.ts';
 
 /** Lines of all lengths, some far beyond a segment's. */
