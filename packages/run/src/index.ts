@@ -230,7 +230,6 @@ export {
   limitsChangeOf,
   orNone,
 } from './operate/limits-from-words.ts';
-export { policyInWords, rulesInWords } from './operate/policy-in-words.ts';
 export { stopHolder } from './operate/stop-peer.ts';
 export { replayOf } from './operate/withdraw.ts';
 export { checkHasClassSums } from './operate/withdraw-sums.ts';
@@ -254,10 +253,12 @@ export { nextStepsInWords, nextStepsOf } from './use/export/next-steps.ts';
 export { driftInWords, metricRows, outcomeRows } from './use/metrics-in-words.ts';
 export { temperatureDefault } from './use/use-model.ts';
 
-/** They load the runtime. */
+/** They load the runtime, or the peer. */
 export const chatOperations = (): Promise<typeof import('./chat/model-chat.ts')> =>
   import('./chat/model-chat.ts');
 export const speechOperations = (): Promise<typeof import('./use/speech/speech-model.ts')> =>
   import('./use/speech/speech-model.ts');
 export const reviewOperations = (): Promise<typeof import('./review/operations.ts')> =>
   import('./review/operations.ts');
+export const policyWords = (): Promise<typeof import('./operate/policy-in-words.ts')> =>
+  import('./operate/policy-in-words.ts');

@@ -1,4 +1,4 @@
-import { policyOf } from '@murmuration/run';
+import { policyOf, policyWords } from '@murmuration/run';
 import type { Command } from 'commander';
 import { sayWrapped } from '../terminal/wrap-line.ts';
 import { type StoreOptions, withJson, withStore } from './options.ts';
@@ -18,7 +18,7 @@ async function showPolicy({ store, json, example }: PolicyOptions): Promise<void
     console.log(JSON.stringify(report));
     return;
   }
-  const { policyInWords } = await import('@murmuration/run');
+  const { policyInWords } = await policyWords();
   for (const line of policyInWords(report)) sayWrapped(line, line.startsWith('line ') ? 9 : 0);
 }
 

@@ -8,7 +8,7 @@ import {
   limitsOf,
   ownTexts,
   policyOf,
-  rulesInWords,
+  policyWords,
   settingsOf,
   sumSent,
 } from '@murmuration/run';
@@ -48,7 +48,7 @@ export async function openOwnActions(
       sent: () => sumSent(store),
       policy: async () => {
         const report = await policyOf(store);
-        return { path: report.path, rules: rulesInWords(report) };
+        return { path: report.path, rules: (await policyWords()).rulesInWords(report) };
       },
       compare: comparison.ask,
       sample: () => model.sample(),
