@@ -85,16 +85,21 @@ virtualTest("the study's sums verify, and give its results", async (t) => {
   const at = unpack(t, 'cf2d5aa2/plan');
   assert.equal((await verify({ directory: at('a') })).sums.valid, 11);
   const { stdout } = await runMurmur('eval', '--all-sites', '--json', '--store', at('a'));
-  // P-values are computed for each report, and implementations of their distributions agree to about 12 digits.
   const undated = (json) =>
-    JSON.parse(json, (key, value) => {
-      if (['date', 'version'].includes(key)) return undefined;
-      return key === 'pValue' ? value.toPrecision(10) : value;
-    });
+    JSON.parse(json, (key, value) => (['date', 'version'].includes(key) ? undefined : value));
   const released = undated(readFileSync(at('results.json'), 'utf8'));
   // The tests of the event and its time ignored censoring.
   for (const column of [0, -1]) delete released.tableOne.columns.at(column).pValue;
-  assert.deepEqual(undated(stdout), released);
+  // P-values are computed for each report, and implementations of their distributions differ in the last digits.
+  const apart = (results) => {
+    const pValues = [];
+    const rest = JSON.stringify(results, (key, value) => (key === 'pValue' ? pValues.push(value) : value));
+    return { pValues, rest: JSON.parse(rest) };
+  };
+  const [own, earlier] = [apart(undated(stdout)), apart(released)];
+  assert.deepEqual(own.rest, earlier.rest);
+  for (const [at, p] of own.pValues.entries())
+    assert.ok(Math.abs(p / earlier.pValues[at] - 1) < 1e-8, `${p}`);
 });
 
 virtualTest(
