@@ -48,7 +48,7 @@ function onEvent(event: PeerEvent): void {
   if (event.kind === 'data-unusable')
     void send({
       problem: {
-        code: event.reason.includes('--confirm-data') ? 'other' : 'text',
+        code: event.code === 'restriction-lapsed' ? 'other' : 'text',
         message: inHomeWords(event.reason),
       },
     });

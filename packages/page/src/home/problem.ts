@@ -1,8 +1,8 @@
 /** The library's messages for people without a terminal. */
-import { adviceIn } from '@murmuration/base';
+import { adviceIn, type FactError } from '@murmuration/base';
 import type { Problem } from './requests.ts';
 
-/** By an error's class, code and message; the first match counts. */
+/** By an error's class, code and `reason`; the first match counts. */
 const codes: readonly (readonly [RegExp, Problem['code']])[] = [
   [/^\w+ bad-link:/, 'link'],
   [/^\w+ (disk-full|ENOSPC):/, 'disk'],
@@ -10,7 +10,7 @@ const codes: readonly (readonly [RegExp, Problem['code']])[] = [
   [/^PeerError unreachable:/, 'unreachable'],
   [/^HubError (unreachable|offline|bad-answer):/, 'download'],
   [/^(Hub|Checkpoint|Tokenizer)Error /, 'model'],
-  [/^\w+ bad-option: Cannot fine-tune /, 'model'],
+  [/^\w+ bad-option: not-a-model/, 'model'],
   [/^\w+ (no-documents|no-text|too-little-text|too-little-data|bad-data-path|no-data):/, 'text'],
 ];
 
@@ -28,10 +28,10 @@ export class HomeProblem extends Error {
 }
 
 export function problemOf(error: unknown): Problem {
-  const { name, code, message = String(error) } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
+  const { name, code, facts, message = String(error) } = (error ?? {}) as Partial<FactError<string>>;
   const known =
     error instanceof HomeProblem
       ? error.code
-      : codes.find(([pattern]) => pattern.test(`${name} ${code}: ${message}`))?.[1];
+      : codes.find(([pattern]) => pattern.test(`${name} ${code}: ${facts?.reason}`))?.[1];
   return { code: known ?? 'other', message: inHomeWords(message) };
 }

@@ -111,8 +111,8 @@ export type PeerEvent =
     } & TextsReport)
   /** Data files were added, replaced or removed. The peer reloads them: `documents` or `samples`, and `opened` follow. */
   | { readonly kind: 'data-changed' }
-  /** The changed data cannot be trained on. The peer follows the run and votes until they change again. */
-  | { readonly kind: 'data-unusable'; readonly reason: string }
+  /** The changed data cannot be trained on. The peer follows the run and votes until they change again. `code` is that of the error. */
+  | { readonly kind: 'data-unusable'; readonly reason: string; readonly code?: string | undefined }
   /** `count` text files are unreadable at the start, or a reload skipped that many more than before; the first is `path`. Training continues on the others. */
   | { readonly kind: 'files-skipped'; readonly count: number; readonly path: string; readonly reason: string }
   /** The model is about to memorize these files. Unless `isFirst`, they are new since the peer last read its data. */

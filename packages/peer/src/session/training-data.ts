@@ -210,10 +210,10 @@ export class TrainingData {
     return true;
   }
 
-  #pause({ message }: Error): true {
+  #pause({ message, code }: Error & { readonly code?: string }): true {
     const { rest, onEvent } = this.#components;
     this.#state = 'unusable';
-    onEvent({ kind: 'data-unusable', reason: message });
+    onEvent({ kind: 'data-unusable', reason: message, code });
     rest.note({ reason: 'data' }, true);
     return true;
   }

@@ -38,7 +38,7 @@ import { isPrivateRun, privacyUnitOf, whyPrivate } from '../../create/private-da
 import { notify, warn } from '../../create/progress.ts';
 import type { Request } from '../../create/request.ts';
 import { settingsIn, type TaskSettings, withDefaults } from '../../create/settings.ts';
-import { badOption } from '../../errors.ts';
+import { RunError } from '../../errors.ts';
 import { measureAsPeer } from '../../prepare/measure-texts.ts';
 import { tokenizerOf } from '../../prepare/tokenizer-at.ts';
 import { type ModelSize, type Plan, type PlanInit, planRun } from './fine-tuning-plan.ts';
@@ -49,11 +49,12 @@ import { termsOf } from './terms.ts';
 
 export function sizeOf(path: string): ModelSize {
   if (!isCheckpoint(path))
-    throw badOption(
+    throw new RunError(
       withHint(
         `Cannot fine-tune ${path}: it is not a Hugging Face model folder or a GGUF file.`,
         'For an ONNX file, use `murmur init --model`.',
       ),
+      { code: 'bad-option', reason: 'not-a-model' },
     );
   const header = readModelHeader(path);
   const shapes = weightShapes(header);
