@@ -1,13 +1,19 @@
 /** Many deltas to one change of θ, and θ changed by it: the same bits everywhere. */
 import { kappaMax } from '@murmuration/base';
-import { liarsUsual } from './defaults.ts';
 import { DeltaError } from './errors.ts';
 import type { SparseScratch } from './roomy-sparse.ts';
 import type { AggregationRule, WeightedDelta } from './rules/aggregator.ts';
 import { hear } from './rules/hear.ts';
-import { rules } from './rules/index.ts';
 import { innerProducts } from './rules/inner-products.ts';
-import { checkLengths, type SparseDelta } from './sparse-delta.ts';
+import { mean } from './rules/mean.ts';
+import {
+  addSparse,
+  assign,
+  checkLengths,
+  gather,
+  type SparseDelta,
+  type SparseVector,
+} from './sparse-delta.ts';
 
 function checkInputs(inputs: readonly WeightedDelta[], { kappa, length, liars = 0 }: AggregationRule): void {
   for (const { delta, clip, weight } of inputs) {
@@ -31,13 +37,6 @@ function checkInputs(inputs: readonly WeightedDelta[], { kappa, length, liars = 
     });
 }
 
-const settingsOf = ({
-  rule = 'mean',
-  before = [],
-  liars = liarsUsual,
-  parent = '',
-}: Omit<AggregationRule, 'kappa' | 'length'>) => ({ rule, before, liars, parent });
-
 /**
  * One change of θ, made of a block's deltas by a rule of `rules/`. It depends on nothing but the inputs and their
  * order. It lies in `scratch`, if given. Throws `DeltaError` `bad-input`.
@@ -48,56 +47,17 @@ export function aggregate(
   scratch?: SparseScratch,
 ): SparseDelta {
   checkInputs(inputs, rule);
-  const settings = { ...rule, ...settingsOf(rule) };
-  return rules[settings.rule](inputs, settings, scratch);
+  const heard = hear(inputs, rule, () => innerProducts(inputs.map(({ delta }) => delta)));
+  return mean(heard, rule, scratch);
 }
 
-/**
- * The inputs of a block with the clips and weights that a run's rule gives them, without those that it drops.
- *
- * Every rule is the mean of these. So a block can be computed shard by shard, with the same bits: pass each shard of
- * all of them, in order and empty ones too, to `aggregate` with only `rule: 'mean'`, `kappa` and `length`.
- */
-export function heardOf<Input extends WeightedDelta>(
-  inputs: readonly Input[],
-  rule: Omit<AggregationRule, 'kappa' | 'length'>,
-): readonly Input[];
-/** The same from the `innerProducts` of the unclipped deltas; `products` is called at most once, if the rule needs them. */
-export function heardOf<Input extends Omit<WeightedDelta, 'delta'>>(
-  inputs: readonly Input[],
-  rule: Omit<AggregationRule, 'kappa' | 'length'>,
-  products: () => readonly Float64Array[],
-): readonly Input[];
-export function heardOf(
-  inputs: readonly WeightedDelta[],
-  rule: Omit<AggregationRule, 'kappa' | 'length'>,
-  products = (): readonly Float64Array[] => innerProducts(inputs.map(({ delta }) => delta)),
-): readonly WeightedDelta[] {
-  return hear(inputs, settingsOf(rule), products);
-}
-
-/** The old values of θ where an update changed it. */
-export interface UpdateUndo {
-  readonly indices: Uint32Array;
-  readonly values: Float32Array;
-}
-
-/** `θ ← fround(θ − outerStep · update)` in place; returns what `revertUpdate` needs to restore θ's bits. */
-export function applyUpdate(theta: Float32Array, update: SparseDelta, outerStep: number): UpdateUndo {
+/** `θ ← fround(θ − outerStep · update)` in place; returns the old values of θ where it changed. */
+export function applyUpdate(theta: Float32Array, update: SparseDelta, outerStep: number): SparseVector {
   checkLengths(update.length, theta.length, 'apply');
-  const { indices, values } = update;
-  const old = new Float32Array(indices.length);
-  for (let i = 0; i < indices.length; i++) {
-    const index = indices[i] as number;
-    const before = theta[index] as number;
-    old[i] = before;
-    theta[index] = before - outerStep * (values[i] as number);
-  }
-  return { indices, values: old };
+  const old = gather(theta, update.indices);
+  addSparse(theta, update, -outerStep);
+  return old;
 }
 
 /** Puts the old values back: θ has the bits that it had before the update. */
-export function revertUpdate(theta: Float32Array, undo: UpdateUndo): void {
-  const { indices, values } = undo;
-  for (let i = 0; i < indices.length; i++) theta[indices[i] as number] = values[i] as number;
-}
+export const revertUpdate: (theta: Float32Array, undo: SparseVector) => void = assign;

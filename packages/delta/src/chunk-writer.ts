@@ -44,14 +44,14 @@ export function createChunkWriter(
 ): (values: Float32Array, start: number) => number {
   selector ??= createSelector();
   const { select, indices, words } = selector;
-  const quantizer = createQuantizer(bits, k);
+  const quantize = createQuantizer(bits, k);
   return (values, start) => {
     const countMax = chunkCount(k, values.length);
     const count = select(values, countMax, start);
     writeCount(writer, count, countMax);
     if (count === 0) return 0;
     for (let i = 0; i < count; i++) magnitudeWords[i] = (words[i] as number) & 0x7fffffff;
-    const { low, high } = quantizer.quantize(magnitudes, count, codes);
+    const { low, high } = quantize(magnitudes, count, codes);
     writer.write(low, 16);
     if (bits > 1) writer.write(high, 16);
     writeIndices(writer, indices, count, values.length);

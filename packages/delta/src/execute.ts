@@ -4,25 +4,22 @@
  * state.
  */
 
-import type { ProbeSettings } from '@murmuration/base';
 import {
   type Cid,
-  digestOfCid,
   nameVector,
-  type PeerId,
+  type ProbeSettings,
   peerIdOf,
-  publicKeyOf,
   type RunConfig,
   runDigest,
   type StatisticsLayer,
 } from '@murmuration/base';
-import { aggregate, applyUpdate, revertUpdate, type UpdateUndo } from './aggregate.ts';
+import { aggregate, applyUpdate, revertUpdate } from './aggregate.ts';
 import { averageStatistics } from './average-statistics.ts';
 import { type DecodedDelta, decodeDelta } from './decode.ts';
-import { type DeltaLimits, deltaLimits } from './header.ts';
+import { type DeltaLimits, type DeltaOrigin, deltaLimits, headerOf } from './header.ts';
 import { type AuthoredMessage, probeAfter } from './probe/rule.ts';
 import type { AggregationChoice, WeightedDelta } from './rules/aggregator.ts';
-import type { SparseDelta } from './sparse-delta.ts';
+import { assign, gather, type SparseDelta, type SparseVector } from './sparse-delta.ts';
 import { statisticsIndices } from './statistics.ts';
 
 /** What a run says of its deltas and of what blocks make of them. */
@@ -31,12 +28,6 @@ export interface DeltaRules {
   readonly limits: DeltaLimits;
   /** How many deltas become one; the mean unless given. */
   readonly aggregation?: AggregationChoice;
-}
-
-/** Whose delta it is, and the block whose state it starts from. */
-export interface DeltaOrigin {
-  readonly author: PeerId;
-  readonly base: Cid;
 }
 
 /** What a block says of its deltas, and how far θ goes. */
@@ -59,17 +50,13 @@ export const deltaRules = (run: RunConfig, runId: Cid): DeltaRules => ({
 export const readDelta = (
   bytes: Uint8Array,
   { runDigest, limits }: DeltaRules,
-  { author, base }: DeltaOrigin,
-): DecodedDelta =>
-  decodeDelta(bytes, {
-    ...limits,
-    expected: { runDigest, base: digestOfCid(base), author: publicKeyOf(author) },
-  });
+  origin: DeltaOrigin,
+): DecodedDelta => decodeDelta(bytes, { ...limits, expected: headerOf(runDigest, origin) });
 
 /** θ after a block: its name, and what `revertUpdate` needs to take the block back. */
 export interface Executed {
   readonly tensors: Cid;
-  readonly undo: UpdateUndo;
+  readonly undo: SparseVector;
 }
 
 /** The running statistics of a run that shares them, and those in each input of a block. */
@@ -109,17 +96,17 @@ function averagedStatistics(
   { inputs, outerStep }: ExecutedBlock,
   { layers, sent }: BlockStatistics,
   aggregation: AggregationChoice | undefined,
-): UpdateUndo {
+): SparseVector {
   const indices = statisticsIndices(layers);
-  const current = Float32Array.from(indices, (index) => theta[index] as number);
+  const current = gather(theta, indices).values;
   const weighted = inputs.map(({ weight }, index) => ({ weight, statistics: sent[index] as Float32Array }));
   return { indices, values: averageStatistics(current, weighted, layers, { ...aggregation, outerStep }) };
 }
 
 /** Writes values into θ, and returns `undo` with their old ones. */
-function overwrite(theta: Float32Array, { indices, values }: UpdateUndo, undo: UpdateUndo): UpdateUndo {
-  const current = Float32Array.from(indices, (index) => theta[index] as number);
-  revertUpdate(theta, { indices, values });
+function overwrite(theta: Float32Array, { indices, values }: SparseVector, undo: SparseVector): SparseVector {
+  const current = gather(theta, indices).values;
+  assign(theta, { indices, values });
   const length = indices.length + undo.indices.length;
   const both = { indices: new Uint32Array(length), values: new Float32Array(length) };
   both.indices.set(indices);

@@ -1,5 +1,13 @@
 /** The first 106 bytes of a delta; 110 above 2³² − 1 parameters. */
-import { digestLength, type RunConfig, type StatisticsLayer } from '@murmuration/base';
+import {
+  type Cid,
+  digestLength,
+  digestOfCid,
+  type PeerId,
+  publicKeyOf,
+  type RunConfig,
+  type StatisticsLayer,
+} from '@murmuration/base';
 import { chunkCountMax, chunkLength, type ValueBits, valueBits } from './defaults.ts';
 import { DeltaError } from './errors.ts';
 import { indexBitsMax } from './indices.ts';
@@ -17,6 +25,18 @@ export interface DeltaHeader {
   /** Raw Ed25519 public key. */
   readonly author: Uint8Array;
 }
+
+/** Whose delta it is, and the block whose state it starts from. */
+export interface DeltaOrigin {
+  readonly author: PeerId;
+  readonly base: Cid;
+}
+
+export const headerOf = (runDigest: Uint8Array, { author, base }: DeltaOrigin): DeltaHeader => ({
+  runDigest,
+  base: digestOfCid(base),
+  author: publicKeyOf(author),
+});
 
 /** How densely and how finely a vector is said. */
 export interface DeltaSettings {

@@ -2,7 +2,7 @@
  * A parameter change to bytes and back, many deltas to one, and the parameters θ that all peers compute from them. Equal
  * inputs give equal bits on every platform. docs/internals/delta-compression.md describes the wire format.
  */
-export { aggregate, applyUpdate, revertUpdate, type UpdateUndo } from './aggregate.ts';
+export { aggregate, applyUpdate, revertUpdate } from './aggregate.ts';
 export {
   announcedNorm,
   type DecodedDelta,
@@ -23,7 +23,14 @@ export {
   readDelta,
   statisticsIn,
 } from './execute.ts';
-export { type DeltaHeader, type DeltaLimits, deltaAuthor, deltaBytesMax, deltaLimits } from './header.ts';
+export {
+  type DeltaHeader,
+  type DeltaLimits,
+  deltaAuthor,
+  deltaBytesMax,
+  deltaLimits,
+  headerOf,
+} from './header.ts';
 export { type DeltaCounters, encodeTrained } from './parameters/contribution.ts';
 export { createHead, createObserverHead, withTraining } from './parameters/create-head.ts';
 export {
@@ -74,6 +81,7 @@ export {
   nameOfVector,
   normOfVector,
   valuesAt,
+  valuesIn,
 } from './parameters/shards/whole-vectors.ts';
 export type { CoordinateRange } from './parameters/vectors/array-loops.ts';
 export { createVectorMemory } from './parameters/vectors/vector-memory.ts';
@@ -96,5 +104,5 @@ export { curveLength, temperatures } from './probe/temperature.ts';
 export type { AggregationChoice } from './rules/aggregator.ts';
 export { innerProducts } from './rules/inner-products.ts';
 export { shardCount } from './shards.ts';
-export { deltaNorm, denseOf, type SparseDelta, subtractDelta } from './sparse-delta.ts';
+export { addSparse, deltaNorm, denseOf, type SparseDelta, type SparseVector } from './sparse-delta.ts';
 export { statisticsCount } from './statistics.ts';

@@ -128,30 +128,21 @@ function gridLevels(magnitudes: Float32Array, count: number, last: number, codes
   return scales;
 }
 
-/** Rounds magnitudes, in scratch space of its own. */
-export interface Quantizer {
-  /** Fits the levels to the first `count` magnitudes; `codes` gets the number of each one's level. */
-  quantize(magnitudes: Float32Array, count: number, codes: Uint8Array): Scales;
-}
+/** Fits the levels to the first `count` magnitudes; `codes` gets the number of each one's level. */
+type Quantizer = (magnitudes: Float32Array, count: number, codes: Uint8Array) => Scales;
 
-/** A quantizer for chunks that send at most `countMax` values. */
+/** A quantizer for chunks that send at most `countMax` values, with scratch space of its own. */
 export function createQuantizer(bits: ValueBits, countMax: number): Quantizer {
   const sort = createSorter(bits === 2 ? countMax : 0);
   const last = (1 << (bits - 1)) - 1;
-  function quantizeByTwo(magnitudes: Float32Array, count: number, codes: Uint8Array): Scales {
+  return (magnitudes, count, codes) => {
+    if (bits > 2) return gridLevels(magnitudes, count, last, codes);
+    if (bits === 1) {
+      codes.fill(0, 0, count);
+      return oneLevel(magnitudes, count);
+    }
     const levels = twoLevels(sort(magnitudes, count), count);
     for (let i = 0; i < count; i++) codes[i] = (magnitudes[i] as number) > levels.split ? 1 : 0;
     return levels;
-  }
-  return {
-    quantize(magnitudes, count, codes) {
-      if (bits === 1) {
-        codes.fill(0, 0, count);
-        return oneLevel(magnitudes, count);
-      }
-      return bits === 2
-        ? quantizeByTwo(magnitudes, count, codes)
-        : gridLevels(magnitudes, count, last, codes);
-    },
   };
 }

@@ -1,10 +1,34 @@
 import { DeltaError } from './errors.ts';
 
-/** A vector of `length` values, zero but at `indices` (strictly rising). */
-export interface SparseDelta {
-  readonly length: number;
+/** Values at some coordinates. */
+export interface SparseVector {
   readonly indices: Uint32Array;
   readonly values: Float32Array;
+}
+
+/** A vector of `length` values, zero but at `indices` (strictly rising). */
+export interface SparseDelta extends SparseVector {
+  readonly length: number;
+}
+
+/** vector += factor · these values, each sum rounded once to float32. All other coordinates keep their bits. */
+export function addSparse(vector: Float32Array, { indices, values }: SparseVector, factor: number): void {
+  for (let j = 0; j < indices.length; j++) {
+    const i = indices[j] as number;
+    vector[i] = (vector[i] as number) + factor * (values[j] as number);
+  }
+}
+
+/** Writes these values into a vector. */
+export function assign(vector: Float32Array, { indices, values }: SparseVector): void {
+  for (let j = 0; j < indices.length; j++) vector[indices[j] as number] = values[j] as number;
+}
+
+/** A vector's values at some coordinates. */
+export function gather(vector: Float32Array, indices: Uint32Array): SparseVector {
+  const values = new Float32Array(indices.length);
+  for (let j = 0; j < indices.length; j++) values[j] = vector[indices[j] as number] as number;
+  return { indices, values };
 }
 
 /** Continues a float64 sum with the squares of some values, in their order. */
@@ -18,9 +42,9 @@ export function addSquares(before: number, values: Float32Array): number {
 export const deltaNorm = (delta: SparseDelta): number => Math.sqrt(addSquares(0, delta.values));
 
 /** All values, the zeros, too. */
-export function denseOf({ length, indices, values }: SparseDelta): Float32Array {
-  const dense = new Float32Array(length);
-  for (let i = 0; i < indices.length; i++) dense[indices[i] as number] = values[i] as number;
+export function denseOf(delta: SparseDelta): Float32Array {
+  const dense = new Float32Array(delta.length);
+  assign(dense, delta);
   return dense;
 }
 
@@ -32,26 +56,6 @@ export function checkLengths(expected: number, got: number, what: string): void 
       expected,
       got,
     });
-}
-
-/**
- * `out ← vector − factor · delta`, each sent value rounded once to float32; values that were not sent keep their bits.
- * `out` may be `vector` itself. With u and factor 1 this is the residual e.
- */
-export function subtractDelta(
-  vector: Float32Array,
-  delta: SparseDelta,
-  factor: number,
-  out: Float32Array,
-): void {
-  checkLengths(delta.length, vector.length, 'subtract');
-  checkLengths(delta.length, out.length, 'subtract');
-  if (out !== vector) out.set(vector);
-  const { indices, values } = delta;
-  for (let i = 0; i < indices.length; i++) {
-    const index = indices[i] as number;
-    out[index] = (vector[index] as number) - factor * (values[i] as number);
-  }
 }
 
 /** The first place among rising indices whose index is at least `index`. */

@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { fc } from '../../../test/properties.ts';
 import {
+  addSparse,
   aggregate,
   applyUpdate,
   DeltaError,
   deltaNorm,
   revertUpdate,
   type SparseDelta,
-  subtractDelta,
 } from '../src/index.ts';
 import type { WeightedDelta } from '../src/rules/aggregator.ts';
 import { anyDelta } from './vectors.ts';
@@ -135,29 +135,25 @@ test('applyUpdate subtracts outerStep · update, rounded once; revertUpdate rest
   );
 });
 
-test('subtractDelta keeps the bits of what was not sent, and may write in place', async () => {
+test('addSparse keeps the bits of what was not sent', async () => {
   await fc.assert(
     fc.property(anyDelta(300), fc.double({ min: 1e-3, max: 1, noNaN: true }), (delta, factor) => {
       const random = createRandom('residual');
       const u = Float32Array.from({ length: 300 }, () => random.unit() - 0.5);
       u[299] = -0;
-      const out = new Float32Array(300).fill(Number.NaN);
-      subtractDelta(u, delta, factor, out);
+      const out = u.slice();
+      addSparse(out, delta, -factor);
       const sent = new Map([...delta.indices].map((index, i) => [index, delta.values[i] as number]));
       const expected = u.map((value, index) =>
         sent.has(index) ? value - factor * (sent.get(index) as number) : value,
       );
       assert.deepEqual(bitsOf(out), bitsOf(expected));
-      subtractDelta(u, delta, factor, u);
-      assert.deepEqual(bitsOf(u), bitsOf(out));
     }),
   );
 });
 
-test('subtractDelta and applyUpdate refuse vectors of another length', () => {
+test('applyUpdate refuses a vector of another length', () => {
   const delta: SparseDelta = { length: 4, indices: Uint32Array.of(1), values: Float32Array.of(1) };
-  assert.throws(() => subtractDelta(new Float32Array(5), delta, 1, new Float32Array(5)), DeltaError);
-  assert.throws(() => subtractDelta(new Float32Array(4), delta, 1, new Float32Array(5)), DeltaError);
   assert.throws(() => applyUpdate(new Float32Array(3), delta, 1), DeltaError);
 });
 

@@ -3,23 +3,10 @@ import { test } from 'node:test';
 import { createRandom } from '@murmuration/base';
 import { fc } from '../../../test/properties.ts';
 import { chunkLength, valueBits } from '../src/defaults.ts';
-import {
-  DeltaError,
-  decodeDelta,
-  encodeDelta,
-  type SparseDelta,
-  shardLength,
-  subtractDelta,
-} from '../src/index.ts';
+import { addSparse, DeltaError, decodeDelta, denseOf, encodeDelta, shardLength } from '../src/index.ts';
 import { anySettings, anyVector, header, heavyTailed } from './vectors.ts';
 
 const squares = (values: Float32Array): number => values.reduce((sum, value) => sum + value * value, 0);
-
-const densify = (delta: SparseDelta): Float32Array => {
-  const dense = new Float32Array(delta.length);
-  subtractDelta(dense, { ...delta, values: delta.values.map((value) => -value) }, 1, dense);
-  return dense;
-};
 
 test('decodeDelta returns header, settings, rising indices of nonzero values with their signs', async () => {
   await fc.assert(
@@ -44,7 +31,7 @@ test('decodeDelta accepts only what encodeDelta writes: decoding and encoding ag
     fc.property(anyVector, anySettings, (vector, settings) => {
       const bytes = encodeDelta(vector, header, settings);
       const { delta } = decodeDelta(bytes, { parameters: vector.length });
-      assert.deepEqual(encodeDelta(densify(delta), header, settings), bytes);
+      assert.deepEqual(encodeDelta(denseOf(delta), header, settings), bytes);
     }),
     { numRuns: 300 },
   );
@@ -55,7 +42,7 @@ test('a dense delta has every nonzero value and one encoding, and only a reader 
   await fc.assert(
     fc.property(anyVector, anyK, fc.constantFrom(...valueBits), (vector, k, bits) => {
       const [bytes, parameters] = [encodeDelta(vector, header, { k, bits }), vector.length];
-      const decoded = densify(decodeDelta(bytes, { parameters, kMax: k }).delta);
+      const decoded = denseOf(decodeDelta(bytes, { parameters, kMax: k }).delta);
       assert.deepEqual(encodeDelta(decoded, header, { k, bits }), bytes);
       if (k === chunkLength)
         assert.ok(decoded.every((value, at) => Math.sign(value) === Math.sign(vector[at])));
@@ -69,7 +56,7 @@ test('a dense delta fills whole shards, also with a zero at the end of each chun
   const limits = { parameters: vector.length, kMax: chunkLength };
   for (const values of [vector, vector.map((value, at) => ((at + 1) % chunkLength ? value : 0))]) {
     const { delta } = decodeDelta(encodeDelta(values, header, { k: chunkLength, bits: 8 }), limits);
-    assert.ok(squares(densify(delta).map((value, at) => value - values[at])) < 1e-3 * squares(values));
+    assert.ok(squares(denseOf(delta).map((value, at) => value - values[at])) < 1e-3 * squares(values));
   }
 });
 
@@ -98,15 +85,15 @@ test('encodeDelta says of a vector that comes in chunks what it says of the whol
   );
 });
 
-test('subtractDelta leaves the rounded difference where the delta speaks, and every other bit', async () => {
+test('addSparse leaves the rounded difference where the delta speaks, and every other bit', async () => {
   await fc.assert(
     fc.property(anyVector, anySettings, (vector, settings) => {
       const { delta } = decodeDelta(encodeDelta(vector, header, settings), { parameters: vector.length });
-      const decoded = densify(delta);
+      const decoded = denseOf(delta);
       const expected = vector.map((value, i) => Math.fround(value - (decoded[i] as number)));
       const sent = new Set(delta.indices);
-      const residual = new Float32Array(vector.length);
-      subtractDelta(vector, delta, 1, residual);
+      const residual = vector.slice();
+      addSparse(residual, delta, -1);
       const [words, before, difference] = [residual, vector, expected].map(
         (values) => new Uint32Array(values.buffer),
       ) as [Uint32Array, Uint32Array, Uint32Array];
@@ -123,8 +110,8 @@ test('encodeDelta with 1 bit leaves the squared error that the mean magnitude of
   const { delta } = decodeDelta(encodeDelta(vector, header, { k: 64, bits: 1 }), {
     parameters: vector.length,
   });
-  const residual = new Float32Array(vector.length);
-  subtractDelta(vector, delta, 1, residual);
+  const residual = vector.slice();
+  addSparse(residual, delta, -1);
   for (let start = 0; start < vector.length; start += chunkLength) {
     const chunk = vector.subarray(start, start + chunkLength);
     const mean =
@@ -150,8 +137,8 @@ test('encodeDelta never makes a normal vector longer by its error, and more bits
         const { delta } = decodeDelta(encodeDelta(vector, header, { k, bits }), {
           parameters: vector.length,
         });
-        const residual = new Float32Array(vector.length);
-        subtractDelta(vector, delta, 1, residual);
+        const residual = vector.slice();
+        addSparse(residual, delta, -1);
         return squares(residual);
       }) as [number, number, number, number];
       const whole = squares(vector);

@@ -46,7 +46,7 @@ for (const bits of [4, 8] as const) {
   const grid = fc.array(magnitude, { minLength: 1, maxLength: 200 }).map((values) => {
     const magnitudes = Float32Array.from(values, Math.abs).filter((value) => value > 0);
     const codes = new Uint8Array(magnitudes.length);
-    const scales = createQuantizer(bits, 1_024).quantize(magnitudes, magnitudes.length, codes);
+    const scales = createQuantizer(bits, 1_024)(magnitudes, magnitudes.length, codes);
     const [low, high] = [scaleOf(scales.low), scaleOf(scales.high)];
     const levels = Float32Array.from(levelWeights[bits], (weight) => low + (high - low) * weight);
     return { magnitudes, codes, levels };
@@ -85,7 +85,7 @@ test('createQuantizer with 8 bits errs by at most 1 % of magnitudes that differ 
       (values) => {
         const magnitudes = Float32Array.from(values);
         const codes = new Uint8Array(magnitudes.length);
-        const scales = createQuantizer(8, 1_024).quantize(magnitudes, magnitudes.length, codes);
+        const scales = createQuantizer(8, 1_024)(magnitudes, magnitudes.length, codes);
         const [low, high] = [scaleOf(scales.low), scaleOf(scales.high)];
         magnitudes.forEach((value, i) => {
           const level = low + (high - low) * (levelWeights[8][codes[i] as number] as number);

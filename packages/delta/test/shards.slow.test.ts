@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aggregationRules, createRandom } from '@murmuration/base';
-import { heardOf } from '../src/aggregate.ts';
 import {
   type AggregationChoice,
   aggregate,
@@ -20,6 +19,7 @@ import {
   shardLength,
 } from '../src/index.ts';
 import { createSparseScratch } from '../src/roomy-sparse.ts';
+import { hear } from '../src/rules/hear.ts';
 import { fixtureStatistics, header, heavyTailed } from './vectors.ts';
 
 const settings = { k: 8, bits: 2 } as const;
@@ -127,7 +127,7 @@ test('aggregate and innerProducts take many dense deltas, and coordinates up to 
   assert.deepEqual(innerProducts(deltas)[1], Float64Array.of(2 * count, 4 * count, 12 * count));
 });
 
-test('the mean of each shard with the weights of heardOf has the bits of every rule', () => {
+test('the mean of each shard with the weights of hear has the bits of every rule', () => {
   const preparations: AggregationChoice['before'][] = [
     [],
     ['copies', 'opposites'],
@@ -137,7 +137,7 @@ test('the mean of each shard with the weights of heardOf has the bits of every r
     for (const before of preparations) {
       const choice = { rule, before, parent: 'parent' };
       let calls = 0;
-      const heard = heardOf(
+      const heard = hear(
         inputs.map(({ indexed, weight, clip }) => ({ indexed, weight, clip })),
         choice,
         () => {

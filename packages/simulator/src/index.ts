@@ -9,9 +9,9 @@
 export { draw } from './drawing/draw.ts';
 export { SimulatorError } from './errors.ts';
 export { findProblems } from './judge/find-problems.ts';
-export type { Lie } from './lies/lies.ts';
 export { type Outcome, quantile } from './outcome.ts';
 export { planOf, plans } from './scenarios/index.ts';
+export type { Lie } from './scenarios/lie.ts';
 export { type Plan, seeded } from './scenarios/plan.ts';
 export { calm, type Scenario } from './scenarios/scenario.ts';
 export { commandOf, scenarioOf } from './scenarios/scenario-text.ts';

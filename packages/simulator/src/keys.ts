@@ -4,6 +4,7 @@
  */
 import { type PeerId, peerIdOf, sha256 } from '@murmuration/base';
 import type { ReplicaComponents, VoteKey } from '@murmuration/protocol';
+import { equals } from 'uint8arrays/equals';
 import { fromString } from 'uint8arrays/from-string';
 
 export interface Keys {
@@ -38,11 +39,8 @@ function signatureOf(secret: Uint8Array, bytes: Uint8Array): Uint8Array {
 
 export function createKeys(seed: string): Keys {
   const secrets = new Map<PeerId, Uint8Array>();
-  const secretOf = (peer: PeerId): Uint8Array => {
-    const known = secrets.get(peer) ?? sha256(fromString(`${seed}/${peer}`));
-    secrets.set(peer, known);
-    return known;
-  };
+  const secretOf = (peer: PeerId): Uint8Array =>
+    secrets.getOrInsertComputed(peer, () => sha256(fromString(`${seed}/${peer}`)));
   return {
     voteKeyOf(index, restores) {
       const key = peerIdOf(sha256(fromString(`${seed}/${index}/vote key ${restores}`)));
@@ -53,12 +51,7 @@ export function createKeys(seed: string): Keys {
     componentsOf: (peer) => ({
       hash: sha256,
       sign: (bytes) => signatureOf(secretOf(peer), bytes),
-      verify(signer, bytes, signature) {
-        const expected = signatureOf(secretOf(signer), bytes);
-        return (
-          signature.length === signatureBytes && expected.every((byte, index) => byte === signature[index])
-        );
-      },
+      verify: (signer, bytes, signature) => equals(signatureOf(secretOf(signer), bytes), signature),
     }),
   };
 }

@@ -28,7 +28,7 @@ export const firstParameters = ({ seed, parameters }: Scenario): Float32Array =>
 /** The settings of the run; only what the protocol and the trainer read matters. */
 export function runOf(scenario: Scenario, { idOf, spareOf }: Keys): RunConfig {
   const founders = Array.from({ length: scenario.members }, (_, index) => idOf(index));
-  const spares = Array.from({ length: scenario.spares ?? 0 }, (_, index) => spareOf(index));
+  const spares = Array.from({ length: scenario.spares }, (_, index) => spareOf(index));
   const tensors = nameParameters(firstParameters(scenario));
   return parseRunConfig({
     ...exampleRun,

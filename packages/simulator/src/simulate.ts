@@ -14,11 +14,11 @@ import { PoolNetwork } from './crowd/pool-network.ts';
 import { createTrace } from './drawing/trace.ts';
 import { planChurn } from './faults/churn.ts';
 import { planFault } from './faults/faults.ts';
-import { createJudge, type Judge, toHex } from './judge/judge.ts';
+import { createJudge, type Judge } from './judge/judge.ts';
 import { createKeys } from './keys.ts';
 import { createLiar } from './lies/liars.ts';
 import { createNetwork } from './network/network.ts';
-import { createTraffic, type Traffic } from './network/traffic.ts';
+import { Traffic } from './network/traffic.ts';
 import type { Outcome } from './outcome.ts';
 import { beginAtCheckpoint } from './peers/checkpoint.ts';
 import { createPeer } from './peers/create-peer.ts';
@@ -28,26 +28,22 @@ import { drawVector, firstParameters, invite, lastRoundOf, runOf } from './run.t
 import type { Scenario } from './scenarios/scenario.ts';
 import type { Mutant } from './suite/mutant.ts';
 import { createWorld } from './time/world.ts';
+import { firstCheckpoint } from './training/checkpoint.ts';
 import { createDeltaReader } from './training/delta-reader.ts';
-import { distance, firstCheckpoint } from './training/trainer.ts';
+import { distance } from './training/trainer.ts';
 
 export interface SimulateOptions {
   /** Breaks the build of all peers. */
   readonly mutant?: Mutant;
   /** Note what happens, for the drawing. */
   readonly isTraced?: boolean;
-  /** The run is left when so many blocks are final; of its end nothing is asked then. */
-  readonly blocks?: number;
   /** Hears each gossip message of an honest peer, as it leaves. */
   onMessage?(bytes: Uint8Array): void;
-  /** At the end, while all processes run; `release` ends them and leaves nothing of them in memory. */
-  atEnd?(release: () => void): void;
 }
 
 interface Simulation {
   readonly setting: Setting;
   readonly peers: SimPeer[];
-  readonly traffic: Traffic;
   readonly random: Random;
   /** Names of all who do not lie; grows with churn. */
   readonly honest: Set<PeerId>;
@@ -68,7 +64,7 @@ function createSimulation(scenario: Scenario, { mutant, isTraced, onMessage }: S
   const world = createWorld();
   const honest = new Set<PeerId>();
   const judge = createJudge(scenario, world, keys, honest);
-  const traffic = createTraffic();
+  const traffic = new Traffic();
   const peers: SimPeer[] = [];
   const network = createNetwork(scenario, { world, random: random.fork('network'), judge, traffic, peers });
   const stand = { block: genesisBlockId(runId), height: 0, tensors: run.initial.tensors };
@@ -94,7 +90,7 @@ function createSimulation(scenario: Scenario, { mutant, isTraced, onMessage }: S
       ? { successors: new Map(), parameters: new Map([[stand.tensors, firstParameters(scenario)]]) }
       : undefined,
   };
-  return { setting, peers, traffic, random, honest };
+  return { setting, peers, random, honest };
 }
 
 /** Where a peer's data pull θ: near what everybody's have in common. */
@@ -169,7 +165,7 @@ function watchEnd(peers: readonly SimPeer[], judge: Judge): void {
       ? `${view.phase}, final ${view.final.height}, head ${view.head.height}, epoch ${view.epoch}, view ${view.view}`
       : 'down';
     if (!hasEnded) judge.complain(`${broken}: peer ${index} has not ended: ${where}`);
-    else if (view) roots.add(toHex(view.final.stateRoot));
+    else if (view) roots.add(view.final.stateRoot.toHex());
   }
   if (roots.size > 1) judge.complain(`G7: peers ended on ${roots.size} ledgers`);
 }
@@ -188,8 +184,8 @@ function weighEnd({ setting, peers }: Simulation, remaining: readonly SimPeer[])
   if (judge.problems.length === 0) judge.convictions.weigh(judge.convicted, judge.finalAtMs);
 }
 
-function outcomeOf({ setting, peers, traffic }: Simulation): Outcome {
-  const { scenario, judge, world, trace, genesis } = setting;
+function outcomeOf({ setting, peers }: Simulation): Outcome {
+  const { scenario, judge, world, traffic, trace, genesis } = setting;
   const judges = [setting, ...(setting.chain?.successors.values() ?? [])].map((each) => each.judge);
   const total = (of: (work: Judge['work']) => number): number =>
     judges.reduce((sum, { work }) => sum + of(work), 0);
@@ -199,7 +195,7 @@ function outcomeOf({ setting, peers, traffic }: Simulation): Outcome {
   const middle = genesis.theta.map(
     (_, i) => founders.reduce((sum, { target }) => sum + (target[i] as number), 0) / founders.length,
   );
-  const theta = furthest.life?.engine.trainer.theta ?? furthest.disk.checkpoint.theta;
+  const { theta } = furthest.life?.engine.trainer.state ?? furthest.disk.checkpoint;
   const convicted = (isMeant: (by: ReadonlySet<number>) => boolean): number[] => {
     const found = peers.filter(
       ({ id }) => isMeant(judge.convicted.get(id) ?? new Set()) && judge.convicted.has(id),
@@ -245,7 +241,7 @@ function outcomeOf({ setting, peers, traffic }: Simulation): Outcome {
         index: peer.index,
         isHonest: peer.isHonest,
         height: view?.final.height ?? peer.disk.ledger.length,
-        stateRoot: view ? toHex(view.final.stateRoot) : '',
+        stateRoot: view ? view.final.stateRoot.toHex() : '',
         phase: view?.phase ?? 'down',
         effects: peer.effects,
         published: peer.published,
@@ -270,8 +266,6 @@ export function simulate(scenario: Scenario, options: SimulateOptions = {}): Out
   );
   const remaining = (): SimPeer[] =>
     peers.filter((peer) => peer.isHonest && !peer.isGone && !scenario.excused.includes(peer.index));
-  const { blocks = Number.POSITIVE_INFINITY } = options;
-  const isLeft = (): boolean => judge.finalAtMs.length > blocks;
   let seen = 0;
   let awaited: SimPeer | undefined;
   const isOver = (): boolean => {
@@ -284,13 +278,8 @@ export function simulate(scenario: Scenario, options: SimulateOptions = {}): Out
       setting.traffic.mark();
       for (const turn of rounds) turn(seen);
     }
-    return judge.problems.length > 0 || isLeft() || isOver();
+    return judge.problems.length > 0 || isOver();
   });
-  if (!isLeft()) weighEnd(simulation, remaining());
-  const outcome = outcomeOf(simulation);
-  options.atEnd?.(() => {
-    for (const peer of peers) peer.kill();
-    world.clear();
-  });
-  return outcome;
+  weighEnd(simulation, remaining());
+  return outcomeOf(simulation);
 }

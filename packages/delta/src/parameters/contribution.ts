@@ -1,24 +1,21 @@
 import {
   assert,
   deltaSettings,
-  digestOfCid,
   EngineError,
   type EngineErrorCode,
   nameBlob,
   type PeerId,
-  publicKeyOf,
   type RunConfig,
   tokensPerStep,
 } from '@murmuration/base';
 import { chunkLength } from '../defaults.ts';
 import { type EncodedShard, joinShards } from '../encode.ts';
 import { DeltaError } from '../errors.ts';
-import type { DeltaSettings } from '../header.ts';
+import { type DeltaSettings, headerOf } from '../header.ts';
 import { type ProbeMessage, writeMessage } from '../probe/message.ts';
 import { sentMax } from './defaults.ts';
 import type { DeltaReader } from './delta-reader.ts';
-import type { EncodedDelta } from './parameters.ts';
-import { gatherTrained, type Head, noteSent, type TrainingHead } from './parameters.ts';
+import { type EncodedDelta, gatherTrained, type Head, noteSent, type TrainingHead } from './parameters.ts';
 import { extrapolate, mergePool, type PooledDelta } from './pool/merge.ts';
 import { statisticsToSend } from './running-statistics.ts';
 import { runPass } from './shards/sharded.ts';
@@ -119,7 +116,7 @@ export function encodeTrained(
   const spent = pay?.(counters.stepsSinceEncode);
   try {
     extrapolate(head, kept, run.pools ? run.round.steps / counters.stepsSinceEncode : (from.gain ?? 1));
-    const header = { runDigest, base: digestOfCid(base), author: publicKeyOf(self) };
+    const header = headerOf(runDigest, { author: self, base });
     const said = mergePool(head, kept, reader, pool, moments?.say(baseHeight));
     const count = Math.min(fragments, Math.ceil(head.residual.length / chunkLength));
     const fragment = encodeFragment(head, kept, { k, bits }, { index: counters.fragment, count });

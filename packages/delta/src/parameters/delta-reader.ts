@@ -2,22 +2,14 @@
  * The only module that sees the deltas of single authors. It validates them, weighs them, scores them and looks for
  * copies. Validated deltas are cached between these uses, still encoded.
  */
-import {
-  type Cid,
-  digestOfCid,
-  EngineError,
-  FactError,
-  nameBlob,
-  type PeerId,
-  publicKeyOf,
-  type RunConfig,
-} from '@murmuration/base';
-import { heardOf } from '../aggregate.ts';
+import { type Cid, EngineError, FactError, nameBlob, type PeerId, type RunConfig } from '@murmuration/base';
 import { decodeShard, type IndexedDelta, indexDelta } from '../decode.ts';
 import { shardLength } from '../defaults.ts';
 import { deltaRules } from '../execute.ts';
+import { headerOf } from '../header.ts';
 import { resemblance } from '../resemblance.ts';
 import { createSparseScratch } from '../roomy-sparse.ts';
+import { hear } from '../rules/hear.ts';
 import { innerProducts } from '../rules/inner-products.ts';
 import { shardCount } from '../shards.ts';
 import { placeOf, type SparseDelta } from '../sparse-delta.ts';
@@ -172,8 +164,7 @@ export class DeltaReader {
   /** As `read`, for a delta that no block will have: it is neither cached nor compared with others. */
   readOnce(bytes: Uint8Array, author: PeerId, base: Cid): IndexedDelta {
     const { runDigest, limits } = this.#rules;
-    const expected = { runDigest, base: digestOfCid(base), author: publicKeyOf(author) };
-    return indexDelta(bytes, { ...limits, expected });
+    return indexDelta(bytes, { ...limits, expected: headerOf(runDigest, { author, base }) });
   }
 
   validate(...[bytes, { author, base, norm }]: Parameters<Validate>): Awaited<ReturnType<Validate>> {
@@ -223,7 +214,7 @@ export class DeltaReader {
         blob,
       });
     });
-    return { all, heard: heardOf(all, { ...aggregation, parent }, () => productsOf(all, limits.parameters)) };
+    return { all, heard: hear(all, { ...aggregation, parent }, () => productsOf(all, limits.parameters)) };
   }
 
   /** Remembers when deltas first entered a block: later ones that repeat them score 0. */

@@ -1,9 +1,9 @@
 /** A peer's side of a probe's state, which is the end of θ. */
 
-import type { ProbeSettings } from '@murmuration/base';
-import { type Cid, digestOfCid, nameBlob, type PeerId, publicKeyOf, type RunConfig } from '@murmuration/base';
+import { type Cid, nameBlob, type PeerId, type ProbeSettings, type RunConfig } from '@murmuration/base';
 import { encodeShard, joinShards } from '../encode.ts';
 import { probeIn } from '../execute.ts';
+import { headerOf } from '../header.ts';
 import { classSumsIn, recordCount } from '../probe/class-sums.ts';
 import { type ProbeMessage, writeMessage } from '../probe/message.ts';
 import { probeAfter } from '../probe/rule.ts';
@@ -13,7 +13,7 @@ import { type EncodedDelta, forEachOverwritten, type Head } from './parameters.t
 import type { ExecutionInput } from './replicated-parameters.ts';
 import { shardAt } from './shards/sharded.ts';
 import type { SparseShards } from './shards/sparse.ts';
-import { placeValues, valuesAt } from './shards/whole-vectors.ts';
+import { placeValues, valuesIn } from './shards/whole-vectors.ts';
 
 /** A copy of the state after a block, by default the newest. Throws as `stepsSince`. */
 export function probeValuesOf(
@@ -22,14 +22,7 @@ export function probeValuesOf(
   block: Cid = head.position.block,
 ): Float32Array {
   const { runner, parameters } = head;
-  const values =
-    parameters instanceof Float32Array
-      ? parameters.slice(state)
-      : valuesAt(
-          runner,
-          parameters,
-          new Uint32Array(parameters.length - state).map((_, at) => state + at),
-        );
+  const values = valuesIn(runner, parameters, { start: state, end: parameters.length });
   forEachOverwritten(head, block, (index, value) => {
     if (index >= state) values[index - state] = value;
   });
@@ -65,7 +58,7 @@ export function encodeMessage(
     const { start, end } = shardAt(index, length);
     return encodeShard(new Float32Array(end - start), run.delta, start);
   });
-  const header = { runDigest, base: digestOfCid(base), author: publicKeyOf(self) };
+  const header = headerOf(runDigest, { author: self, base });
   const bytes = joinShards(shards, length, header, run.delta, undefined, undefined, writeMessage(message));
   const sums = message.kind === 'sums' && message.added;
   const records = sums && run.probe ? recordCount(classSumsIn(sums, run.probe), run.probe) : 0;

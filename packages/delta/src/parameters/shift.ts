@@ -9,9 +9,9 @@
  * shifts of all would add up to 0. The other is momentum: what all say goes on as gain ÷ decay of itself.
  */
 import { kappaMax } from '@murmuration/base';
+import { addSparse, type SparseVector } from '../sparse-delta.ts';
 import type { Mean } from './shards/sparse.ts';
 import { runOverArrays } from './vectors/array-loops.ts';
-import { add, type SparseVector } from './vectors/sparse-vector.ts';
 
 /** How fast a shift follows what blocks show, and how much of it is forgotten with each. */
 export interface ShiftSettings {
@@ -49,8 +49,8 @@ function learn(
   sign: 1 | -1,
 ): void {
   for (const vector of [values, local]) {
-    add(vector, decoded, sign * gain * clip);
-    add(vector, mean, -sign * gain * meansTaken);
+    addSparse(vector, decoded, sign * gain * clip);
+    addSparse(vector, mean, -sign * gain * meansTaken);
   }
 }
 

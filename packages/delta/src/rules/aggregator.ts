@@ -1,5 +1,4 @@
 import type { AggregationRuleName, Preparation } from '@murmuration/base';
-import type { SparseScratch } from '../roomy-sparse.ts';
 import type { SparseDelta } from '../sparse-delta.ts';
 
 /** One input of a block. */
@@ -33,18 +32,3 @@ export interface AggregationRule extends AggregationChoice {
   /** Number of parameters. */
   readonly length: number;
 }
-
-/** The same with all that was left out. */
-export type AggregatorSettings = {
-  readonly [Key in keyof AggregationRule]-?: NonNullable<AggregationRule[Key]>;
-};
-
-/**
- * Makes one change of θ from the deltas of a block, which come with valid weights and the right length. All peers must
- * get the same bits: only + − × ÷ √, comparisons and rounding to float32, in the order of the inputs.
- */
-export type Aggregator = (
-  inputs: readonly WeightedDelta[],
-  settings: AggregatorSettings,
-  scratch?: SparseScratch,
-) => SparseDelta;

@@ -1,5 +1,5 @@
-import { honestLengths } from '../defaults.ts';
-import type { AggregatorSettings, WeightedDelta } from './aggregator.ts';
+import { honestLengths, liarsUsual } from '../defaults.ts';
+import type { AggregationRule, WeightedDelta } from './aggregator.ts';
 import { prepare } from './prepare.ts';
 import { voiceRules } from './robust.ts';
 import { quantileOf, sumOf, type Voices } from './voices.ts';
@@ -24,14 +24,17 @@ const clipLies = ({ weights, liars }: Voices, norms: readonly number[]): number 
 /**
  * What a rule against liars leaves of the deltas: clipped, prepared as the run says, and with the weights that the rule
  * gives them. Those that count nothing are not there. `mean` leaves all as they are where nothing goes before it.
+ * `products` returns the `innerProducts` of the unclipped deltas, and is called at most once.
+ *
+ * Every rule is the mean of these. So a block can be computed shard by shard, with the same bits: pass each shard of
+ * all of them, in order and empty ones too, to `aggregate` with only `rule: 'mean'`, `kappa` and `length`.
  */
 export function hear<Input extends Omit<WeightedDelta, 'delta'>>(
   inputs: readonly Input[],
-  { rule, before, liars, parent }: Omit<AggregatorSettings, 'kappa' | 'length'>,
+  { rule = 'mean', before = [], liars = liarsUsual, parent = '' }: Omit<AggregationRule, 'kappa' | 'length'>,
   products: () => readonly Float64Array[],
 ): readonly Input[] {
-  const weighed = voiceRules[rule];
-  if (!weighed || (rule === 'mean' && before.length === 0)) return inputs;
+  if (rule === 'mean' && before.length === 0) return inputs;
   const voices: Voices = {
     weights: inputs.map(({ weight }) => weight),
     shares: inputs.map((_, index) => Float64Array.from(inputs, (_, other) => (other === index ? 1 : 0))),
@@ -47,7 +50,7 @@ export function hear<Input extends Omit<WeightedDelta, 'delta'>>(
   const clips = norms.map((norm) => (norm > longest ? longest / norm : 1));
   const clipped: Voices = { ...voices, products: scale(voices.products, clips) };
   const prepared = before.reduce((last, name) => prepare[name](last), clipped);
-  const counts = weighed(prepared);
+  const counts = voiceRules[rule](prepared);
   return inputs.flatMap((input, index) => {
     const weight = prepared.shares.reduce(
       (sum, share, voice) => sum + (counts[voice] as number) * (share[index] as number),

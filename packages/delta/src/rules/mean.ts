@@ -1,8 +1,8 @@
 import { aggregationSpan, aggregationWindow } from '../defaults.ts';
 import { loadSpan, mergeLayout, type Span } from '../kernels/merging.ts';
-import { createRoomy, firstOf } from '../roomy-sparse.ts';
+import { createRoomy, firstOf, type SparseScratch } from '../roomy-sparse.ts';
 import type { SparseDelta } from '../sparse-delta.ts';
-import type { Aggregator, WeightedDelta } from './aggregator.ts';
+import type { AggregationRule, WeightedDelta } from './aggregator.ts';
 
 /** Leaves the means of the coordinates from `first` to `end` in the kernel's memory; returns their number. */
 function averageSpan(
@@ -28,7 +28,11 @@ function averageSpan(
  * R equal peers says alone counts 1/√R: the mean of R gradients has a √R-th of their noise, and Adam would go √R times
  * as far along it as the mean of R steps does.
  */
-export const mean: Aggregator = (inputs, { kappa, length }, scratch): SparseDelta => {
+export function mean(
+  inputs: readonly WeightedDelta[],
+  { kappa, length }: AggregationRule,
+  scratch?: SparseScratch,
+): SparseDelta {
   let squares = 0;
   let sent = 0;
   for (const { weight, delta } of inputs) {
@@ -49,4 +53,4 @@ export const mean: Aggregator = (inputs, { kappa, length }, scratch): SparseDelt
   }
   if (!scratch) return firstOf(update, count);
   return { length, indices: update.indices.subarray(0, count), values: update.values.subarray(0, count) };
-};
+}

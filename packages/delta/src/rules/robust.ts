@@ -69,8 +69,11 @@ const multiKrum: VoiceRule = (voices) => {
   return takeWeight(byValue(scoresOf(voices)), weights, (1 - liars) * sumOf(weights));
 };
 
-/** Rules that decide how much each delta counts, and leave the rest to the mean. */
-export const voiceRules: Readonly<Partial<Record<AggregationRuleName, VoiceRule>>> = {
+/**
+ * The rules that a run may choose, by their names in its settings. All peers must get the same bits: only + − × ÷ √ and
+ * comparisons, in the order of the inputs.
+ */
+export const voiceRules: Readonly<Record<AggregationRuleName, VoiceRule>> = {
   mean: everybody,
   'clipped-mean': everybody,
   'centered-clip': centeredClip,

@@ -3,6 +3,7 @@
  * mixes voices to fewer or to milder ones; a rule then says how much each of them counts. All of it needs only the inner
  * products of the deltas, so that no vector is made but the last one, by the mean.
  */
+import { addScaled, dot } from '@murmuration/base';
 
 export interface Voices {
   /** What each weighs. */
@@ -25,13 +26,6 @@ export type VoiceRule = (voices: Voices) => ArrayLike<number>;
 
 export const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
-/** Σ of what is in a row, each by its factor. */
-function dot(factors: ArrayLike<number>, values: ArrayLike<number>): number {
-  let sum = 0;
-  for (let i = 0; i < factors.length; i++) sum += (factors[i] as number) * (values[i] as number);
-  return sum;
-}
-
 /** Squared distance of two voices. */
 export function distanceOf({ products }: Pick<Voices, 'products'>, a: number, b: number): number {
   const of = (row: number, column: number): number => (products[row] as Float64Array)[column] as number;
@@ -52,12 +46,7 @@ export function distancesToMean({ products }: Voices, factors: readonly number[]
 export function mix(voices: Voices, rows: readonly ArrayLike<number>[], weights: readonly number[]): Voices {
   const columns = (matrix: readonly Float64Array[], row: ArrayLike<number>): Float64Array => {
     const sums = new Float64Array(matrix[0]?.length ?? 0);
-    for (let i = 0; i < matrix.length; i++) {
-      const factor = row[i] as number;
-      if (factor === 0) continue;
-      const values = matrix[i] as Float64Array;
-      for (let j = 0; j < sums.length; j++) sums[j] = (sums[j] as number) + factor * (values[j] as number);
-    }
+    for (const [at, values] of matrix.entries()) addScaled(sums, values, row[at] as number);
     return sums;
   };
   const halfway = rows.map((row) => columns(voices.products, row));

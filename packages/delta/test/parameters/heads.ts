@@ -13,7 +13,7 @@ import {
 import { shardAt } from '../../src/parameters/shards/sharded.ts';
 import { decodePiece, pieceOf, type Sparse } from '../../src/parameters/shards/sparse.ts';
 import { sendValues } from '../../src/parameters/shards/tasks.ts';
-import { add, type SparseVector } from '../../src/parameters/vectors/sparse-vector.ts';
+import { addSparse, type SparseVector } from '../../src/sparse-delta.ts';
 
 export type Head = TrainingHead<Float32Array>;
 
@@ -57,7 +57,7 @@ export const valuesOf = (decoded: Sparse): SparseVector =>
 /** D: what was trained since the last delta. */
 export function trained({ parameters, local, residual, ahead, sent }: Head): Float32Array {
   const d = parameters.map((θ, i) => θ - ahead * (residual[i] as number) - (local[i] as number));
-  for (const { decoded } of sent) add(d, valuesOf(decoded), -1);
+  for (const { decoded } of sent) addSparse(d, valuesOf(decoded), -1);
   return d;
 }
 

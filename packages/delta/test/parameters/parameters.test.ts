@@ -15,7 +15,7 @@ import {
   undoBlock,
 } from '../../src/parameters/parameters.ts';
 import { describeHead, restoreHead } from '../../src/parameters/parameters-checkpoint.ts';
-import { add } from '../../src/parameters/vectors/sparse-vector.ts';
+import { addSparse } from '../../src/sparse-delta.ts';
 import {
   at,
   bits,
@@ -83,11 +83,11 @@ test('send leaves θ_local at θ − ρ·e and what is on its way; the residual 
   const d = trained(head);
   const { decoded } = sendRandom(head);
   const unsaid = e.map((value, i) => feedback * value + (d[i] as number));
-  add(unsaid, valuesOf(decoded), -1);
+  addSparse(unsaid, valuesOf(decoded), -1);
   close(head.residual, unsaid);
   assert.equal(head.ahead, errors.aheadAt(1));
   const expected = head.parameters.map((value, i) => value - head.ahead * (unsaid[i] as number));
-  add(expected, valuesOf(decoded), -1);
+  addSparse(expected, valuesOf(decoded), -1);
   close(head.local, expected);
   close(trained(head), new Float32Array(length));
 });
@@ -106,7 +106,7 @@ test('applyBlock takes what a block has of our deltas out of θ_local, and leave
     head.sent.map(({ delta }) => delta.blob),
     [second?.blob],
   );
-  add(since, valuesOf((third as OwnInclusion).decoded), 0.75);
+  addSparse(since, valuesOf((third as OwnInclusion).decoded), 0.75);
   close(trained(head), since);
 });
 
@@ -126,12 +126,12 @@ test('an expired delta is said again, and less of it when a block takes it never
   const head = randomHead('expired');
   const own = sendRandom(head, 'own', 0.5);
   const expected = new Float32Array(length);
-  add(expected, valuesOf(own.decoded), 1);
+  addSparse(expected, valuesOf(own.decoded), 1);
   expire(head, own.blob);
   close(trained(head), expected);
   applyBlock(head, { position: at('1', 1), step: stepTo(randomSparse('after')), own: [own] });
   const rest = expected.slice();
-  add(rest, valuesOf(own.decoded), -0.5);
+  addSparse(rest, valuesOf(own.decoded), -0.5);
   close(trained(head), rest);
   undoBlock(head, block('1'));
   assert.deepEqual(head.sent, []);

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aggregationRules, createRandom, preparations, type Random } from '@murmuration/base';
 import { fc } from '../../../../test/properties.ts';
-import { heardOf } from '../../src/aggregate.ts';
-import { aggregate, denseOf, type SparseDelta } from '../../src/index.ts';
+import { aggregate, denseOf, innerProducts, type SparseDelta } from '../../src/index.ts';
 import type { AggregationRule, WeightedDelta } from '../../src/rules/aggregator.ts';
+import { hear } from '../../src/rules/hear.ts';
 
 const length = 600;
 const robust = aggregationRules.filter((rule) => rule !== 'mean');
@@ -158,19 +158,20 @@ test('opposites leave out who says the opposite of the others, and nobody else',
   assert.deepEqual(changeOf([...deltas, opposite, opposite], settings), mean);
 });
 
-test('heardOf says whose deltas count and how much, and the mean of that is what aggregate makes', () => {
+test('hear says whose deltas count and how much, and the mean of that is what aggregate makes', () => {
   const deltas = honestDeltas(6, createRandom('heard'));
   const loud = (deltas[0] as Float32Array).map((value) => -50 * value);
   const inputs = equalInputs([...deltas, loud]).map((input, author) => ({ ...input, author }));
   const rule = { rule: 'clipped-mean', before: ['opposites'] } as const;
-  const heard = heardOf(inputs, rule);
+  const products = (): Float64Array[] => innerProducts(inputs.map(({ delta }) => delta));
+  const heard = hear(inputs, rule, products);
   assert.deepEqual(
     heard.map(({ author }) => author),
     [0, 1, 2, 3, 4, 5],
   );
   const settings = { kappa: 1, length };
   assert.deepEqual(aggregate(heard, settings), aggregate(inputs, { ...settings, ...rule }));
-  assert.equal(heardOf(inputs, { rule: 'mean' }), inputs);
+  assert.equal(hear(inputs, { rule: 'mean' }, products), inputs);
 });
 
 test('opposites leave out no more than may lie', () => {

@@ -1,5 +1,5 @@
-import { type Cid, digestOfCid, nameBlob, type PeerId, publicKeyOf, type Random } from '@murmuration/base';
-import { encodeDelta } from '@murmuration/delta';
+import { type Cid, nameBlob, type PeerId, type Random } from '@murmuration/base';
+import { encodeDelta, headerOf } from '@murmuration/delta';
 import type { Setting } from '../peers/setting.ts';
 import { drawVector } from '../run.ts';
 
@@ -14,10 +14,6 @@ export function randomDelta(
   random: Random,
 ): { readonly blob: Cid; readonly bytes: Uint8Array } {
   const values = drawVector(run.initial.parameters, random).map((value) => scale * value);
-  const bytes = encodeDelta(
-    values,
-    { runDigest, base: digestOfCid(base), author: publicKeyOf(author) },
-    run.delta,
-  );
+  const bytes = encodeDelta(values, headerOf(runDigest, { author, base }), run.delta);
   return { blob: nameBlob(bytes).cid, bytes };
 }

@@ -4,31 +4,13 @@
  */
 import type { Outcome } from '../outcome.ts';
 import type { Fault } from '../scenarios/scenario.ts';
-import type { Happening, Mark } from './trace.ts';
+import { type Happening, signs } from './trace.ts';
 
 export interface DrawOptions {
   /** Characters per line. */
   readonly width?: number;
 }
 
-/** Characters and their meaning; what comes first hides what comes later in the same piece of time. */
-const signs: readonly (readonly [Mark, string, string])[] = [
-  ['vanish', '†', 'fails permanently'],
-  ['stop', 'x', 'stops'],
-  ['restore', 'b', 'restored from a backup'],
-  ['start', '^', 'starts'],
-  ['install', 'i', 'installs a state'],
-  ['admitted', 'a', 'a guest is admitted'],
-  ['undo', 'u', 'undoes a block'],
-  ['final', '#', 'block final'],
-  ['skip', 's', 'votes skip'],
-  ['propose', 'P', 'proposes'],
-  ['finalize', 'f', 'votes finalize'],
-  ['notarize', 'n', 'votes notarize'],
-  ['contribute', 'c', 'announces a delta'],
-  ['apply', '+', 'applies a block'],
-  ['pause', 'z', 'suspended'],
-];
 const rankOf = new Map(signs.map(([mark], rank) => [mark, rank]));
 
 const widthDefault = 100;

@@ -1,23 +1,26 @@
 /** What happened when and to whom, for the drawing. */
 import type { World } from '../time/world.ts';
 
-export type Mark =
-  | 'start'
-  | 'stop'
-  | 'contribute'
-  | 'propose'
-  | 'notarize'
-  | 'skip'
-  | 'finalize'
-  | 'skipped'
-  | 'apply'
-  | 'undo'
-  | 'final'
-  | 'install'
-  | 'admitted'
-  | 'vanish'
-  | 'pause'
-  | 'restore';
+/** What is noted, with its character and meaning; what comes first hides what comes later in the same piece of time. */
+export const signs = [
+  ['vanish', '†', 'fails permanently'],
+  ['stop', 'x', 'stops'],
+  ['restore', 'b', 'restored from a backup'],
+  ['start', '^', 'starts'],
+  ['install', 'i', 'installs a state'],
+  ['admitted', 'a', 'a guest is admitted'],
+  ['undo', 'u', 'undoes a block'],
+  ['final', '#', 'block final'],
+  ['skip', 's', 'votes skip'],
+  ['propose', 'P', 'proposes'],
+  ['finalize', 'f', 'votes finalize'],
+  ['notarize', 'n', 'votes notarize'],
+  ['contribute', 'c', 'announces a delta'],
+  ['apply', '+', 'applies a block'],
+  ['pause', 'z', 'suspended'],
+] as const;
+
+type Mark = (typeof signs)[number][0];
 
 export interface Happening {
   readonly atMs: number;

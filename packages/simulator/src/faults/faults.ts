@@ -7,13 +7,11 @@ import type { Setting } from '../peers/setting.ts';
 import { copyDisk } from '../ports/disk.ts';
 import type { Fault } from '../scenarios/scenario.ts';
 import { drawMs } from '../time/distribution.ts';
-import { aheadIn } from '../training/trained.ts';
+import { aheadIn } from '../training/checkpoint.ts';
 import { planAmendment } from './plan-amendment.ts';
 
 type Of<Kind extends Fault['kind']> = Extract<Fault, { kind: Kind }>;
-type Planners = {
-  readonly [Kind in Fault['kind']]: (fault: Of<Kind>, setting: Setting, peers: readonly SimPeer[]) => void;
-};
+type Planner<Planned> = (fault: Planned, setting: Setting, peers: readonly SimPeer[]) => void;
 
 const peersOf = (peers: readonly SimPeer[], index: number): readonly SimPeer[] =>
   peers.filter((peer) => peer.index === index);
@@ -52,7 +50,7 @@ function reopening(fault: Of<'reopening'>, setting: Setting, peers: readonly Sim
   world.after(fault.atMs, attempt);
 }
 
-const planners: Planners = {
+const planners: { readonly [Kind in Fault['kind']]: Planner<Of<Kind>> } = {
   partition({ untilMs }, { world, network }, peers) {
     if (untilMs !== undefined) world.after(untilMs, () => peers.forEach(network.join));
   },
@@ -120,7 +118,7 @@ const planners: Planners = {
       world.after(atMs, () => {
         if (!peer.life) return;
         peer.engine = 'faulty';
-        peer.life.engine.trainer.theta[0] = 1 + (peer.life.engine.trainer.theta[0] as number);
+        (peer.life.engine.trainer.state.theta[0] as number) += 1;
       });
   },
   restore({ peer: index, copyMs, fromMs, untilMs, unnoticed }, { world, trace, judge }, peers) {
@@ -145,9 +143,5 @@ const planners: Planners = {
   },
 };
 
-export const planFault = (fault: Fault, setting: Setting, peers: readonly SimPeer[]): void =>
-  (planners[fault.kind] as (fault: Fault, setting: Setting, peers: readonly SimPeer[]) => void)(
-    fault,
-    setting,
-    peers,
-  );
+export const planFault: Planner<Fault> = (fault, setting, peers) =>
+  (planners[fault.kind] as Planner<Fault>)(fault, setting, peers);

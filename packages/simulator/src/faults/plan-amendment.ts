@@ -14,8 +14,8 @@ import { type Setting, settingOf } from '../peers/setting.ts';
 import { forkAt, sign } from '../ports/amendments.ts';
 import { nameParameters } from '../run.ts';
 import type { Fault } from '../scenarios/scenario.ts';
+import { firstCheckpoint } from '../training/checkpoint.ts';
 import { createDeltaReader } from '../training/delta-reader.ts';
-import { firstCheckpoint } from '../training/trainer.ts';
 
 type AmendmentFault = Extract<Fault, { kind: 'amendment' }>;
 

@@ -42,20 +42,14 @@ export function createCommitWatch({ quorum, members }: Scenario): CommitWatch {
   };
   return {
     held(peer, blob, now) {
-      if (!isVoter(peer)) return;
-      const times = heldMs.get(blob) ?? [];
-      times.push(now);
-      heldMs.set(blob, times);
+      if (isVoter(peer)) heldMs.getOrInsert(blob, []).push(now);
     },
     settled(peer, { height, contributions }, rosterSize, now) {
       if (!isVoter(peer)) return;
-      const known = heights.get(height) ?? {
-        blobs: contributions.map(({ blob }) => blob),
-        rosterSize,
-        settledMs: new Map<SimPeer, number>(),
-      };
-      heights.set(height, known);
-      if (!known.settledMs.has(peer)) known.settledMs.set(peer, now);
+      const blobs = contributions.map(({ blob }) => blob);
+      heights
+        .getOrInsert(height, { blobs, rosterSize, settledMs: new Map() })
+        .settledMs.getOrInsert(peer, now);
     },
     get commitMs() {
       return [...heights.values()]

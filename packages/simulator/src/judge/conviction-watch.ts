@@ -16,7 +16,7 @@ export interface ConvictionWatch {
   /** Complains of liars that should have been convicted in a run whose heights became final at these times. */
   weigh(convicted: ReadonlyMap<string, unknown>, finalAtMs: readonly number[]): void;
   /** Liars that contradicted themselves in time. */
-  readonly due: ReadonlySet<string>;
+  readonly due: Pick<ReadonlySet<string>, 'size'>;
 }
 
 /**
@@ -85,8 +85,7 @@ export function createConvictionWatch(
     { readonly height: number; readonly peer: number; readonly place: string }
   >();
   const note = (peer: SimPeer, life: Life, deed: Deed, isKept: boolean): void => {
-    const places = said.get(life) ?? new Map<string, Deed[]>();
-    said.set(life, places);
+    const places = said.getOrInsert(life, new Map());
     const key = `${deed.signer} ${deed.place}`;
     const others = places.get(key) ?? [];
     const isKnown = others.some(({ act, what }) => act === deed.act && what === deed.what);
@@ -116,8 +115,6 @@ export function createConvictionWatch(
         if (!convicted.has(liar) && new Set(finalAtMs.slice(height + 1)).size >= roundsToConvict)
           complain(`G5: ${liar} equivocates in view of peer ${peer} in ${place} and is not convicted`);
     },
-    get due() {
-      return new Set(firstDue.keys());
-    },
+    due: firstDue,
   };
 }

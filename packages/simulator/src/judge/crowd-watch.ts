@@ -35,9 +35,7 @@ export class CrowdWatch {
   }
 
   of(peer: PeerId): VolunteerWatch {
-    const watch = this.#volunteers.get(peer) ?? new VolunteerWatch(this.#judge.complain);
-    this.#volunteers.set(peer, watch);
-    return watch;
+    return this.#volunteers.getOrInsertComputed(peer, () => new VolunteerWatch(this.#judge.complain));
   }
 
   noteTurn(errorRounds: number): void {

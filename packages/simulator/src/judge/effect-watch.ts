@@ -133,7 +133,6 @@ export class EffectWatch {
   #reported(report: Report): void {
     const peer = this.#peer;
     const { judge, trace } = this.#setting;
-    if (report.kind === 'skipped') trace?.note(peer.index, 'skipped', report.view);
     if (report.kind === 'admitted') trace?.note(peer.index, 'admitted', report.epoch);
     if (!peer.isHonest) return;
     if (report.kind === 'skipped') judge.skipped(`${this.#replica.view.epoch}/${report.view}`);

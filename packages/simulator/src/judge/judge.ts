@@ -13,7 +13,7 @@ import type { World } from '../time/world.ts';
 import { type CommitWatch, createCommitWatch } from './commit-watch.ts';
 import { type BoundsWatch, createBoundsWatch, createSignatureWatch, type SignatureWatch } from './conduct.ts';
 import { type ConvictionWatch, createConvictionWatch } from './conviction-watch.ts';
-import { createWorkWatch, type WorkWatch } from './work-watch.ts';
+import { WorkWatch } from './work-watch.ts';
 
 export interface Judge {
   readonly problems: readonly string[];
@@ -50,9 +50,6 @@ interface Findings {
 
 const problemsMax = 20;
 
-export const toHex = (bytes: Uint8Array): string =>
-  Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
-
 /** One block at each height, with one root, and its contributions in order. */
 function createBlockWatch(complain: (problem: string) => void): (peer: SimPeer, block: Block) => void {
   const blocks = new Map<number, { readonly id: string; readonly root: Uint8Array }>();
@@ -85,7 +82,7 @@ export function createJudge(
     counts[what] = (counts[what] ?? 0) + 1;
   };
   const watchBlock = createBlockWatch(complain);
-  const work = createWorkWatch(complain, honest, scenario);
+  const work = new WorkWatch(complain, honest, scenario);
   const commit = createCommitWatch(scenario);
   const convictions = createConvictionWatch(complain, scenario, keys);
   return {
@@ -120,10 +117,9 @@ export function createJudge(
       if (report.kind === 'recovery' && report.state === 'opened') work.book.enter(id, report.listed[0]);
       if (report.kind === 'forgotten' && restores === 0)
         complain(`G8: peer ${index} reports forgotten votes, but was never restored from a backup`);
-      const said = report as { readonly kind: string; readonly peer?: PeerId };
-      if (said.kind !== 'convicted' || !said.peer) return;
-      convicted.set(said.peer, (convicted.get(said.peer) ?? new Set()).add(index));
-      if (honest.has(said.peer)) complain(`G5: the honest peer ${said.peer} is convicted`);
+      if (report.kind !== 'convicted') return;
+      convicted.getOrInsert(report.peer, new Set()).add(index);
+      if (honest.has(report.peer)) complain(`G5: the honest peer ${report.peer} is convicted`);
     },
     settled(peer, block, rosterSize) {
       watchBlock(peer, block);

@@ -81,9 +81,7 @@ export class QueueWatch {
   }
 
   #waiting(peer: PeerId): Waiting {
-    const waiting = this.#queue.get(peer) ?? { sinceMs: this.#init.now(), turns: new Set() };
-    this.#queue.set(peer, waiting);
-    return waiting;
+    return this.#queue.getOrInsert(peer, { sinceMs: this.#init.now(), turns: new Set() });
   }
 
   #grant(peer: PeerId): void {

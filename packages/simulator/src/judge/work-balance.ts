@@ -2,7 +2,7 @@
 import type { PeerId } from '@murmuration/base';
 import type { BlockId } from '@murmuration/protocol';
 import type { SimPeer } from '../peers/peer.ts';
-import { aheadIn } from '../training/trained.ts';
+import { aheadIn } from '../training/checkpoint.ts';
 import { add, type Pieces, type WorkBook } from '../training/work-book.ts';
 
 export interface Balance {
@@ -14,7 +14,7 @@ export interface Balance {
 }
 
 /** What a peer had ahead of θ when it was last seen. */
-const aheadOf = ({ life, disk }: SimPeer): Pieces => life?.engine.trainer.ahead ?? aheadIn(disk.checkpoint);
+const aheadOf = ({ life, disk }: SimPeer): Pieces => aheadIn(life?.engine.trainer.state ?? disk.checkpoint);
 
 /**
  * Compares what is in θ after `final` and ahead of it with what honest authors made. What those made who are not at the

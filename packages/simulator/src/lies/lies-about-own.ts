@@ -4,11 +4,9 @@
 import { type Cid, cidOf, decodeCbor, encodeCbor, type PeerId, type Random, sha256 } from '@murmuration/base';
 import { concat } from 'uint8arrays/concat';
 import type { Liar, SimEffect } from '../peers/peer.ts';
+import type { LieOf } from '../scenarios/lie.ts';
 import { type Body, type RawStatement, readMessage, signStatement, writeMessage } from '../statements.ts';
 import type { LiarTools } from './liar-tools.ts';
-import type { Lie } from './lies.ts';
-
-type Of<Kind extends Lie['kind']> = Extract<Lie, { kind: Kind }>;
 
 const randomDigest = (random: Random): Uint8Array => Uint8Array.from({ length: 32 }, () => random.below(256));
 
@@ -72,7 +70,7 @@ function changeProposal(
   );
 }
 
-export function equivocate({ what }: Of<'equivocate'>, tools: LiarTools): Liar {
+export function equivocate({ what }: LieOf<'equivocate'>, tools: LiarTools): Liar {
   const { random, id } = tools;
   const second = (statement: RawStatement): Uint8Array => {
     const { kind, body, bytes } = statement;
@@ -102,7 +100,7 @@ export function equivocate({ what }: Of<'equivocate'>, tools: LiarTools): Liar {
   };
 }
 
-export function badDelta({ what }: Of<'bad-delta'>, tools: LiarTools): Liar {
+export function badDelta({ what }: LieOf<'bad-delta'>, tools: LiarTools): Liar {
   let copied: Body | undefined;
   return {
     hears(event) {
@@ -121,16 +119,18 @@ export function badDelta({ what }: Of<'bad-delta'>, tools: LiarTools): Liar {
   };
 }
 
-export function withholdVotes({ choices }: Of<'withhold-votes'>, { id }: LiarTools): Liar {
+export function withholdVotes({ choices }: LieOf<'withhold-votes'>, { id }: LiarTools): Liar {
   return {
     bend: (effects) =>
       bendStatements(effects, ({ kind, body, bytes }) =>
-        kind === 'vote' && body.voter === id && choices.includes(String(body.choice)) ? undefined : bytes,
+        kind === 'vote' && body.voter === id && choices.some((choice) => choice === body.choice)
+          ? undefined
+          : bytes,
       ),
   };
 }
 
-export function falseHeights({ by }: Of<'false-heights'>, tools: LiarTools): Liar {
+export function falseHeights({ by }: LieOf<'false-heights'>, tools: LiarTools): Liar {
   const { rounds } = tools.setting.scenario;
   const raise = (height: unknown): number => Math.min(rounds, Number(height) + by);
   return {
@@ -144,7 +144,7 @@ export function falseHeights({ by }: Of<'false-heights'>, tools: LiarTools): Lia
 }
 
 /** How each kind of rubbish changes a proposal. */
-const spoilt: Readonly<Record<Of<'rubbish'>['what'], (proposed: Proposed, random: Random) => Proposed>> = {
+const spoilt: Readonly<Record<LieOf<'rubbish'>['what'], (proposed: Proposed, random: Random) => Proposed>> = {
   root: (proposed, random) => ({
     ...proposed,
     header: { ...proposed.header, root: randomDigest(random) },
@@ -169,7 +169,7 @@ const spoilt: Readonly<Record<Of<'rubbish'>['what'], (proposed: Proposed, random
 /** One in so many executions of a lying engine is wrong. */
 const executionsWrong = 3;
 
-export function rubbish({ what }: Of<'rubbish'>, tools: LiarTools): Liar {
+export function rubbish({ what }: LieOf<'rubbish'>, tools: LiarTools): Liar {
   /** Lists out of order that it serves in place of those in order. */
   const lists = new Map<unknown, Cid>();
   const reorder = (effect: SimEffect): SimEffect => {

@@ -1,25 +1,22 @@
 /** Lies about others: floods, replays, blind votes, deaf ears. What is forged copies the shape of what was seen. */
-import { cidOf } from '@murmuration/base';
+import { cidOf, second } from '@murmuration/base';
 import type { ReplicaEvent } from '@murmuration/protocol';
 import type { Liar, SimEffect } from '../peers/peer.ts';
+import type { LieOf } from '../scenarios/lie.ts';
 import { type Body, type RawStatement, readMessage, signStatement, writeMessage } from '../statements.ts';
 import type { LiarTools } from './liar-tools.ts';
-import type { Lie } from './lies.ts';
-
-type Of<Kind extends Lie['kind']> = Extract<Lie, { kind: Kind }>;
 
 /** Messages that a replaying peer remembers. */
 const memoryMax = 400;
 /** A blind vote follows a proposal within this time. */
 const blindVoteMs = 10;
-export const secondMs = 1_000;
+
+type Ears = Required<Pick<Liar, 'bend' | 'hears'>>;
 
 /** Watches messages come and go. */
-export const watch = (
-  see: (statement: RawStatement, message: Uint8Array) => void,
-): Required<Pick<Liar, 'bend' | 'hears'>> => {
+export const watch = (see: (statement: RawStatement) => void): Ears => {
   const read = (message: Uint8Array): void => {
-    for (const statement of readMessage(message)) see(statement, message);
+    for (const statement of readMessage(message)) see(statement);
   };
   return {
     bend(effects) {
@@ -37,14 +34,12 @@ export const publish = (...statements: readonly Uint8Array[]): readonly SimEffec
   statements.length > 0 ? [{ kind: 'publish', bytes: writeMessage(statements) }] : [];
 
 /** The newest body of each kind that was seen, as a mould. */
-export function createMoulds(): { readonly moulds: Map<string, Body> } & Required<
-  Pick<Liar, 'bend' | 'hears'>
-> {
+export function createMoulds(): { readonly moulds: Map<string, Body> } & Ears {
   const moulds = new Map<string, Body>();
   return { moulds, ...watch(({ kind, body }) => moulds.set(kind, body)) };
 }
 
-export function censor({ victims }: Of<'censor'>, { setting }: LiarTools): Liar {
+export function censor({ victims }: LieOf<'censor'>, { setting }: LiarTools): Liar {
   const ids = victims.map((index) => setting.ids[index] as string);
   const silence: ReplicaEvent = { kind: 'timer', name: 'censored' };
   return {
@@ -60,7 +55,7 @@ export function censor({ victims }: Of<'censor'>, { setting }: LiarTools): Liar 
   };
 }
 
-export function spam({ perSecond }: Of<'spam'>, { setting, id, random }: LiarTools): Liar {
+export function spam({ perSecond }: LieOf<'spam'>, { setting, id, random }: LiarTools): Liar {
   const { moulds, ...ears } = createMoulds();
   const { sign } = setting.keys.componentsOf(id);
   const members = setting.ids.slice(0, setting.scenario.members);
@@ -77,7 +72,7 @@ export function spam({ perSecond }: Of<'spam'>, { setting, id, random }: LiarToo
     ...ears,
     habits: [
       {
-        everyMs: secondMs / perSecond,
+        everyMs: second / perSecond,
         act() {
           const draw = random.below(3);
           const mould = moulds.get(draw === 2 ? 'presence' : 'vote');
@@ -96,11 +91,11 @@ function replayPresences(perSecond: number): Liar {
     ...watch(({ kind, body, bytes }) => {
       if (kind === 'presence') newest.set(body.peer, bytes);
     }),
-    habits: [{ everyMs: secondMs / perSecond, act: () => publish(...newest.values()) }],
+    habits: [{ everyMs: second / perSecond, act: () => publish(...newest.values()) }],
   };
 }
 
-export function replay({ perSecond, what }: Of<'replay'>, { random }: LiarTools): Liar {
+export function replay({ perSecond, what }: LieOf<'replay'>, { random }: LiarTools): Liar {
   if (what) return replayPresences(perSecond);
   const memory: Uint8Array[] = [];
   return {
@@ -112,7 +107,7 @@ export function replay({ perSecond, what }: Of<'replay'>, { random }: LiarTools)
     },
     habits: [
       {
-        everyMs: secondMs / perSecond,
+        everyMs: second / perSecond,
         act: () =>
           memory.length > 0
             ? [{ kind: 'publish', bytes: memory[random.below(memory.length)] as Uint8Array }]
@@ -122,7 +117,7 @@ export function replay({ perSecond, what }: Of<'replay'>, { random }: LiarTools)
   };
 }
 
-export function voteUnseen(_lie: Of<'vote-unseen'>, { setting, id }: LiarTools): Liar {
+export function voteUnseen(_lie: LieOf<'vote-unseen'>, { setting, id }: LiarTools): Liar {
   const { sign } = setting.keys.componentsOf(id);
   const votes: Uint8Array[] = [];
   const voted = new Set<string>();

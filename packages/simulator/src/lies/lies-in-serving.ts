@@ -1,30 +1,18 @@
 /** Lies of those who are asked: blobs that never come, ledgers and states that are not the run's, deltas of nobody. */
-import {
-  type Cid,
-  cidOfDigest,
-  decodeCbor,
-  digestOfCid,
-  encodeCbor,
-  nameBlob,
-  type PeerId,
-  publicKeyOf,
-  sha256,
-} from '@murmuration/base';
-import { decodeDelta, deltaNorm, encodeDelta } from '@murmuration/delta';
+import { type Cid, cidOf, decodeCbor, encodeCbor, nameBlob, type PeerId, second } from '@murmuration/base';
+import { decodeDelta, deltaNorm, encodeDelta, headerOf } from '@murmuration/delta';
 import type { Liar } from '../peers/peer.ts';
 import { drawVector } from '../run.ts';
+import type { LieOf } from '../scenarios/lie.ts';
 import { type Body, signStatement } from '../statements.ts';
 import type { LiarTools } from './liar-tools.ts';
-import type { Lie } from './lies.ts';
 import { randomCid } from './lies-about-own.ts';
-import { createMoulds, publish, secondMs } from './lies-at-large.ts';
-
-type Of<Kind extends Lie['kind']> = Extract<Lie, { kind: Kind }>;
+import { createMoulds, publish } from './lies-at-large.ts';
 
 /** Free identities have indices far from those of real peers. */
 const phantomIndex = 1_000_000;
 
-export function withholdBlobs({ only, afterMs }: Of<'withhold-blobs'>): Liar {
+export function withholdBlobs({ only, afterMs }: LieOf<'withhold-blobs'>): Liar {
   return { serves: (_blob, to) => (to.index === only ? 0 : afterMs) };
 }
 
@@ -32,7 +20,7 @@ export function withholdBlobs({ only, afterMs }: Of<'withhold-blobs'>): Liar {
  * Another history from some block on: the same work, another proposer, each block on the one before it, under the
  * certificates of the real ones, in which the block's name is replaced.
  */
-export function forkLedger(_lie: Of<'fork-ledger'>, { id }: LiarTools): Liar {
+export function forkLedger(_lie: LieOf<'fork-ledger'>, { id }: LiarTools): Liar {
   const renamed = new Map<unknown, Cid>();
   const fork = (bytes: Uint8Array): Uint8Array => {
     const entry = decodeCbor(bytes) as Body;
@@ -42,7 +30,7 @@ export function forkLedger(_lie: Of<'fork-ledger'>, { id }: LiarTools): Liar {
       proposer: id,
       parent: renamed.get(header.parent) ?? header.parent,
     });
-    const name = (of: Uint8Array): Cid => cidOfDigest(sha256(of), 'dag-cbor');
+    const name = (of: Uint8Array): Cid => cidOf(of, 'dag-cbor');
     renamed.set(name(entry.header as Uint8Array), name(forged));
     const certificate = entry.certificate && { ...entry.certificate, block: name(forged) };
     return encodeCbor({ ...entry, header: forged, certificate: certificate ?? null });
@@ -56,14 +44,14 @@ export function forkLedger(_lie: Of<'fork-ledger'>, { id }: LiarTools): Liar {
 /** A delta of somebody that trains nothing: random, but valid. */
 function phantomDelta({ setting, random }: LiarTools, author: PeerId, base: Cid) {
   const { parameters } = setting.scenario;
-  const header = { runDigest: setting.runDigest, base: digestOfCid(base), author: publicKeyOf(author) };
+  const header = headerOf(setting.runDigest, { author, base });
   const { k, bits } = setting.run.delta;
   const bytes = encodeDelta(drawVector(parameters, random), header, { k, bits });
   const { delta } = decodeDelta(bytes, { parameters, expected: header });
   return { bytes, said: { blob: nameBlob(bytes).cid, blobBytes: bytes.length, norm: deltaNorm(delta) } };
 }
 
-export function phantoms({ perSecond, identities, serves }: Of<'phantoms'>, tools: LiarTools): Liar {
+export function phantoms({ perSecond, identities, serves }: LieOf<'phantoms'>, tools: LiarTools): Liar {
   const { setting, random, index } = tools;
   const { moulds, ...ears } = createMoulds();
   const made = new Set<Cid>();
@@ -76,7 +64,7 @@ export function phantoms({ perSecond, identities, serves }: Of<'phantoms'>, tool
     },
     habits: [
       {
-        everyMs: secondMs / perSecond,
+        everyMs: second / perSecond,
         act({ peer, replica }) {
           const mould = moulds.get('contribution');
           if (!mould) return [];

@@ -1,11 +1,12 @@
 /** False accusations: what looks like evidence against honest peers and is none. */
-import { decodeCbor, encodeCbor } from '@murmuration/base';
+import { decodeCbor, encodeCbor, second } from '@murmuration/base';
+import { compare } from 'uint8arrays/compare';
 import type { Liar } from '../peers/peer.ts';
+import type { LieOf } from '../scenarios/lie.ts';
 import type { Body } from '../statements.ts';
 import type { LiarTools } from './liar-tools.ts';
-import type { Lie } from './lies.ts';
 import { randomCid } from './lies-about-own.ts';
-import { publish, secondMs, watch } from './lies-at-large.ts';
+import { publish, watch } from './lies-at-large.ts';
 
 /** A signed statement without what travels beside it. */
 interface Deed {
@@ -21,7 +22,7 @@ const votesMax = 200;
 
 /** What each kind of accuser finds among the votes that it has seen: two of one honest peer. */
 const findPair: Readonly<
-  Record<Extract<Lie, { kind: 'accuse' }>['what'], (votes: readonly Deed[], tools: LiarTools) => Pair>
+  Record<LieOf<'accuse'>['what'], (votes: readonly Deed[], tools: LiarTools) => Pair>
 > = {
   forged(votes, { random }) {
     const vote = votes.findLast(({ body }) => body.choice !== 'skip');
@@ -54,12 +55,7 @@ const findPair: Readonly<
   },
 };
 
-const precedes = (a: Uint8Array, b: Uint8Array): boolean => {
-  const at = a.findIndex((byte, index) => byte !== b[index]);
-  return at >= 0 && (a[at] as number) < (b[at] ?? -1);
-};
-
-export function accuse({ what, perSecond }: Extract<Lie, { kind: 'accuse' }>, tools: LiarTools): Liar {
+export function accuse({ what, perSecond }: LieOf<'accuse'>, tools: LiarTools): Liar {
   const { setting } = tools;
   const accused = new Set<unknown>(setting.ids.filter((id) => id !== tools.id));
   const votes: Deed[] = [];
@@ -73,12 +69,12 @@ export function accuse({ what, perSecond }: Extract<Lie, { kind: 'accuse' }>, to
     hears,
     habits: [
       {
-        everyMs: secondMs / perSecond,
+        everyMs: second / perSecond,
         act() {
           const pair = findPair[what](votes, tools);
           if (!pair) return [];
           const [a, b] = pair;
-          const [first, second] = precedes(encodeCbor(a), encodeCbor(b)) ? [a, b] : [b, a];
+          const [first, second] = compare(encodeCbor(a), encodeCbor(b)) < 0 ? [a, b] : [b, a];
           const { run, voter: peer } = a.body;
           setting.judge.performed(`accuse ${what}`);
           return publish(encodeCbor({ kind: 'evidence', body: { run, peer, first, second, rekey: null } }));

@@ -36,11 +36,7 @@ export function createMesh(
   isReachable: (from: SimPeer, to: SimPeer) => boolean,
 ): Mesh {
   const edges = new Map<SimPeer, Set<SimPeer>>();
-  const edgesOf = (peer: SimPeer): Set<SimPeer> => {
-    const known = edges.get(peer) ?? new Set();
-    edges.set(peer, known);
-    return known;
-  };
+  const edgesOf = (peer: SimPeer): Set<SimPeer> => edges.getOrInsertComputed(peer, () => new Set());
   const forget = (peer: SimPeer): void => {
     for (const other of edgesOf(peer)) edgesOf(other).delete(peer);
     edges.delete(peer);

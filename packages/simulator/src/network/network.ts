@@ -10,8 +10,8 @@ import type { SimPeer } from '../peers/peer.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import { drawMs } from '../time/distribution.ts';
 import type { World } from '../time/world.ts';
-import { createLinks, type Links } from './links.ts';
-import { announcedBytes, announcementBytes, createMesh, type Envelope, type Mesh } from './mesh.ts';
+import { createLinks } from './links.ts';
+import { announcedBytes, announcementBytes, createMesh, type Envelope } from './mesh.ts';
 import type { Traffic } from './traffic.ts';
 
 export interface Network {
@@ -40,20 +40,6 @@ interface NetworkParts {
   readonly peers: readonly SimPeer[];
 }
 
-/** What gossip needs beside: the links, and how a message gets from one peer to another. */
-interface Wires extends NetworkParts {
-  readonly scenario: Scenario;
-  readonly links: Links;
-  readonly mesh: Mesh | undefined;
-  delay(from: SimPeer, to?: SimPeer): number;
-}
-
-interface Gossip {
-  publish(envelope: Envelope): void;
-  /** One copy. */
-  carry(envelope: Envelope, from: SimPeer, to: SimPeer): void;
-}
-
 /** A message that is overtaken comes so much later. */
 const overtakenMs = [200, 3_000] as const;
 
@@ -66,8 +52,16 @@ const envelopeOf = (origin: SimPeer, bytes: Uint8Array, now: number): Envelope =
   heardMs: new Map(origin.life && [[origin.life, now]]),
 });
 
-/** How messages spread from peer to peer. */
-function createGossip({ scenario, world, random, judge, traffic, peers, links, mesh, delay }: Wires): Gossip {
+export function createNetwork(scenario: Scenario, parts: NetworkParts): Network {
+  const { world, random, judge, traffic, peers } = parts;
+  const { canSend, connects, namesakes, answerFor } = createLinks(scenario, world, peers);
+  const mesh =
+    scenario.gossip === 'full'
+      ? undefined
+      : createMesh(scenario.gossip.degree, random, peers, (a, b) => b.life !== undefined && connects(a, b));
+  const uplinkFreeMs = new Map<SimPeer, number>();
+  const delay = (from: SimPeer, to?: SimPeer): number =>
+    drawMs(scenario.latency, random) + (from.traits.slowMs ?? 0) + (to?.traits.slowMs ?? 0);
   const chance = (probability: number): boolean => probability > 0 && random.unit() < probability;
 
   /** Whether a neighbour has said, and it was heard in time, that it has a long message. */
@@ -84,17 +78,18 @@ function createGossip({ scenario, world, random, judge, traffic, peers, links, m
     if (mesh && envelope.heardMs.has(to.life)) return;
     if (mesh) envelope.heardMs.set(to.life, world.now);
     const next = (mesh?.neighboursOf(to) ?? []).filter((peer) => peer !== from);
-    if (envelope.bytes.length >= announcedBytes) traffic.announced(to, next.length * announcementBytes);
+    if (envelope.bytes.length >= announcedBytes) traffic.of(to).bytesSent += next.length * announcementBytes;
     to.life.handle({ kind: 'message', from: from.id, bytes: envelope.bytes }, (verdict) => {
       judge.heard(to, envelope.origin, envelope.bytes, verdict);
       if (verdict === 'accept') passOn(envelope, to, next);
     });
   };
+  /** One copy. */
   const carry = (envelope: Envelope, from: SimPeer, to: SimPeer): void => {
     // Volunteers stay outside gossip.
     if (to.role === 'observer') return;
     traffic.sent(from, envelope.bytes);
-    if (!links.canSend(from, to)) return;
+    if (!canSend(from, to)) return;
     if (chance(scenario.loss) || chance(from.traits.loss ?? 0) || chance(to.traits.loss ?? 0)) return;
     const copies = chance(scenario.duplication) ? 2 : 1;
     for (let copy = 0; copy < copies; copy++) {
@@ -102,54 +97,18 @@ function createGossip({ scenario, world, random, judge, traffic, peers, links, m
       world.after(delay(from, to) + overtaken, () => arrive(envelope, from, to));
     }
   };
-  return {
-    carry,
-    publish(envelope) {
-      const { origin } = envelope;
-      const to = mesh?.neighboursOf(origin) ?? peers.filter((peer) => peer !== origin && peer.life);
-      for (const peer of to) carry(envelope, origin, peer);
-    },
-  };
-}
-
-/** Tells two peers of each other when they get connected. */
-function join(peer: SimPeer, { scenario, random, peers, links, mesh }: Wires): void {
-  if (!peer.life) return;
-  const members = peers.filter(({ index }) => index < scenario.members);
-  const some = Array.from(
-    { length: Math.min(membersConnected, members.length) },
-    () => members.splice(random.below(members.length), 1)[0] as SimPeer,
-  );
-  const others = mesh ? new Set([...mesh.neighboursOf(peer), ...some]) : peers;
-  for (const other of [...others]) {
-    if (other === peer || !other.life || !links.connects(peer, other)) continue;
-    peer.handle({ kind: 'connected', peer: other.id });
-    other.handle({ kind: 'connected', peer: peer.id });
-  }
-}
-
-export function createNetwork(scenario: Scenario, parts: NetworkParts): Network {
-  const { world, random, traffic, peers } = parts;
-  const links = createLinks(scenario, world, peers);
-  const { namesakes, connects } = links;
-  const delay = (from: SimPeer, to?: SimPeer): number =>
-    drawMs(scenario.latency, random) + (from.traits.slowMs ?? 0) + (to?.traits.slowMs ?? 0);
-  const mesh: Mesh | undefined =
-    scenario.gossip === 'full'
-      ? undefined
-      : createMesh(scenario.gossip.degree, random, peers, (a, b) => b.life !== undefined && connects(a, b));
-  const wires: Wires = { ...parts, scenario, links, mesh, delay };
-  const gossip = createGossip(wires);
-  const uplinkFreeMs = new Map<SimPeer, number>();
 
   return {
     delay,
-    answerFor: links.answerFor,
-    publish: (from, bytes) => gossip.publish(envelopeOf(from, bytes, world.now)),
+    answerFor,
+    publish(from, bytes) {
+      const envelope = envelopeOf(from, bytes, world.now);
+      const to = mesh?.neighboursOf(from) ?? peers.filter((peer) => peer !== from && peer.life);
+      for (const peer of to) carry(envelope, from, peer);
+    },
     send(from, to, bytes) {
       const envelope = envelopeOf(from, bytes, world.now);
-      for (const id of to)
-        for (const peer of namesakes(id)) if (peer !== from) gossip.carry(envelope, from, peer);
+      for (const id of to) for (const peer of namesakes(id)) if (peer !== from) carry(envelope, from, peer);
     },
     reach: (from, to) =>
       from.id === to ? from : namesakes(to).find((peer) => peer.life && connects(from, peer)),
@@ -162,7 +121,20 @@ export function createNetwork(scenario: Scenario, parts: NetworkParts): Network 
       uplinkFreeMs.set(from, endMs);
       return endMs - world.now;
     },
-    join: (peer) => join(peer, wires),
+    join(peer) {
+      if (!peer.life) return;
+      const members = peers.filter(({ index }) => index < scenario.members);
+      const some = Array.from(
+        { length: Math.min(membersConnected, members.length) },
+        () => members.splice(random.below(members.length), 1)[0] as SimPeer,
+      );
+      const others = mesh ? new Set([...mesh.neighboursOf(peer), ...some]) : peers;
+      for (const other of [...others]) {
+        if (other === peer || !other.life || !connects(peer, other)) continue;
+        peer.handle({ kind: 'connected', peer: other.id });
+        other.handle({ kind: 'connected', peer: peer.id });
+      }
+    },
     leave(peer) {
       mesh?.forget(peer);
       for (const other of peers) if (other.life) other.handle({ kind: 'disconnected', peer: peer.id });

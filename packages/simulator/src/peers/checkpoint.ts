@@ -1,5 +1,5 @@
 /** A newcomer that trusts one final block, which it was told of: it begins there and not at genesis. */
-import { cidOfDigest, decodeCbor, sha256 } from '@murmuration/base';
+import { cidOf, decodeCbor } from '@murmuration/base';
 import { firstEntryOf, openCheckpoint } from '@murmuration/protocol';
 import type { SimPeer } from './peer.ts';
 import type { Setting } from './setting.ts';
@@ -15,7 +15,7 @@ export function beginAtCheckpoint(
   if (!source || height === undefined || !state) return;
   const { ledger } = source.disk;
   const { header } = decodeCbor(ledger[height - 1]?.bytes as Uint8Array) as { header: Uint8Array };
-  const checkpoint = { height, block: cidOfDigest(sha256(header), 'dag-cbor') };
+  const checkpoint = { height, block: cidOf(header, 'dag-cbor') };
   const last = ledger.findIndex(({ bytes }, index) => {
     const { certificate } = decodeCbor(bytes) as { certificate: unknown };
     return index >= height - 1 && certificate !== null;

@@ -37,7 +37,7 @@ export function createPeer(init: PeerInit, setting: Setting): SimPeer {
     kill() {
       if (!peer.life) return;
       trace?.note(init.index, 'stop');
-      if (peer.isHonest) judge.work.lost(peer.life.engine.tokensAtRisk);
+      if (peer.isHonest) judge.work.tokensLost += peer.life.engine.tokensAtRisk;
       peer.life.end();
       peer.life = undefined;
       peer.hasEnded = false;

@@ -42,7 +42,7 @@ function replicaOf(peer: SimPeer, setting: Setting): Replica {
   const voteKey = peer.voteKeys > 0 ? keys.voteKeyOf(peer.index, peer.voteKeys) : undefined;
   const own = keys.componentsOf(peer.id);
   const verify: typeof own.verify = (...signed) => {
-    traffic.checked(peer);
+    traffic.of(peer).checks++;
     if (peer.isHonest) judge.bounds.check(peer, world.now);
     return own.verify(...signed);
   };

@@ -88,7 +88,7 @@ export interface Liar {
   /** Milliseconds until it serves a blob to a peer; `undefined`: it never answers. */
   serves?(blob: Cid, to: SimPeer): number | undefined;
   /** What it serves instead of ledger entries and of a state. */
-  entries?(entries: readonly LedgerEntry[]): LedgerEntry[];
+  entries?(entries: readonly LedgerEntry[]): readonly LedgerEntry[];
   state?(values: Float32Array): Float32Array;
   /** What it does now and then. */
   readonly habits?: readonly {

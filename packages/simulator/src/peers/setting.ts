@@ -8,8 +8,8 @@ import type { Traffic } from '../network/traffic.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import type { Mutant } from '../suite/mutant.ts';
 import type { World } from '../time/world.ts';
+import type { Checkpoint } from '../training/checkpoint.ts';
 import type { DeltaReader } from '../training/delta-reader.ts';
-import type { Checkpoint } from '../training/trained.ts';
 
 /** What all peers of a run share. A successor has its own. */
 export interface Setting {

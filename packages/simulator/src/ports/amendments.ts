@@ -23,7 +23,7 @@ export function sign({ disk, clock, id }: SimPeer, { runId, keys }: Setting, suc
 }
 
 function move(peer: SimPeer, { run, judge, scenario }: Setting, { runId, genesis }: Setting): void {
-  const { successions = [], ledger, amendment } = peer.disk;
+  const { successions, ledger, amendment } = peer.disk;
   const signers = successions.filter(({ successor }) => successor === runId).flatMap(signersOf);
   const founders = run.founders.filter((founder) => signers.includes(founder)).length;
   if (!run.spares && 3 * founders <= 2 * run.founders.length)
@@ -65,7 +65,7 @@ export function createAmendmentPorts(life: Life, setting: Setting): AmendmentPor
     settingsOf: (runId) => life.answer(0, () => settingFor(runId).run),
     lastHeight: () => peer.disk.ledger.length,
     forkAt: (run, height) => forkAt(peer, run, height),
-    successions: () => peer.disk.successions ?? [],
+    successions: () => peer.disk.successions,
     putSuccessions(successions) {
       peer.disk.successions = successions;
     },

@@ -4,7 +4,7 @@ import type { Cid } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/delta';
 import type { Amendment, BlockId, DurableRecord, LedgerEntry, Succession } from '@murmuration/protocol';
 import type { OwnAmendment } from '@murmuration/session';
-import type { Checkpoint } from '../training/trained.ts';
+import type { Checkpoint } from '../training/checkpoint.ts';
 
 export interface Snapshot {
   readonly block: BlockId;
@@ -23,7 +23,7 @@ export interface Disk {
   /** Where the ledger begins, if not at genesis: entries up to that height are not here. */
   base: { readonly height: number; readonly bytes: Uint8Array } | undefined;
   /** The successions that it serves, of all runs of the chain. */
-  successions?: readonly Succession[];
+  successions: readonly Succession[];
   /** What its operator has approved in this run, and whether it has signed a succession for that. */
   approved?: { readonly amendment: Amendment; readonly isSigned: boolean };
   amendment?: Omit<OwnAmendment, 'run' | 'approved'>;
@@ -38,9 +38,6 @@ export interface Disk {
     readonly deltas: readonly EncodedDelta[];
   };
 }
-
-/** States of the newest heights divisible by `snapshotEvery` that are kept. */
-const snapshotsMax = 2;
 
 export const createDisk = (checkpoint: Checkpoint): Disk => ({
   records: new Map(),
@@ -63,19 +60,3 @@ export const copyDisk = ({ records, ledger, blobs, snapshots, states, ...rest }:
   snapshots: new Map(snapshots),
   states: new Map(states),
 });
-
-export function keepSnapshot(disk: Disk, tensors: Cid, snapshot: Snapshot): void {
-  disk.snapshots.set(tensors, snapshot);
-  for (const name of disk.snapshots.keys())
-    if (disk.snapshots.size > snapshotsMax) disk.snapshots.delete(name);
-}
-
-export function keepState({ states }: Disk, height: number, state: Uint8Array): void {
-  states.set(height, state);
-  for (const oldest of states.keys()) if (states.size > snapshotsMax) states.delete(oldest);
-}
-
-/** Forgets blobs that were stored below a height. */
-export function sweepBlobs(disk: Disk, below: number): void {
-  for (const [name, { height }] of disk.blobs) if (height < below) disk.blobs.delete(name);
-}

@@ -3,7 +3,7 @@
  * other calls are served between two steps, and a checkpoint holds the step counters and the pending deltas.
  */
 import { assert, type Cid, tokensPerStep } from '@murmuration/base';
-import type { EncodedDelta } from '@murmuration/delta';
+import { type EncodedDelta, poolWeights } from '@murmuration/delta';
 import type { Block, Execution } from '@murmuration/protocol';
 import type { PooledDelta } from '@murmuration/session';
 import {
@@ -13,14 +13,14 @@ import {
   type RoundLoopInit,
   type TrainerPort,
 } from '@murmuration/session';
-import type { TrainProgress } from '@murmuration/training';
+import type { PoolTrainer, TrainProgress } from '@murmuration/training';
 import type { VolunteerWatch } from '../judge/volunteer-watch.ts';
 import type { Life, SimPeer } from '../peers/peer.ts';
 import type { Setting } from '../peers/setting.ts';
 import { nameParameters } from '../run.ts';
 import { drawMs } from '../time/distribution.ts';
-import { createTrainer, type Trainer } from '../training/trainer.ts';
-import { mergeDeltas } from './merge-deltas.ts';
+import { copyCheckpoint } from '../training/checkpoint.ts';
+import { Trainer } from '../training/trainer.ts';
 import type { SnapshotHandle } from './storage.ts';
 
 /** A call to the engine takes this long, so that events and crashes come between two calls. */
@@ -59,14 +59,11 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
       deltas: this.#deltas,
     } = peer.disk.progress);
     this.#pace = this.#drawPace();
-    const trainer = createTrainer(
+    this.trainer = new Trainer(
       {
         self: peer.id,
+        run,
         runDigest,
-        k: run.delta.k,
-        bits: run.delta.bits,
-        feedback: run.delta.feedback,
-        aggregation: run.aggregation,
         aggregate: peer.index % 4 === 1 ? mutant?.aggregate : undefined,
         target: peer.target,
         says: peer.liar?.says,
@@ -78,11 +75,11 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
       },
       peer.disk.checkpoint,
     );
-    this.trainer = mutant?.trainer?.(trainer) ?? trainer;
+    mutant?.trainer?.(this.trainer);
   }
 
   get state(): RoundLoopInit['checkpoint'] {
-    const { stand, undoable, sent: pending } = this.trainer;
+    const { stand, applied: undoable, sent: pending } = this.trainer.state;
     const sent = this.#deltas.filter(({ blob }) => pending.some((each) => each.blob === blob));
     const newest = sent.find((delta) => delta === this.#deltas.at(-1));
     return { head: stand, undoable, sent, newest, step: this.#step };
@@ -105,32 +102,23 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
     return this.#life.answer(callMs, () => undefined);
   }
 
-  encode({
-    base,
-    k,
-    pool = [],
-  }: {
-    readonly base: Cid;
-    readonly k?: number;
-    readonly pool?: readonly PooledDelta[];
-  }): Pending<EncodedDelta> {
+  encode({ base, k, pool = [] }: Parameters<PoolTrainer['encode']>[0]): Pending<EncodedDelta> {
     return this.#life.answer(callMs, () => {
       const { judge, world } = this.#setting;
       const steps = this.#stepsSinceEncode;
-      if (base !== this.trainer.stand.block) this.#refuse(`encode from ${base}, which is not the head`);
+      if (base !== this.trainer.state.stand.block) this.#refuse(`encode from ${base}, which is not the head`);
       if (this.state.sent.some((delta) => delta.base === base))
         this.#refuse(`encode from ${base} a second time`);
       if (steps === 0) this.#refuse('encode without a step');
-      if (pool.length > 0) mergeDeltas(this.trainer, pool, this.#setting);
-      const { bytes, draft } = this.trainer.encode(steps * this.#pace.tokensPerStep, steps, k);
-      const delta = { ...draft, bytes };
+      if (pool.length > 0) this.#merge(pool);
+      const delta = this.trainer.encode(steps * this.#pace.tokensPerStep, steps, k);
       this.#deltas = [...this.#deltas.slice(1 - deltasMax), delta];
       this.#stepsSinceEncode = 0;
       this.#pace = this.#drawPace();
       this.#save();
-      if (this.#volunteer) this.#volunteer.encoded(draft.blob);
-      else if (this.#peer.isHonest) judge.work.encoded(this.#peer, draft, world.now);
-      judge.commit.held(this.#peer, draft.blob, world.now);
+      if (this.#volunteer) this.#volunteer.encoded(delta.blob);
+      else if (this.#peer.isHonest) judge.work.encoded(this.#peer, delta);
+      judge.commit.held(this.#peer, delta.blob, world.now);
       return delta;
     });
   }
@@ -159,13 +147,13 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
       assert(block?.id === id, 'G2: a block is applied with its own execution');
       this.#blobs = blobs as ReadonlyMap<Cid, Uint8Array>;
       this.trainer.apply(block, own, carried);
-      this.#setting.chain?.parameters.set(this.trainer.stand.tensors, this.trainer.theta.slice());
+      this.#setting.chain?.parameters.set(this.trainer.state.stand.tensors, this.trainer.state.theta.slice());
       this.#setting.trace?.note(this.#peer.index, 'apply', block.height);
     });
 
   readonly undo: ParametersPort['undo'] = (block) =>
     this.#change(() => {
-      this.#setting.trace?.note(this.#peer.index, 'undo', this.trainer.stand.height);
+      this.#setting.trace?.note(this.#peer.index, 'undo', this.trainer.state.stand.height);
       this.trainer.undo(block);
     });
 
@@ -178,26 +166,26 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
     });
 
   handOver(blob: Cid): Pending<void> {
-    return this.#change(() => this.trainer.handOver?.(blob));
+    return this.#change(() => this.trainer.handOver(blob));
   }
 
   readonly fork: ParametersPort['fork'] = (block) =>
     this.#change(() => {
-      if (block !== this.trainer.stand.block) this.#refuse(`fork at ${block}, which is not the head`);
+      if (block !== this.trainer.state.stand.block) this.#refuse(`fork at ${block}, which is not the head`);
       this.trainer.fork();
     });
 
   readonly rewind: ParametersPort['rewind'] = ({ carry, ...to }) =>
     this.#life.answer(callMs, () => {
       const { isHonest, id } = this.#peer;
-      if (isHonest) this.#setting.judge.work.book.part(id, to.block, this.trainer.stand.block);
+      if (isHonest) this.#setting.judge.work.book.part(id, to.block, this.trainer.state.stand.block);
       this.trainer.rewind(to, carry);
       this.#save();
     });
 
   snapshot(): Pending<SnapshotHandle> {
     return this.#life.answer(callMs, () => {
-      const { stand, theta } = this.trainer;
+      const { stand, theta } = this.trainer.state;
       return { ...stand, values: theta.slice(), tensors: nameParameters(theta) };
     });
   }
@@ -210,6 +198,20 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
       this.#setting.trace?.note(this.#peer.index, 'install', height);
       if (this.#peer.engine === 'faulty') this.#peer.engine = 'mended';
     });
+
+  /** Merges by the production weights, without clipping. The trainer must encode next. */
+  #merge(pool: readonly PooledDelta[]): void {
+    const { pools, reader } = this.#setting;
+    assert(pools, 'the run has pools');
+    const { own, weights } = poolWeights(pool, pools.run.pools.anonymousShare, pools.run.round.steps);
+    const addends = pool.map((each, at) => {
+      const delta = reader.read(each.bytes, each);
+      assert(delta, 'G4: a merged delta is valid');
+      return { delta, weight: weights[at] as number };
+    });
+    this.trainer.merge(own, addends);
+    pools.watch.merged(pool, weights);
+  }
 
   /** A call that the real engine would refuse. */
   #refuse(problem: string): void {
@@ -234,7 +236,7 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
       const [order] = this.#orders;
       assert(order, 'a step belongs to an order');
       if (order.left > 0) {
-        this.trainer.train(1);
+        this.trainer.step();
         this.#step++;
         this.#volunteer?.trained(this.#pace.tokensPerStep);
         this.#stepsSinceEncode++;
@@ -268,7 +270,7 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
 
   #save(): void {
     const { disk } = this.#peer;
-    disk.checkpoint = this.trainer.checkpoint();
+    disk.checkpoint = copyCheckpoint(this.trainer.state);
     disk.progress = { step: this.#step, stepsSinceEncode: this.#stepsSinceEncode, deltas: this.#deltas };
   }
 }

@@ -1,35 +1,36 @@
 /** The part of a scenario with `settings.pools`. Founders host, and `guests` are volunteers with a full replica. */
-import type { Distribution } from '../time/distribution.ts';
+import * as z from 'zod';
+import { type Data, distribution, index, listMax, timeMs } from './bounds.ts';
 
 /** `greedy` sends valid deltas and claims the most work; `endless` never finishes an upload. */
 export const abuses = ['greedy', 'oversized', 'malformed', 'frequent', 'endless'] as const;
 
-export interface Crowd {
+const group = { count: z.int().min(1).max(10_000), arrival: distribution };
+const groupsMax = 8;
+
+/** Volunteers without a replica. Each draws its durations once. */
+const volunteers = z.strictObject({
+  ...group,
+  /** Of one round's steps, and of one delta's upload. */
+  training: distribution,
+  upload: distribution,
+  invited: z.boolean().exactOptional(),
+  /** Each vanishes after this time, the first ones after a random part of it, and a new one arrives. */
+  visitMs: timeMs.min(60_000).exactOptional(),
+});
+const sybils = z.strictObject({ ...group, abuse: z.enum(abuses) });
+/** An honest voter that drops its volunteers' offers, or serves them no ledger entries. */
+const badHost = z.strictObject({ peer: index, fromMs: timeMs, drops: z.enum(['offers', 'entries']) });
+
+export const crowdSchema = z.strictObject({
   /** Of each host. */
-  readonly places: number;
-  /** Groups of volunteers without a replica. Each volunteer draws its durations once. */
-  readonly volunteers: readonly {
-    readonly count: number;
-    readonly arrival: Distribution;
-    /** Of one round's steps, and of one delta's upload. */
-    readonly training: Distribution;
-    readonly upload: Distribution;
-    readonly invited?: boolean;
-    /** Each vanishes after this time, the first ones after a random part of it, and a new one arrives. */
-    readonly visitMs?: number;
-  }[];
-  readonly sybils?: readonly {
-    readonly count: number;
-    readonly arrival: Distribution;
-    readonly abuse: (typeof abuses)[number];
-  }[];
-  /** Honest voters that drop their volunteers' offers, or serve them no ledger entries. */
-  readonly badHosts?: readonly {
-    readonly peer: number;
-    readonly fromMs: number;
-    readonly drops: 'offers' | 'entries';
-  }[];
-}
+  places: z.int().min(0).max(listMax),
+  volunteers: z.array(volunteers).max(groupsMax),
+  sybils: z.array(sybils).max(groupsMax).exactOptional(),
+  badHosts: z.array(badHost).max(listMax).exactOptional(),
+});
+
+export type Crowd = Data<typeof crowdSchema>;
 
 /** What became of honest volunteers. */
 export interface CrowdOutcome {

@@ -1,5 +1,5 @@
 /** Members and strangers that lie. Byzantine quorums of four bear one liar, of seven two. */
-import type { Lie } from '../lies/lies.ts';
+import type { Lie } from './lie.ts';
 import type { Plan } from './plan.ts';
 import { calm, type Scenario } from './scenario.ts';
 

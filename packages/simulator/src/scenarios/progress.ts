@@ -1,5 +1,5 @@
 /** How soon rounds are certified, with all members there, and with a third minus one of them dead or lying. */
-import type { Lie } from '../lies/lies.ts';
+import type { Lie } from './lie.ts';
 import type { Plan } from './plan.ts';
 import { calm, type Scenario } from './scenario.ts';
 

@@ -1,5 +1,6 @@
 /** Epochs that lose their quorum: survivors go on provisionally, or founders reopen the run. */
 
+import { minute } from '@murmuration/base';
 import { cut } from './partitions.ts';
 import type { Plan } from './plan.ts';
 import { calm, type Fault, type Scenario } from './scenario.ts';
@@ -16,8 +17,6 @@ const patient: Scenario = {
   limitMs: 3_600_000,
   settings: { membership: { votersMax: 64, earnedAfter: 0, silentAfter: 0, stallMs: 30_000 } },
 };
-
-const minute = 60_000;
 
 const away = (peers: readonly number[], fromMs: number, untilMs: number): Fault[] =>
   peers.map((peer) => ({ kind: 'away', peer, fromMs, untilMs }));

@@ -1,7 +1,7 @@
 /** Scenarios as text: what differs from the calm one, as JSON, and the command that runs it again. */
 import { SimulatorError } from '../errors.ts';
+import { checkScenario } from './check-scenario.ts';
 import { calm, type Scenario } from './scenario.ts';
-import { checkScenario } from './scenario-schema.ts';
 
 /** The keys in which a scenario differs from `calm`. */
 export const changesOf = (scenario: Scenario): Partial<Scenario> =>

@@ -1,6 +1,6 @@
 /** Mutants of what stands around the replica: its components, its effects, its disk, its trainer. */
 import type { SparseDelta } from '@murmuration/delta';
-import type { Effect, Replica } from '@murmuration/protocol';
+import type { Effect, Replica, ReplicaEvent } from '@murmuration/protocol';
 import { bendStatements } from '../lies/lies-about-own.ts';
 import type { RawStatement } from '../statements.ts';
 import type { Trainer } from '../training/trainer.ts';
@@ -15,9 +15,9 @@ export interface MutantCase {
 
 /** A replica of which the effects are changed before they are performed. */
 const withEffects =
-  (change: (effects: Effect[]) => Effect[]) =>
+  (change: (effects: Effect[], event: ReplicaEvent) => Effect[]) =>
   (replica: Replica): Replica => ({
-    handle: (event, now) => change(replica.handle(event, now)),
+    handle: (event, now) => change(replica.handle(event, now), event),
     get view() {
       return replica.view;
     },
@@ -59,15 +59,13 @@ const roundedSums: NonNullable<Mutant['aggregate']> = (inputs, { kappa, length }
   return { length, indices, values: Float32Array.from(indices, (index) => sums[index] as number) };
 };
 
-const sloppyUndo = (trainer: Trainer): Trainer =>
-  Object.create(trainer, {
-    undo: {
-      value(block: Parameters<Trainer['undo']>[0]) {
-        trainer.undo(block);
-        trainer.theta[0] = Math.fround((trainer.theta[0] as number) * 1.001);
-      },
-    },
-  }) as Trainer;
+function sloppyUndo(trainer: Trainer): void {
+  const undo = trainer.undo.bind(trainer);
+  trainer.undo = (block) => {
+    undo(block);
+    (trainer.state.theta[0] as number) *= 1.001;
+  };
+}
 
 /** The mutants that `simulate` runs by its option `mutant`, each with the plan that catches it. */
 export const mutantCases: readonly MutantCase[] = [
@@ -215,15 +213,10 @@ export const mutantCases: readonly MutantCase[] = [
       breaks: 'G1',
       replica(replica) {
         let isStopping = false;
-        return {
-          handle(event, now) {
-            isStopping ||= event.kind === 'stop';
-            return replica.handle(event, now).filter(({ kind }) => !isStopping || kind !== 'persist');
-          },
-          get view() {
-            return replica.view;
-          },
-        };
+        return withEffects((effects, event) => {
+          isStopping ||= event.kind === 'stop';
+          return effects.filter(({ kind }) => !isStopping || kind !== 'persist');
+        })(replica);
       },
     },
     plan: 'leaver-crashes-1',

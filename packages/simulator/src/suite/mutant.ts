@@ -15,7 +15,8 @@ export interface Mutant {
   components?(components: ReplicaComponents): ReplicaComponents;
   /** The settings that it believes in, under the name of the real ones. */
   run?(run: RunConfig): RunConfig;
-  trainer?(trainer: Trainer): Trainer;
+  /** Changes a new trainer's methods. */
+  trainer?(trainer: Trainer): void;
   /** The sum of deltas, on one of four peers. */
   readonly aggregate?: typeof aggregate;
   /** States are installed without looking at their hash, deltas taken without decoding them. */

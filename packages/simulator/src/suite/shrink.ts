@@ -5,8 +5,8 @@
  */
 import { problemOf } from '../judge/find-problems.ts';
 import type { Outcome } from '../outcome.ts';
-import { calm, type Fault, type Scenario } from '../scenarios/scenario.ts';
-import { simulate } from '../simulate.ts';
+import { calm, type Fault, peersIn, type Scenario } from '../scenarios/scenario.ts';
+import { type SimulateOptions, simulate } from '../simulate.ts';
 
 export interface Shrunk {
   readonly scenario: Scenario;
@@ -21,51 +21,26 @@ const without = <Item>(items: readonly Item[], index: number): Item[] =>
 
 /** The same fault over half of its time, or of its peers. */
 function shorter(fault: Fault): Fault | undefined {
-  switch (fault.kind) {
-    case 'partition':
-    case 'away':
-    case 'stop':
-    case 'pause':
-    case 'restore': {
-      if (fault.untilMs === undefined || fault.untilMs - fault.fromMs < 200) return undefined;
-      return { ...fault, untilMs: Math.round((fault.fromMs + fault.untilMs) / 2) };
-    }
-    case 'crashes':
-      if (fault.times > 1) return { ...fault, times: fault.times - 1 };
-      return fault.peers.length > 1 ? { ...fault, peers: fault.peers.slice(1) } : undefined;
-    case 'crash':
-    case 'reopening':
-    case 'ending':
-    case 'amendment':
-    case 'bit-flip':
-      return undefined;
-  }
+  if ('fromMs' in fault && fault.untilMs !== undefined && fault.untilMs - fault.fromMs >= 200)
+    return { ...fault, untilMs: Math.round((fault.fromMs + fault.untilMs) / 2) };
+  if (fault.kind !== 'crashes') return undefined;
+  if (fault.times > 1) return { ...fault, times: fault.times - 1 };
+  return fault.peers.length > 1 ? { ...fault, peers: fault.peers.slice(1) } : undefined;
 }
-
-const touches = (fault: Fault, peer: number): boolean => {
-  if (fault.kind === 'partition') return fault.side.includes(peer);
-  if (fault.kind === 'amendment') return [...fault.signers, ...(fault.newFounders ?? [])].includes(peer);
-  if (fault.kind === 'stop' && fault.crash?.peer === peer) return true;
-  if (fault.kind === 'ending') return fault.founders.includes(peer);
-  if (fault.kind === 'reopening') return [...fault.founders, ...fault.listed].includes(peer);
-  return fault.kind === 'crashes' ? fault.peers.includes(peer) : fault.peer === peer;
-};
 
 /** Nothing is said of this peer any more, so that a scenario without it can be read. */
 const unnamed = (scenario: Scenario, peer: number): Scenario => ({
   ...scenario,
   liars: scenario.liars.filter((liar) => liar.peer !== peer),
   excused: scenario.excused.filter((index) => index !== peer),
-  traits: Object.fromEntries(
-    Object.entries(scenario.traits).filter(([index]) => index !== String(peer)),
-  ) as Scenario['traits'],
+  traits: Object.fromEntries(Object.entries(scenario.traits).filter(([index]) => index !== String(peer))),
 });
 
 /** Without the last founder, where nothing speaks of it and nobody's index moves. */
 function fewerMembers(scenario: Scenario): Scenario[] {
   const last = scenario.members - 1;
   const isNamed =
-    scenario.faults.some((fault) => touches(fault, last)) ||
+    scenario.faults.flatMap(peersIn).includes(last) ||
     scenario.liars.some(({ peer }) => peer === last) ||
     scenario.crowd?.badHosts?.some(({ peer }) => peer === last) ||
     scenario.guests.length > 0;
@@ -74,7 +49,7 @@ function fewerMembers(scenario: Scenario): Scenario[] {
 
 function fewerGuests(scenario: Scenario): Scenario[] {
   const last = scenario.members + scenario.guests.length - 1;
-  const isNamed = scenario.faults.some((fault) => touches(fault, last));
+  const isNamed = scenario.faults.flatMap(peersIn).includes(last);
   return scenario.guests.length === 0 || isNamed
     ? []
     : [{ ...unnamed(scenario, last), guests: scenario.guests.slice(0, -1) }];
@@ -124,9 +99,9 @@ type Find = (outcome: Outcome) => readonly string[];
 const judged: Find = ({ problems }) => problems;
 
 /** What breaks a scenario; an error that the code under test throws is one problem. */
-function problemsOf(scenario: Scenario, find: Find): readonly string[] {
+export function problemsOf(scenario: Scenario, find: Find, options?: SimulateOptions): readonly string[] {
   try {
-    return find(simulate(scenario));
+    return find(simulate(scenario, options));
   } catch (error) {
     return [problemOf(error)];
   }

@@ -4,13 +4,13 @@
  * stopped.
  */
 import { findProblems, problemOf } from '../judge/find-problems.ts';
-import { quantile } from '../outcome.ts';
+import { type Outcome, quantile } from '../outcome.ts';
 import { planOf, plans } from '../scenarios/index.ts';
 import { type Plan, seeded } from '../scenarios/plan.ts';
 import { simulate } from '../simulate.ts';
 import type { Mutant } from './mutant.ts';
 import { type MutantCase, mutantCases } from './mutant-cases.ts';
-import { type Shrunk, shrink } from './shrink.ts';
+import { problemsOf, type Shrunk, shrink } from './shrink.ts';
 
 export type SuiteName = 'sample' | 'nightly';
 
@@ -98,21 +98,14 @@ const nothing = {
 /** Seeds that a mutant may survive; a plan that needs more of them is no good catcher. */
 const mutantSeedsMax = 24;
 
-function problemsIn(plan: Plan, seed: number, mutant: Mutant): readonly string[] {
-  try {
-    return findProblems(plan, simulate(seeded(plan, seed), { mutant }));
-  } catch (error) {
-    return [problemOf(error)];
-  }
-}
-
 /** The seed that catches a mutant: the known one, else one of the first; `undefined` if none does. */
 export function findCatchingSeed({ mutant, plan: name, seed: known }: MutantCase): number | undefined {
   const plan = planOf(name);
   if (!plan) return undefined;
   const others = Array.from({ length: mutantSeedsMax }, (_, seed) => seed).filter((seed) => seed !== known);
+  const find = (outcome: Outcome): readonly string[] => findProblems(plan, outcome);
   return [known, ...others].find((seed) =>
-    problemsIn(plan, seed, mutant).some((problem) => problem.startsWith(mutant.breaks)),
+    problemsOf(seeded(plan, seed), find, { mutant }).some((problem) => problem.startsWith(mutant.breaks)),
   );
 }
 

@@ -2,7 +2,7 @@
  * A block's step on one shard of θ, and back to the bit. Adding the update again gives the old value at most
  * coordinates, so an undo record holds only the others.
  */
-import { assign, gather, type SparseVector } from '../vectors/sparse-vector.ts';
+import { addSparse, assign, gather, type SparseVector } from '../../sparse-delta.ts';
 import { decodePiece, type Piece } from './sparse.ts';
 
 /** θ ← fround(θ − outerStep · update), and `values` replace those of θ. */
@@ -24,13 +24,9 @@ function moveTo(theta: Float32Array, local: Float32Array | undefined, to: Sparse
 }
 
 /** A step that is never undone. */
-export function stepOnly(theta: Float32Array, { update, outerStep, values: given }: StepPiece): void {
-  const { indices, values } = decodePiece(update, theta.length);
-  for (let j = 0; j < indices.length; j++) {
-    const i = indices[j] as number;
-    theta[i] = (theta[i] as number) - outerStep * (values[j] as number);
-  }
-  assign(theta, given);
+export function stepOnly(theta: Float32Array, { update, outerStep, values }: StepPiece): void {
+  addSparse(theta, decodePiece(update, theta.length), -outerStep);
+  assign(theta, values);
 }
 
 let inexact = { indices: new Uint32Array(), values: new Float32Array() };

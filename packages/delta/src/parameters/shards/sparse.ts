@@ -5,9 +5,8 @@
 import { aggregate } from '../../aggregate.ts';
 import { decodeShard, type IndexedDelta } from '../../decode.ts';
 import { createSparseScratch, type SparseScratch } from '../../roomy-sparse.ts';
-import type { SparseDelta } from '../../sparse-delta.ts';
+import type { SparseDelta, SparseVector } from '../../sparse-delta.ts';
 import type { CoordinateRange } from '../vectors/array-loops.ts';
-import type { SparseVector } from '../vectors/sparse-vector.ts';
 
 /** The weighted mean of clipped deltas (R124). */
 export interface Mean<Input = Sparse> {
@@ -49,11 +48,7 @@ export function pieceOf(sparse: Sparse, shard: CoordinateRange & { readonly inde
   if ('inputs' in sparse)
     return {
       kappa: sparse.kappa,
-      inputs: sparse.inputs.map(({ delta, clip, weight }) => ({
-        delta: pieceOf(delta, shard),
-        clip,
-        weight,
-      })),
+      inputs: sparse.inputs.map((input) => ({ ...input, delta: pieceOf(input.delta, shard) })),
     };
   const { settings, bytes, offsets } = sparse;
   const [from, to = 8 * bytes.length] = [offsets[shard.index] as number, offsets[shard.index + 1]];

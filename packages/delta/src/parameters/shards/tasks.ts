@@ -3,9 +3,9 @@ import { blobChunkBytes, digestLength, vectorBytes } from '@murmuration/base';
 import { chunkLength } from '../../defaults.ts';
 import { type EncodedShard, encodeShard, type VectorSource } from '../../encode.ts';
 import type { DeltaSettings } from '../../header.ts';
+import { addSparse, assign, gather, type SparseVector } from '../../sparse-delta.ts';
 import { type ShiftSettings, shiftBack, shiftBy } from '../shift.ts';
 import { areFinite, type CoordinateRange, type CopyValues, runOverArrays } from '../vectors/array-loops.ts';
-import { add, assign, gather, type SparseVector } from '../vectors/sparse-vector.ts';
 import { type StepPiece, stepBack, stepForward, stepOnly } from './outer-step.ts';
 import { type Addend, decodePiece, type Piece } from './sparse.ts';
 import { adoptMix, measureMix } from './trained.ts';
@@ -89,8 +89,8 @@ export function sendValues(
   values: SparseVector,
   ahead: number,
 ): void {
-  add(residual, values, -1);
-  add(local, values, ahead - 1);
+  addSparse(residual, values, -1);
+  addSparse(local, values, ahead - 1);
 }
 
 function encodeAndSend(
@@ -121,7 +121,7 @@ export const tasks = {
     ): boolean => {
       if (finiteOnly && !areFinite(from)) return false;
       if (to !== from) copy(from, to);
-      for (const { values, factor } of addends) add(to, decodePiece(values, to.length), factor);
+      for (const { values, factor } of addends) addSparse(to, decodePiece(values, to.length), factor);
       return true;
     },
     'to',
@@ -172,9 +172,9 @@ export const tasks = {
     ): EncodedShard | undefined => {
       const { scalars, encoding } = input;
       const sent = decodeAll(input.sent, vectors.local);
-      for (const decoded of sent) add(vectors.local, decoded, 1);
+      for (const decoded of sent) addSparse(vectors.local, decoded, 1);
       for (const range of input.ranges) runOverArrays('gather', range, vectors, scalars, tools.copy);
-      for (const decoded of sent) add(vectors.local, decoded, -1);
+      for (const decoded of sent) addSparse(vectors.local, decoded, -1);
       return encoding && encodeAndSend(vectors, { ...encoding, ahead: scalars.nextAhead }, tools);
     },
   ),
@@ -193,8 +193,8 @@ export const tasks = {
       { sent, ahead }: { readonly sent: Piece; readonly ahead: number },
     ) => {
       const values = decodePiece(sent, local.length);
-      add(residual, values, 1);
-      add(local, values, 1 - ahead);
+      addSparse(residual, values, 1);
+      addSparse(local, values, 1 - ahead);
     },
   ),
 
@@ -208,7 +208,7 @@ export const tasks = {
       for (const { start, end } of ranges) local.set(parameters.subarray(start, end), start);
       residual.fill(0);
       shift?.fill(0);
-      for (const decoded of decodeAll(sent, local)) add(local, decoded, -1);
+      for (const decoded of decodeAll(sent, local)) addSparse(local, decoded, -1);
     },
   ),
 
@@ -224,7 +224,7 @@ export const tasks = {
       const mean = block.mean && decodePiece(block.mean, local.length);
       for (const { clip, wasSent, ...own } of block.own) {
         const decoded = decodePiece(own.decoded, local.length);
-        add(local, decoded, clip);
+        addSparse(local, decoded, clip);
         if (shift && block.shift && wasSent)
           shiftBy({ ...block.shift, values: shift }, { decoded, clip }, mean, local);
       }
@@ -241,7 +241,7 @@ export const tasks = {
           const decoded = decodePiece(own.decoded, local.length);
           if (shift && block.shift && wasSent)
             shiftBack({ ...block.shift, values: shift }, { decoded, clip }, mean, local);
-          add(local, decoded, -clip);
+          addSparse(local, decoded, -clip);
         }
       stepBack(parameters, block.carried ? undefined : local, block.step);
     },

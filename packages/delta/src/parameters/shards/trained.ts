@@ -1,6 +1,7 @@
 /** D = θ − ρ·e − ΣΔ̂ − θ_local in one shard, and its mixes with volunteers' deltas. */
+
+import { addSparse } from '../../sparse-delta.ts';
 import type { CoordinateRange } from '../vectors/array-loops.ts';
-import { add } from '../vectors/sparse-vector.ts';
 import { type Addend, decodedPieces, decodePiece, type Piece, type Sparse } from './sparse.ts';
 
 type Vectors = Readonly<Record<'parameters' | 'residual' | 'local', Float32Array>>;
@@ -35,7 +36,7 @@ function mixOf(
     into[i] = own * ((parameters[i] as number) - ahead * (residual[i] as number) - (local[i] as number));
   for (const { values, factor } of [...sent.map((values) => ({ values, factor: -own })), ...addends]) {
     decodedPieces.clear();
-    add(into, decodePiece(values, into.length), factor);
+    addSparse(into, decodePiece(values, into.length), factor);
   }
   return into;
 }

@@ -1,6 +1,7 @@
 /** Passes that know nothing of blocks. */
 import { digestLength, type NamedBlob, nameChunks } from '@murmuration/base';
 import { shardLength } from '../../defaults.ts';
+import type { CoordinateRange } from '../vectors/array-loops.ts';
 import { runPass, type ShardRunner, type Vector } from './sharded.ts';
 import { type Addend, pieceOf, type SparseShards } from './sparse.ts';
 
@@ -79,6 +80,13 @@ export function valuesAt(runner: ShardRunner, from: Vector, indices: Uint32Array
   const picked = runPass(runner, 'pick', { from }, ({ index }) => wanted[index]?.indices);
   const next = picked.map(({ values }) => values.values());
   return Float32Array.from(indices, (index) => next[Math.floor(index / shardLength)]?.next().value ?? 0);
+}
+
+/** A copy of a vector's values in a short range. */
+export function valuesIn(runner: ShardRunner, from: Vector, { start, end }: CoordinateRange): Float32Array {
+  if (from instanceof Float32Array) return from.slice(start, end);
+  const indices = new Uint32Array(end - start).map((_, at) => start + at);
+  return valuesAt(runner, from, indices);
 }
 
 export function assignValues(runner: ShardRunner, to: Vector, values: SparseShards): void {
