@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type PeerId, second } from '@murmuration/base';
 import type { EngineInit } from '@murmuration/engine';
-import { createFullEngine, type FullEngine } from '@murmuration/engine';
+import { createEngine, type FullEngine } from '@murmuration/engine';
 import type { PeerEvent, PeerStatus } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import type { PeerRequest } from '@murmuration/run';
@@ -252,7 +252,7 @@ export class Witness {
     const { data } = this.#owner;
     const hadCopy = data.hasProtectedCopy;
     this.#engineStartsMs.push(this.#nowMs);
-    const engine = await createFullEngine(init);
+    const engine = await createEngine(init);
     const isProtected =
       this.#spent > 0 || 'privacy' in this.#owner.options || (hadCopy && data.hasProtectedCopy);
     const watched =

@@ -103,7 +103,7 @@ export interface Engine extends ReplicatedParameters, LocalTrainer, Evaluator {
   readonly pid: number;
 }
 
-/** What `createEngine` returns, beyond its public interface. */
+/** What `createEngine` returns, beyond the `Engine` that the library shows. */
 export type FullEngine = Omit<Engine, keyof PoolTrainer> &
   PoolTrainer &
   OwnText &

@@ -4,13 +4,13 @@
  * Calls are served in the order in which they were made; one made while `train` runs is served between two steps.
  * `evaluator/` uses a model without changing it.
  */
-export { createEngine, createFullEngine } from './child/create-engine.ts';
+export { createEngine } from './child/create-engine.ts';
 export {
   checkpointPosition,
   checkpointSteps,
   checkpointStepsWithoutNoise,
 } from './child/engine-checkpoint.ts';
-export { noLocalPart, openStoredModel } from './child/open-stored-model.ts';
+export { type CommonState, noLocalPart, openStoredModel, type StoredModel } from './child/stored-model.ts';
 export { copyCheckpoint, copyLastDelta, forgetLastDelta } from './disk/checkpoint.ts';
 export type { SavingProgress } from './disk/checkpoint-file.ts';
 export type { CheckpointPlan, Engine, EngineInit, EngineState, FullEngine } from './engine.ts';
@@ -31,6 +31,5 @@ export type { GeneratedAnswers } from './evaluator/own-text/generated-answers.ts
 export type { OwnText } from './evaluator/own-text/own-text.ts';
 export type { Recitation } from './evaluator/own-text/recitation.ts';
 export { type SummedMetrics, summedMetrics } from './evaluator/sites/summed-metrics.ts';
-export type { CommonState, StoredModel } from './evaluator/stored-model.ts';
 export type { ExportOptions } from './evaluator/write-exported-model.ts';
 export type { DeltaFile } from './process/delta-files.ts';

@@ -10,7 +10,8 @@ import { block, createSetting, genesis, peer, type Setting, settingOf } from '..
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { isThorough } from '../../../test/thorough.ts';
 import { classifier, writeSamples } from '../../../test/tiny-classifier.ts';
-import { type LoadedCheckpoint, openCheckpoints } from '../src/disk/checkpoint.ts';
+import { openCheckpoints } from '../src/disk/checkpoint.ts';
+import type { CheckpointFile } from '../src/disk/checkpoint-file.ts';
 import type { EngineCalls } from '../src/process/messages.ts';
 import { executionOf, french, startEngine, startEngineHere } from './setting.ts';
 
@@ -29,7 +30,7 @@ const openHere = async (...init: Parameters<typeof startEngineHere>): Promise<En
   return engine;
 };
 
-interface SavedCheckpoint extends Pick<LoadedCheckpoint, 'state'> {
+interface SavedCheckpoint extends Pick<CheckpointFile, 'state'> {
   readonly arrays: readonly ArrayBuffer[];
 }
 

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { createFullEngine } from '@murmuration/engine';
+import { createEngine } from '@murmuration/engine';
 import type { NetworkComponents } from '@murmuration/network';
 import {
   createRunNetwork,
@@ -15,7 +15,7 @@ export type RunNetwork = PoolNetwork & FeedNetwork;
 export interface Ports {
   readonly clock: Clock;
   createNetwork(init: PoolNetworkInit, components: NetworkComponents): Promise<RunNetwork>;
-  readonly createEngine: typeof createFullEngine;
+  readonly createEngine: typeof createEngine;
 }
 
 const given = new AsyncLocalStorage<Partial<Ports>>();
@@ -28,6 +28,6 @@ export const withPorts = <Result>(ports: Partial<Ports>, work: () => Result): Re
 export const currentPorts = (): Ports => ({
   clock: systemClock,
   createNetwork: createRunNetwork,
-  createEngine: createFullEngine,
+  createEngine,
   ...given.getStore(),
 });

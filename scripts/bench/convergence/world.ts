@@ -174,7 +174,7 @@ export async function createWorld(
       const losses: number[] = [];
       for (const batches of heldOut) {
         const job = createEvaluation({
-          program: async () => program,
+          program,
           parameters: { values: parameters },
           batches: batches.values(),
           part: 'held-out',

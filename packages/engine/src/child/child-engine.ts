@@ -13,9 +13,10 @@ import {
   withTraining,
 } from '@murmuration/delta';
 import { reserveFiles, whenFreeSync } from '@murmuration/system';
-import type { GenerativeReplay, PreparedTrainer } from '@murmuration/training';
 import {
   freshCounters,
+  type GenerativeReplay,
+  type PreparedTrainer,
   ServedProbe,
   ServedSite,
   type ServedTrainer,
@@ -29,7 +30,13 @@ import type { SavingProgress } from '../disk/checkpoint-file.ts';
 import { stateFiles } from '../disk/state-files.ts';
 import type { EngineState } from '../engine.ts';
 import { type EvaluatorParts, serveEvaluator } from '../evaluator/served-evaluator.ts';
-import type { CheckpointReport, ChildInit, EngineCall, EngineCalls } from '../process/messages.ts';
+import {
+  type CheckpointReport,
+  type ChildInit,
+  callNeeds,
+  type EngineCall,
+  type EngineCalls,
+} from '../process/messages.ts';
 import { fillFirstParameters } from '../shards/first-parameters.ts';
 import type { VectorPlace } from '../shards/place-vectors.ts';
 import { CheckpointSaver } from './checkpoint-saver.ts';
@@ -38,33 +45,6 @@ import { inheritCheckpoint } from './inherit-checkpoint.ts';
 import { continueAfter, isAfter, type LastDelta } from './last-delta.ts';
 
 type Work = EngineCall | 'saveIfDue';
-
-/** What a call needs of the vectors of a step on the host, where a device has newer ones. */
-const pulls: Readonly<Partial<Record<Work, 'parameters' | 'all'>>> = {
-  saveIfDue: 'all',
-  save: 'all',
-  encode: 'all',
-  discardUnsent: 'all',
-  install: 'all',
-  fork: 'all',
-  rewind: 'all',
-  close: 'all',
-  apply: 'parameters',
-  handOver: 'parameters',
-  expire: 'parameters',
-  undo: 'parameters',
-  evaluate: 'parameters',
-  evaluateKept: 'parameters',
-  evaluateAnswers: 'parameters',
-  evaluateRecitation: 'parameters',
-  evaluateSets: 'parameters',
-  evaluateSamples: 'parameters',
-  saveParameters: 'parameters',
-  answerQuery: 'parameters',
-  forward: 'parameters',
-  generate: 'parameters',
-  exportOnnx: 'parameters',
-};
 
 const changingTheta: ReadonlySet<Work> = new Set(['apply', 'undo', 'install', 'rewind']);
 
@@ -330,8 +310,8 @@ export function serveEngine(parts: Parts): ServedEngine {
       if (changing.has(call)) opened?.saver.noteChange();
       const vectors = opened?.trainer.vectors;
       // What a block says of second moments is compared with the first ones.
-      const what = call === 'apply' && opened?.moments ? 'all' : pulls[call];
-      return what && vectors?.isRemote ? vectors.pull(what) : undefined;
+      const what = call === 'saveIfDue' || (call === 'apply' && opened?.moments) ? 'all' : callNeeds[call];
+      return what !== 'nothing' && vectors?.isRemote ? vectors.pull(what) : undefined;
     },
     takeUnflushed() {
       const path = unflushed;

@@ -23,53 +23,21 @@ import {
 import type { DeviceChoice } from '@murmuration/training';
 import { childSettings, cleanUpTrainer, errorTailBytes, loadRuntime } from '@murmuration/training';
 import { callsMax, closeSilenceMs } from '../defaults.ts';
-import type { Engine, EngineInit, FullEngine } from '../engine.ts';
-import type { ChildInit, EngineCall, EngineCalls, Request, Response } from '../process/messages.ts';
+import type { EngineInit, FullEngine } from '../engine.ts';
+import {
+  type ChildInit,
+  callNeeds,
+  type EngineCall,
+  type EngineCalls,
+  type Request,
+  type Response,
+} from '../process/messages.ts';
 import { leaveDevice, startOnDevice } from './start-on-device.ts';
 
 interface Waiting {
   resolve(value: unknown): void;
   reject(error: EngineError): void;
 }
-
-const callNames: { readonly [Call in EngineCall]: true } = {
-  open: true,
-  train: true,
-  beginSummedSteps: true,
-  siteGradient: true,
-  stepBySum: true,
-  pause: true,
-  encode: true,
-  handOver: true,
-  discardUnsent: true,
-  probeStatus: true,
-  validate: true,
-  scoreDeltas: true,
-  execute: true,
-  apply: true,
-  undo: true,
-  settle: true,
-  expire: true,
-  snapshot: true,
-  install: true,
-  fork: true,
-  rewind: true,
-  evaluate: true,
-  evaluateKept: true,
-  evaluateAnswers: true,
-  evaluateRecitation: true,
-  evaluateSets: true,
-  evaluateSamples: true,
-  saveParameters: true,
-  answerQuery: true,
-  rowsDigest: true,
-  forward: true,
-  generate: true,
-  exportOnnx: true,
-  memory: true,
-  save: true,
-  close: true,
-};
 
 class EngineProcess {
   readonly #child: ChildProcess;
@@ -345,11 +313,7 @@ function folderOf({ isReader = false, ...init }: EngineInit): ProcessInit & { le
  * `too-little-text`, `too-much-text`, `disk-full`, `disk`, `engine-died`, `no-runtime`, `closed`,
  * `trainer-failed`.
  */
-export function createEngine(given: EngineInit): Promise<Engine> {
-  return createFullEngine(given);
-}
-
-export async function createFullEngine(given: EngineInit): Promise<FullEngine> {
+export async function createEngine(given: EngineInit): Promise<FullEngine> {
   // Before any data is read. An engine that does not train loads it when an evaluation first needs it.
   if (given.data.length > 0) await loadRuntime();
   const { leave, ...init } = folderOf(given);
@@ -358,7 +322,7 @@ export async function createFullEngine(given: EngineInit): Promise<FullEngine> {
     throw error;
   });
   const methods = Object.fromEntries(
-    Object.keys(callNames).map((call) => [
+    Object.keys(callNeeds).map((call) => [
       call,
       (...parameters: unknown[]) => child.call(call as EngineCall, parameters),
     ]),

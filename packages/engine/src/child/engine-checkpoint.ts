@@ -13,7 +13,8 @@ import {
   type TrainingState,
   unchargedStepsOf,
 } from '@murmuration/training';
-import { type LoadedCheckpoint, readCheckpoint } from '../disk/checkpoint.ts';
+import { readCheckpoint } from '../disk/checkpoint.ts';
+import type { CheckpointFile } from '../disk/checkpoint-file.ts';
 
 /** What the checkpoint holds beside the arrays. */
 interface SavedState {
@@ -76,7 +77,7 @@ export function describeEngine(
  * Fills the parts from a checkpoint. Where a trainer made the steps before, or makes them now,
  * there are no optimizer's states on one side: it begins afresh.
  */
-export function restoreEngine(loaded: LoadedCheckpoint, parts: TrainingState): Bookmarks {
+export function restoreEngine(loaded: CheckpointFile, parts: TrainingState): Bookmarks {
   const { state, arrays } = loaded;
   const saved = state as SavedState;
   const { head, optimizer, counters } = parts;
@@ -101,7 +102,7 @@ export function restoreEngine(loaded: LoadedCheckpoint, parts: TrainingState): B
   return bookmarks;
 }
 
-export function restoreCounters({ state }: LoadedCheckpoint, counters: TrainingCounters): Bookmarks {
+export function restoreCounters({ state }: CheckpointFile, counters: TrainingCounters): Bookmarks {
   const saved = state as SavedState;
   // Earlier versions did not count them: there all steps were.
   Object.assign(counters, { stepsWithoutNoise: saved.counters.step }, saved.counters);
@@ -109,13 +110,13 @@ export function restoreCounters({ state }: LoadedCheckpoint, counters: TrainingC
 }
 
 /** Whether an engine without data must keep more than θ: a used optimizer, or trained values that no delta carries. */
-export function hasTrainingState({ state }: LoadedCheckpoint, { kept }: RunModel): boolean {
+export function hasTrainingState({ state }: CheckpointFile, { kept }: RunModel): boolean {
   const { optimizer, counters } = state as SavedState;
   return optimizer.step > 0 || optimizer.collected > 0 || (kept.length > 0 && counters.step > 0);
 }
 
 /** The head alone, for whoever only reads: the vectors of the optimizer stay where they are. */
-export function restoreHeadAlone({ state, arrays }: LoadedCheckpoint, head: Head): void {
+export function restoreHeadAlone({ state, arrays }: CheckpointFile, head: Head): void {
   const { optimizer, head: facts } = state as SavedState;
   const before = optimizer.states.length + (optimizer.collected > 0 ? 1 : 0);
   for (let skipped = 0; skipped < before; skipped++) arrays.fill(undefined);

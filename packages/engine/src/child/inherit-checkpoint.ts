@@ -4,13 +4,13 @@
  */
 import type { RunConfig } from '@murmuration/base';
 import type { RunModel, TrainingState } from '@murmuration/training';
-import type { LoadedCheckpoint } from '../disk/checkpoint.ts';
+import type { CheckpointFile } from '../disk/checkpoint-file.ts';
 import { type Bookmarks, restoreCounters, restoreEngine } from './engine-checkpoint.ts';
 import { continueAfter } from './last-delta.ts';
 
 /** `state` is fresh, and `toGenesis` puts its θ at the genesis block. */
 export function inheritCheckpoint(
-  loaded: LoadedCheckpoint,
+  loaded: CheckpointFile,
   state: TrainingState,
   { run, runModel, toGenesis }: { readonly run: RunConfig; readonly runModel: RunModel; toGenesis(): void },
 ): Bookmarks {

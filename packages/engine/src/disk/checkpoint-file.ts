@@ -21,8 +21,8 @@ export interface CheckpointFacts {
 }
 
 /** An open file. It stays readable when its engine removes it. */
-export interface CheckpointFile {
-  readonly facts: CheckpointFacts;
+export interface CheckpointFile extends CheckpointFacts {
+  /** Each is read when it is asked for: all together take several times the memory of the parameters. */
   readonly arrays: CheckpointReader;
   /** Reads all of it. */
   isWhole(): boolean;
@@ -163,7 +163,7 @@ function parse(read: Read, size: number): Omit<CheckpointFile, 'close'> | undefi
     const facts = decodeCbor(start.subarray(headBytes, headBytes + factsLength)) as CheckpointFacts;
     if (arraysAt + bytesOfArrays(facts.lengths) + checksumBytes !== size) return undefined;
     return {
-      facts,
+      ...facts,
       arrays: readerOf(read, facts.lengths, arraysAt),
       isWhole: () => isWhole(read, start, size),
     };

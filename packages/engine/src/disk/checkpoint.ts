@@ -7,7 +7,7 @@ import { closeSync, constants, fsyncSync, mkdirSync, openSync, statSync } from '
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Cid, EngineError } from '@murmuration/base';
-import type { CheckpointContents, CheckpointReader } from '@murmuration/delta';
+import type { CheckpointContents } from '@murmuration/delta';
 import { diskError, flushFolderSync, removeFile, whenFree, whenFreeSync } from '@murmuration/system';
 import { spareCheckpointBytesMax } from '../defaults.ts';
 import {
@@ -17,19 +17,9 @@ import {
   writeCheckpointFile,
 } from './checkpoint-file.ts';
 
-/** Each array is read when it is asked for: all together take several times the memory of the parameters. */
-export interface LoadedCheckpoint {
-  readonly run: string;
-  readonly state: unknown;
-  /** Of each array, in values. */
-  readonly lengths: readonly number[];
-  readonly arrays: CheckpointReader;
-  close(): void;
-}
-
 export interface Checkpoints {
   /** The newest whole checkpoint. Throws `foreign-checkpoint` when it belongs to another run, unless this one `inherits`. */
-  load(inherits?: boolean): LoadedCheckpoint | undefined;
+  load(inherits?: boolean): CheckpointFile | undefined;
   /** Durable when it returns. */
   save(contents: CheckpointContents, onProgress?: (progress: SavingProgress) => void): void;
   /** As `save`, but not on the disk yet: the file's path, for whoever flushes it meanwhile and then calls `flushed`. */
@@ -62,25 +52,17 @@ function newestIn(
   kind: CheckpointKind,
 ): CheckpointFile | undefined {
   const files = namesOf(kind).flatMap((name) => openCheckpointFile(join(directory, name)) ?? []);
-  const newest = files.sort((a, b) => b.facts.counter - a.facts.counter).find((file) => file.isWhole());
-  const isForeign = runId !== undefined && newest?.facts.run !== runId;
+  const newest = files.sort((a, b) => b.counter - a.counter).find((file) => file.isWhole());
+  const isForeign = runId !== undefined && newest?.run !== runId;
   for (const file of files) if (file !== newest || isForeign) file.close();
   if (newest && isForeign)
     throw new EngineError(
-      `Cannot resume from ${directory}: its checkpoint belongs to run ${newest.facts.run}, not to run ` +
+      `Cannot resume from ${directory}: its checkpoint belongs to run ${newest.run}, not to run ` +
         `${runId}. Use a separate data directory for each run.`,
-      { code: 'foreign-checkpoint', directory, expected: runId, run: newest.facts.run },
+      { code: 'foreign-checkpoint', directory, expected: runId, run: newest.run },
     );
   return newest;
 }
-
-const contentsOf = ({ facts: { run, state, lengths }, arrays, close }: CheckpointFile): LoadedCheckpoint => ({
-  run,
-  state,
-  lengths,
-  arrays,
-  close,
-});
 
 /**
  * The newest whole checkpoint in a folder whose engine may be writing the next one. If the files changed turns just then,
@@ -90,9 +72,8 @@ export function readCheckpoint(
   directory: string,
   runId?: Cid,
   kind: CheckpointKind = 'checkpoint',
-): LoadedCheckpoint | undefined {
-  const found = newestIn(directory, runId, kind) ?? newestIn(directory, runId, kind);
-  return found && contentsOf(found);
+): CheckpointFile | undefined {
+  return newestIn(directory, runId, kind) ?? newestIn(directory, runId, kind);
 }
 
 /** An engine writes its two files in turns; while one is copied it may begin to write that one. */
@@ -132,7 +113,7 @@ async function copyNewest<Name extends string>(
   for (let attempt = 0; attempt < copyAttempts; attempt++) {
     const times = writtenAt();
     const found = names.flatMap(
-      (name) => inspect(join(directory, name), ({ facts }) => ({ name, counter: facts.counter })) ?? [],
+      (name) => inspect(join(directory, name), ({ counter }) => ({ name, counter })) ?? [],
     );
     for (const { name } of found.sort((a, b) => b.counter - a.counter))
       if ((await copy(join(directory, name), target)) && inspect(target, (file) => file.isWhole()))
@@ -194,10 +175,10 @@ export function openCheckpoints(
   /** Written and perhaps not on the disk. */
   let unflushed: { readonly path: string; readonly size: number } | undefined;
 
-  function load(inherits = false): LoadedCheckpoint | undefined {
+  function load(inherits = false): CheckpointFile | undefined {
     const newest = newestIn(directory, inherits ? undefined : runId, kind);
-    counter = newest?.facts.counter ?? 0;
-    return newest && contentsOf(newest);
+    counter = newest?.counter ?? 0;
+    return newest;
   }
 
   /** The other file must be whole on the disk before this one's old contents go. */

@@ -13,12 +13,17 @@ export type Answers = readonly (readonly Prediction[])[];
 /** The smallest float32 above zero. */
 const probabilityMin = 2 ** -149;
 
-export function predictionOf(row: Float32Array, target: number): Prediction {
+/** The first of the largest, as NumPy's. */
+export function argmax(values: Float32Array): number {
   let best = 0;
-  for (let token = 1; token < row.length; token++)
-    if ((row[token] as number) > (row[best] as number)) best = token;
+  for (let index = 1; index < values.length; index++)
+    if ((values[index] as number) > (values[best] as number)) best = index;
+  return best;
+}
+
+export function predictionOf(row: Float32Array, target: number): Prediction {
   const loss = -Math.log(Math.max(probabilityMin, row[target] as number));
-  return { loss, isRight: best === target };
+  return { loss, isRight: argmax(row) === target };
 }
 
 /** What `read` makes of each token's probabilities, for each row of `inputs`, in an order that depends only on them. */

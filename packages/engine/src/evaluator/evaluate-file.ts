@@ -10,19 +10,19 @@ import {
 import type { Writer } from '@murmuration/training';
 import { checkGrows } from '@murmuration/training';
 import type { Evaluation } from './evaluator.ts';
-import { type ExportedModel, openExportedModel } from './exported-model.ts';
+import { createExportedModel, type ExportedModel, readExportedModel } from './exported-model.ts';
 import { exchangesOf, type GeneratedAnswers, scoreAnswers } from './own-text/generated-answers.ts';
 
 /** No token: the target of one that is read and never predicted. */
 const ignored = -1;
 
 /**
- * Opens a model of text that `exportOnnx` wrote: its loss is known without a run. Throws `EngineError` as
- * `openExportedModel`, and `not-a-text-model`.
+ * Opens a model of text that `exportOnnx` wrote: its loss is known without a run. Throws `EngineError` `bad-graph`,
+ * `disk`, `no-runtime`, `not-a-text-model`.
  */
 export async function openTextModel(path: string): Promise<ExportedModel> {
   try {
-    const model = await openExportedModel(path);
+    const model = await createExportedModel(readExportedModel(path), path);
     model.inputs.forEach(checkGrows);
     return model;
   } catch (error) {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { EvaluationBatch, Inputs, MeasuredPart } from '@murmuration/datasets';
-import type { Job } from '@murmuration/training';
+import type { Job, RunModel } from '@murmuration/training';
 import { type Answers, recallOf } from './answers.ts';
 import { joinedTokensMin } from './defaults.ts';
 import type { Evaluation } from './evaluator.ts';
@@ -12,9 +12,13 @@ export interface LossProgram {
   run(parameters: Float32Array, inputs: Inputs, groups?: EvaluationBatch['groups']): Promise<Float32Array>;
 }
 
+/** The batch size of a graph that takes no other. */
+export const fixedBatch = ({ inputs }: RunModel): number | undefined =>
+  inputs.map(({ shape }) => shape?.[0]).find((size) => typeof size === 'number');
+
 /** The mean loss of samples, one batch per slice. */
 export function createEvaluation(init: {
-  program(): Promise<LossProgram>;
+  readonly program: LossProgram;
   onBatch?(batch: EvaluationBatch): void;
   /** For each batch that is not joined with others. */
   readonly onLoss?: ((loss: SampleLoss) => void) | undefined;
@@ -36,8 +40,7 @@ export function createEvaluation(init: {
   const quizzed: Answers[] = [];
   async function summedLoss({ inputs, weight, isQuiz, groups }: EvaluationBatch): Promise<number> {
     const answers = isQuiz && (await init.answer?.(inputs));
-    if (!answers)
-      return weight * ((await (await program()).run(parameters.values, inputs, groups))[0] as number);
+    if (!answers) return weight * ((await program.run(parameters.values, inputs, groups))[0] as number);
     quizzed.push(answers);
     return answers.flat().reduce((all, { loss }) => all + loss, 0);
   }

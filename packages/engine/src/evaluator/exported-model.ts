@@ -88,11 +88,3 @@ export async function createExportedModel(
     throw notExported(path, error as Error);
   }
 }
-
-/**
- * Opens a file that `exportOnnx` wrote of a model of text. Throws `EngineError` `bad-graph` for any other, `disk` for
- * one that cannot be read, `no-runtime`.
- */
-export async function openExportedModel(path: string): Promise<ExportedModel> {
-  return createExportedModel(readExportedModel(path), path);
-}

@@ -42,8 +42,7 @@ export function passesOnCpu(
   }
 
   const values: ForwardPasses['values'] = async (parameters, inputs, outputs) => {
-    const pass = loaded.get(outputs.join()) ?? load(outputs);
-    loaded.set(outputs.join(), pass);
+    const pass = loaded.getOrInsertComputed(outputs.join(), () => load(outputs));
     return (await pass)(parameters.values, inputs);
   };
 

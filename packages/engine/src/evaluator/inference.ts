@@ -1,4 +1,4 @@
-/** What a run's model is used for beside training: measuring its loss, continuing text, a file to take away. */
+/** What a run's model is used for beside training: measuring its loss, and continuing text. */
 
 import { EngineError, type RunConfig, unitOf } from '@murmuration/base';
 import type {
@@ -18,20 +18,18 @@ import type { OpenedRun, OpenedTrainer, Schedule } from '@murmuration/training';
 import { textContextOf } from '@murmuration/training';
 import { predictAnswers, predictionOf } from './answers.ts';
 import { evaluationBatchMax } from './defaults.ts';
-import { createEvaluation } from './evaluation.ts';
+import { createEvaluation, fixedBatch } from './evaluation.ts';
 import type { Evaluation } from './evaluator.ts';
 import { type ForwardPasses, joinedRows, passesInTrainer, passesOnCpu } from './forward-passes.ts';
 import { createGeneration, type GenerationOptions } from './generation.ts';
 import type { HeldParameters } from './held-parameters.ts';
 import { divergenceOf, keptOf, type Likely, likelyIn } from './kept.ts';
 import type { SampleLoss } from './local-models.ts';
-import { fixedBatch } from './metrics/fixed-batch.ts';
 import { createMeasuringPass } from './metrics/measuring-pass.ts';
 import { importanceFor } from './metrics/permutation-importance.ts';
 import { guessTokens } from './own-text/guesses.ts';
 import type { Guess } from './own-text/recitation.ts';
 import { createSetEvaluation } from './set-evaluation.ts';
-import { type ExportOptions, writeExportedModel } from './write-exported-model.ts';
 
 /** Uses of the model that change nothing. */
 export interface Inference {
@@ -54,7 +52,6 @@ export interface Inference {
   evaluateSets(parameters: HeldParameters, sets: readonly EvaluationSet[]): Promise<readonly SetResult[]>;
   /** Throws `EngineError` `not-a-text-model`, `bad-prompt`. */
   generate(parameters: HeldParameters, prompt: string, options: GenerationOptions): Promise<string>;
-  exportOnnx(path: string, parameters: Float32Array, options?: ExportOptions): Promise<void>;
 }
 
 const shapesIn = (declared: readonly ValueInfo[], shapeOf: (value: ValueInfo) => unknown): string =>
@@ -88,14 +85,12 @@ async function* fitting(
 export function createInference(
   init: OpenedRun & {
     readonly run: RunConfig;
-    /** Where the tokenizer comes from, if it is not built in. */
-    readonly tokenizerPath: string | undefined;
     readonly threads: number;
     readonly schedule: Schedule;
     readonly trainer?: Pick<OpenedTrainer, 'createPasses'> | undefined;
   },
 ): Inference {
-  const { run, runModel, packed, frozen, data, schedule } = init;
+  const { run, runModel, packed, data, schedule } = init;
   const cpu = passesOnCpu(init);
   let baseQuiz: readonly Likely[] | undefined;
 
@@ -163,7 +158,7 @@ export function createInference(
       const permutations = withImportance ? importanceFor(run.data) : undefined;
       const job = createEvaluation({
         onBatch: ({ inputs, weight }) => permutations?.add(inputs, weight),
-        program: async () => measurement,
+        program: measurement,
         answer: answerWith && ((inputs) => answerWith(passes, parameters, inputs, predictionOf)),
         onLoss,
         join: packed && passes === cpu && !onLoss ? (all) => joinedRows(all, packed.ignored) : undefined,
@@ -227,15 +222,6 @@ export function createInference(
       const job = createGeneration(textModelWith(cpu, parameters), prompt, options);
       await schedule.start(job);
       return job.result();
-    },
-
-    exportOnnx(path, parameters, options) {
-      const { tokenizerPath, exported } = init;
-      return writeExportedModel(
-        path,
-        { run, runModel: exported, parameters, frozen, tokenizerPath },
-        options,
-      );
     },
   };
 }

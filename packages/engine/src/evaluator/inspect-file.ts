@@ -31,10 +31,15 @@ export type InspectionAnswer =
   | { readonly kind: 'found'; readonly found: ModelInspection }
   | { readonly kind: 'failed'; readonly error: ErrorMessage };
 
-/** Why a process was ended, if it was. */
-type Reason = () => EngineError | undefined;
-
-function askChild(inspection: FileInspection, { timeoutMs = inspectionTimeoutMs, signal }: InspectionLimits) {
+/**
+ * Prepares and inspects a file. Throws `EngineError` `no-runtime`, `timed-out`, `too-much-memory`, `engine-died`,
+ * `closed` when the signal says so, and what reading, preparing and inspecting throw, with their codes and messages.
+ */
+export async function inspectFile(
+  inspection: FileInspection,
+  { timeoutMs = inspectionTimeoutMs, signal, onProgress }: InspectionLimits = {},
+): Promise<ModelInspection> {
+  await loadRuntime();
   const entry = new URL(
     import.meta.url.endsWith('.ts') ? './inspect-child.ts' : './inspect-child.js',
     import.meta.url,
@@ -57,59 +62,40 @@ function askChild(inspection: FileInspection, { timeoutMs = inspectionTimeoutMs,
   const watch = watchMemory(child, inspection.memoryMaxBytes ?? memoryShareMax * machineMemory().bytes);
   process.once('exit', kill);
   signal?.addEventListener('abort', kill);
-  const end = (): void => {
-    timer.stop();
-    watch.stop();
-    process.off('exit', kill);
-    signal?.removeEventListener('abort', kill);
-  };
-  const ended: Reason = () => {
+
+  function whyEnded(reason: string): EngineError {
     if (signal?.aborted) return new EngineError('The model check was stopped.', { code: 'closed' });
     if (isLate)
       return new EngineError(`The model check timed out after ${timeoutMs / second} s.`, {
         code: 'timed-out',
         timeoutMs,
       });
-    const { exceeded } = watch;
-    return exceeded === undefined
-      ? undefined
-      : new EngineError(`The model check was stopped: ${exceeded}.`, { code: 'too-much-memory' });
-  };
-  return { child, end, ended, errorTail: () => errorTail.trim() };
-}
+    if (watch.exceeded !== undefined)
+      return new EngineError(`The model check was stopped: ${watch.exceeded}.`, { code: 'too-much-memory' });
+    const tail = errorTail.trim();
+    const died = `The model check exited unexpectedly (${reason})${tail ? `: ${tail}` : '.'}`;
+    return new EngineError(died, { code: 'engine-died', reason });
+  }
 
-/**
- * Prepares and inspects a file. Throws `EngineError` `no-runtime`, `timed-out`, `too-much-memory`, `engine-died`,
- * `closed` when the signal says so, and what reading, preparing and inspecting throw, with their codes and messages.
- */
-export async function inspectFile(
-  inspection: FileInspection,
-  limits: InspectionLimits = {},
-): Promise<ModelInspection> {
-  await loadRuntime();
-  const { child, end, ended, errorTail } = askChild(inspection, limits);
   try {
-    const answer = await new Promise<Exclude<InspectionAnswer, { kind: 'progress' }>>((resolve, reject) => {
-      child.on('message', (message) => {
-        const said = message as InspectionAnswer;
-        if (said.kind === 'progress') limits.onProgress?.(said.progress);
-        else resolve(said);
+    return await new Promise<ModelInspection>((resolve, reject) => {
+      child.on('message', (answer: InspectionAnswer) => {
+        if (answer.kind === 'progress') onProgress?.(answer.progress);
+        else if (answer.kind === 'found') resolve(answer.found);
+        else reject(toEngineError(answer.error));
       });
-      const die = (reason: string): void => {
-        const died = `The model check exited unexpectedly (${reason})${errorTail() ? `: ${errorTail()}` : '.'}`;
-        reject(ended() ?? new EngineError(died, { code: 'engine-died', reason }));
-      };
-      child.once('error', ({ message }) => die(message));
-      child.once('close', (exitCode, signal) => die(signal ?? `exit code ${exitCode}`));
+      child.once('error', ({ message }) => reject(whyEnded(message)));
+      child.once('close', (exitCode, killedBy) => reject(whyEnded(killedBy ?? `exit code ${exitCode}`)));
       child.send(inspection, () => {
         // A failed send is followed by the child's end.
       });
-      if (limits.signal?.aborted) child.kill('SIGKILL');
+      if (signal?.aborted) kill();
     });
-    if (answer.kind === 'found') return answer.found;
-    throw toEngineError(answer.error);
   } finally {
-    end();
-    child.kill('SIGKILL');
+    timer.stop();
+    watch.stop();
+    process.off('exit', kill);
+    signal?.removeEventListener('abort', kill);
+    kill();
   }
 }

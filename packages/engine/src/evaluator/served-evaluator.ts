@@ -1,13 +1,15 @@
 import { EngineError, peerSeedsOf, replacingFields, textSettingsOf } from '@murmuration/base';
 import { type EvaluationRequest, shareFiles } from '@murmuration/datasets';
-import { copyVector, currentLocal, type Head, nameOfVector, valuesAt } from '@murmuration/delta';
+import { copyVector, currentLocal, type Head, nameOfVector, valuesIn } from '@murmuration/delta';
 import { nameVector, saveVector } from '@murmuration/system';
-import type { RunModel, TrainerParts, TrainingState } from '@murmuration/training';
 import {
   certifiesStatistics,
   firstParameters,
   type OpenedRun,
+  type RunModel,
+  type TrainerParts,
   type TrainingInit,
+  type TrainingState,
 } from '@murmuration/training';
 import { compareWithWords } from './bag-of-words/bag-of-words.ts';
 import { DeltaScores } from './delta-scores.ts';
@@ -19,7 +21,7 @@ import { createInference } from './inference.ts';
 import type { LocalModels, SampleLoss } from './local-models.ts';
 import { type ChosenText, type OwnText, ownText } from './own-text/own-text.ts';
 import { type SiteAnswers, siteAnswers } from './sites/site-answers.ts';
-import type { ExportOptions } from './write-exported-model.ts';
+import { type ExportOptions, writeExportedModel } from './write-exported-model.ts';
 
 export interface EvaluatorParts
   extends OpenedRun,
@@ -57,12 +59,7 @@ export function serveEvaluator(
   },
 ): ServedEvaluator {
   const { init, runModel, data: own } = parts;
-  const inference = createInference({
-    ...parts,
-    run: init.run,
-    threads: init.threads,
-    tokenizerPath: init.tokenizer,
-  });
+  const inference = createInference({ ...parts, run: init.run, threads: init.threads });
   let scores: DeltaScores | undefined;
 
   const theta = new CopyOnWrite();
@@ -82,15 +79,7 @@ export function serveEvaluator(
     const copy = new Float32Array(parameters.length);
     copyVector(runner, (which === 'local' && currentLocal(head)) || parameters, copy);
     const local = ownRanges().length > 0 && currentLocal(head);
-    if (!local) return copy;
-    for (const { start, end } of ownRanges()) {
-      const indices = (): Uint32Array =>
-        Uint32Array.from({ length: end - start }, (_, index) => start + index);
-      copy.set(
-        local instanceof Float32Array ? local.subarray(start, end) : valuesAt(runner, local, indices()),
-        start,
-      );
-    }
+    if (local) for (const range of ownRanges()) copy.set(valuesIn(runner, local, range), range.start);
     return copy;
   }
 
@@ -189,6 +178,6 @@ export function serveEvaluator(
     },
     generate: async (prompt, options) => using('common', (held) => inference.generate(held, prompt, options)),
     beforeWrite: () => theta.beforeWrite(),
-    exportOnnx: async (path, options) => inference.exportOnnx(path, copyOf('common'), options),
+    exportOnnx: async (path, options) => writeExportedModel(path, copyOf('common'), parts, options),
   };
 }

@@ -5,14 +5,13 @@ import {
   FactError,
   pixelRangeKey,
   pixelRangeOf,
-  type RunConfig,
   taskTraitsOf,
 } from '@murmuration/base';
 import { readerOf } from '@murmuration/datasets';
-import { exportModel, type FrozenValues, withRawColumns, writeModel } from '@murmuration/graph';
+import { exportModel, withRawColumns, writeModel } from '@murmuration/graph';
 import { saveLargeOnnx } from '@murmuration/models';
 import { diskError, saveFile } from '@murmuration/system';
-import type { RunModel } from '@murmuration/training';
+import type { OpenedRun, TrainingInit } from '@murmuration/training';
 import { onnxWeightsBytesMax } from './defaults.ts';
 import { contextKey } from './exported-model.ts';
 import { tokenizerMetadata } from './exported-tokenizer.ts';
@@ -23,29 +22,21 @@ export interface ExportOptions {
   readonly merge?: boolean;
 }
 
-export interface ExportedWeights {
-  readonly run: RunConfig;
-  readonly runModel: RunModel;
-  readonly parameters: Float32Array;
-  readonly frozen: FrozenValues;
-  /** Where the tokenizer comes from, if it is not built in. */
-  readonly tokenizerPath: string | undefined;
-}
-
 /**
  * Writes an ONNX file that stock onnxruntime runs, beyond protobuf's limit with its weights in `PATH_data`.
  * Throws `EngineError` `bad-graph`, `disk-full`, `disk`.
  */
 export async function writeExportedModel(
   path: string,
-  { run, runModel, parameters, frozen, tokenizerPath }: ExportedWeights,
+  parameters: Float32Array,
+  { init: { run, tokenizer }, exported, frozen }: OpenedRun & { readonly init: TrainingInit },
   { merge = false }: ExportOptions = {},
 ): Promise<void> {
   try {
     const context = readerOf(run.data).contextOf?.(run.data);
     const classes = classNamesOf(run.data);
     const range = pixelRangeOf(run.data);
-    const trained = exportModel(runModel.model, { parameters, frozen, merge });
+    const trained = exportModel(exported.model, { parameters, frozen, merge });
     const { data } = run;
     const takesColumns = data.kind === 'table' && taskTraitsOf(data).exportsRawColumns;
     const model = takesColumns ? withRawColumns(trained, data) : trained;
@@ -54,7 +45,7 @@ export async function writeExportedModel(
       ...(context && { [contextKey]: String(context) }),
       ...(classes && { [classNamesKey]: JSON.stringify(classes) }),
       ...(range && { [pixelRangeKey]: JSON.stringify(range) }),
-      ...tokenizerMetadata(run.data, tokenizerPath),
+      ...tokenizerMetadata(run.data, tokenizer),
     };
     const whole = { ...model, metadata };
     const bytes = model.graph.initializers.reduce((sum, { data }) => sum + data.byteLength, 0);

@@ -13,19 +13,48 @@ import type { CheckpointPlan, EngineInit, FullEngine } from '../engine.ts';
 export type EngineCalls = Omit<FullEngine, 'pid'>;
 export type EngineCall = keyof EngineCalls;
 
-/** The init with the device that the wish came to. */
-export type ChildInit = Omit<
-  EngineInit,
-  | 'signal'
-  | 'onReading'
-  | 'onProgress'
-  | 'onTrouble'
-  | 'onCheckpointPlan'
-  | 'onSaving'
-  | 'onExit'
-  | 'device'
-  | 'isReader'
-> & {
+/** Every call, and what it needs of the vectors of a step on the host, where a device has newer ones. */
+export const callNeeds: Readonly<Record<EngineCall, 'nothing' | 'parameters' | 'all'>> = {
+  open: 'nothing',
+  train: 'nothing',
+  beginSummedSteps: 'nothing',
+  siteGradient: 'nothing',
+  stepBySum: 'nothing',
+  pause: 'nothing',
+  encode: 'all',
+  handOver: 'parameters',
+  discardUnsent: 'all',
+  probeStatus: 'nothing',
+  validate: 'nothing',
+  scoreDeltas: 'nothing',
+  execute: 'nothing',
+  apply: 'parameters',
+  undo: 'parameters',
+  settle: 'nothing',
+  expire: 'parameters',
+  snapshot: 'nothing',
+  install: 'all',
+  fork: 'all',
+  rewind: 'all',
+  evaluate: 'parameters',
+  evaluateKept: 'parameters',
+  evaluateAnswers: 'parameters',
+  evaluateRecitation: 'parameters',
+  evaluateSets: 'parameters',
+  evaluateSamples: 'parameters',
+  saveParameters: 'parameters',
+  answerQuery: 'parameters',
+  rowsDigest: 'nothing',
+  forward: 'parameters',
+  generate: 'parameters',
+  exportOnnx: 'parameters',
+  memory: 'nothing',
+  save: 'all',
+  close: 'all',
+};
+
+/** The init without its callbacks, and with the device that the wish came to. */
+export type ChildInit = Omit<EngineInit, 'signal' | `on${Capitalize<string>}` | 'device' | 'isReader'> & {
   /** Folder of another engine, with whose checkpoint this one begins; it writes none. */
   readonly reads?: string | undefined;
   readonly device: DeviceChoice;

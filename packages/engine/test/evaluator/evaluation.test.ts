@@ -17,7 +17,7 @@ async function evaluate(join?) {
     weight: 40 + at,
     bytes: 100,
   })).values();
-  const job = createEvaluation({ program: () => ({ run }), parameters: {}, batches, join });
+  const job = createEvaluation({ program: { run }, parameters: {}, batches, join });
   while (!(await job.slice()));
   const { loss, ...result } = job.result();
   return { ...result, loss: loss.toFixed(9), runs };

@@ -30,7 +30,6 @@ function inferenceOf(model: Model, batch: Inputs) {
     data,
     frozen: openFrozenWeights(runModel.model),
     tokenizer: byteTokenizer,
-    tokenizerPath: undefined,
     threads: 1,
     schedule: createSchedule(),
   });

@@ -156,7 +156,7 @@ export async function readCommonModel(
     function modelAt(state: CommonState, offered?: KeptState['offered']): CertifiedModel {
       if (offered)
         return { ...modelOf(state, offered === 'trunk' ? null : offered.state.stateRoot), offered };
-      const parameters = (state.height > 0 && stored.withLocalPart?.(state.parameters)) || state.parameters;
+      const parameters = state.height > 0 ? stored.withLocalPart(state.parameters) : state.parameters;
       return modelOf({ ...state, parameters }, rootOf(state, store));
     }
     const rebuilt = await chosenRound(store, run, choice);
@@ -175,7 +175,7 @@ export async function readCommonModel(
       const successor = storedChain(store).at(-1);
       if (!successor || lacksGenesis(store, successor.run)) throw noModel(directory);
       ({ run, runId } = successor);
-      stored = stored.amended?.({ run, runId, ...runFiles(run, store) }) ?? stored;
+      stored = stored.amended({ run, runId, ...runFiles(run, store) });
       states = new CertifiedStates({ run, runId }, store, stored);
     }
     let agreed: { readonly at: string; readonly model: CertifiedModel | undefined } | undefined;

@@ -1,29 +1,29 @@
+import { argmax } from '../answers.ts';
 import { aucScoresMax, confusionClassesMax, topConfusionsMax } from '../defaults.ts';
 import { ClassScores } from './class-scores.ts';
 import { type Estimate, Sample } from './estimates.ts';
 import type { Classification } from './metrics.ts';
 
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
-const mean = (values: readonly number[]): number => sum(values) / values.length;
+const mean = (values: readonly number[]): number =>
+  values.reduce((total, value) => total + value, 0) / values.length;
 const ratio = (part: number, whole: number): number | null => (whole === 0 ? null : part / whole);
 
-/** The first of the largest, as NumPy's. */
-function argmax(values: Float32Array): number {
-  let best = 0;
-  for (let index = 1; index < values.length; index++)
-    if ((values[index] as number) > (values[best] as number)) best = index;
-  return best;
-}
-
 /** The samples of a class. */
-interface Total {
-  readonly index: number;
-  readonly hits: number;
+export interface Total {
+  hits: number;
   actual: number;
   predicted: number;
 }
 
-const f1Of = ({ hits, actual, predicted }: Total): number => ratio(2 * hits, actual + predicted) ?? 0;
+export const f1Of = ({ hits, actual, predicted }: Total): number => ratio(2 * hits, actual + predicted) ?? 0;
+
+export const perClass = (
+  totals: readonly Total[],
+): Pick<Classification, 'precision' | 'recall' | 'support'> => ({
+  precision: totals.map(({ hits, predicted }) => ratio(hits, predicted)),
+  recall: totals.map(({ hits, actual }) => ratio(hits, actual)),
+  support: totals.map(({ actual }) => actual),
+});
 
 /** Collects a classifier's predictions, sample by sample. */
 export class ClassificationTally {
@@ -79,8 +79,8 @@ export class ClassificationTally {
   }
 
   #f1(totals: readonly Total[]): Estimate {
-    const isAveraged = ({ index, actual, predicted }: Total): boolean =>
-      totals.length === 2 ? index === 1 : actual + predicted > 0;
+    const isAveraged = (total: Total): boolean =>
+      totals.length === 2 ? total === totals[1] : total.actual + total.predicted > 0;
     const scores = totals.filter(isAveraged).map(f1Of);
     const influenceBy = (classes: readonly number[], row: number): number => {
       const total = totals[classes[row] as number] as Total;
@@ -106,17 +106,12 @@ export class ClassificationTally {
       predicted: cell % size,
       count,
     }));
-    const totals = classes.map((_, index) => ({
-      index,
-      hits: countAt(index, index),
-      actual: 0,
-      predicted: 0,
-    }));
+    const totals = classes.map((_, index) => ({ hits: countAt(index, index), actual: 0, predicted: 0 }));
     for (const { actual, predicted, count } of cells) {
       (totals[actual] as Total).actual += count;
       (totals[predicted] as Total).predicted += count;
     }
-    const present = totals.filter(({ actual }) => actual > 0).map(({ index }) => index);
+    const present = totals.flatMap(({ actual }, index) => (actual > 0 ? [index] : []));
     const sample = this.#sample;
     const scored = this.#scores?.metrics({
       sample,
@@ -136,9 +131,7 @@ export class ClassificationTally {
       ...(metrics.auc === null && { aucOmitted: present.length < 2 ? 'one-class' : 'too-many-scores' }),
       curves: scored?.curves ?? [],
       classes,
-      precision: totals.map(({ hits, predicted }) => ratio(hits, predicted)),
-      recall: totals.map(({ hits, actual }) => ratio(hits, actual)),
-      support: totals.map(({ actual }) => actual),
+      ...perClass(totals),
       confusion:
         size > confusionClassesMax
           ? null

@@ -1,14 +1,7 @@
+import { f1Of, perClass, type Total } from './classification-tally.ts';
 import { type Estimate, Sample } from './estimates.ts';
 import type { MultiLabel } from './metrics.ts';
 
-interface Total {
-  hits: number;
-  actual: number;
-  predicted: number;
-}
-
-const ratio = (part: number, whole: number): number | null => (whole === 0 ? null : part / whole);
-const f1Of = ({ hits, actual, predicted }: Total): number => ratio(2 * hits, actual + predicted) ?? 0;
 const noTotal = (): Total => ({ hits: 0, actual: 0, predicted: 0 });
 
 /** Collects the predictions of a multi-label classifier, sample by sample. */
@@ -72,9 +65,7 @@ export class MultiLabelTally {
         microF1: this.#f1([this.#all], () => this.#all),
       }),
       classes: this.#classes,
-      precision: totals.map(({ hits, predicted }) => ratio(hits, predicted)),
-      recall: totals.map(({ hits, actual }) => ratio(hits, actual)),
-      support: totals.map(({ actual }) => actual),
+      ...perClass(totals),
     };
   }
 }

@@ -39,8 +39,13 @@ export class RegressionTally {
   readonly #targets: number[] = [];
 
   add(output: number, prediction: number, target: number, group?: unknown): void {
-    const sums = this.#outputs.get(output) ?? { count: 0, squares: 0, absolutes: 0, mean: 0, variation: 0 };
-    this.#outputs.set(output, sums);
+    const sums = this.#outputs.getOrInsert(output, {
+      count: 0,
+      squares: 0,
+      absolutes: 0,
+      mean: 0,
+      variation: 0,
+    });
     const step = target - sums.mean;
     sums.count++;
     sums.squares += (prediction - target) ** 2;

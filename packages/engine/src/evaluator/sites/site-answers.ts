@@ -12,7 +12,7 @@ import {
 } from '@murmuration/secure';
 import { createForwardPass, type OpenedRun } from '@murmuration/training';
 import { summedBatchRows } from '../defaults.ts';
-import { fixedBatch } from '../metrics/fixed-batch.ts';
+import { fixedBatch } from '../evaluation.ts';
 import { measureOf } from '../metrics/metrics-tally.ts';
 import { risksOf } from '../metrics/survival-tally.ts';
 import { scorePredictions } from './score-predictions.ts';

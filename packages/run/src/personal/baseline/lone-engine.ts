@@ -2,7 +2,7 @@
 import type { Cid, RunConfig } from '@murmuration/base';
 import { originOf, patternsOf, skippedRoundsOf } from '@murmuration/base';
 import type { EngineInit, EngineState } from '@murmuration/engine';
-import { createFullEngine, type FullEngine } from '@murmuration/engine';
+import { createEngine, type FullEngine } from '@murmuration/engine';
 import {
   checkDoubts,
   checkLeftOut,
@@ -66,7 +66,7 @@ export async function openLoneEngine(
     threads,
     niceness,
   } as const;
-  const engine = await createFullEngine({
+  const engine = await createEngine({
     ...engineInitOf({ run, runId, graph }, store, lone),
     ...own,
     unit: config.privacy?.unit,
