@@ -7,11 +7,10 @@ import type { Model } from '../onnx/model.ts';
 import { createBackward } from './backward.ts';
 import { canonicalForm } from './canonical-form.ts';
 import { AutodiffError } from './errors.ts';
-import { outputGradients } from './output-gradients.ts';
-import type { Gradient } from './passes/rename-outputs.ts';
-import { checkRequest, type DifferentiateRequest, gradientName } from './request.ts';
+import { gradientOutputs, outputGradients } from './output-gradients.ts';
+import { checkRequest, type DifferentiateRequest, requireGradients } from './request.ts';
 import { appendGradients } from './reverse.ts';
-import { gradientRules, withoutGradient } from './rules/table.ts';
+import { gradientRules } from './rules/table.ts';
 
 /**
  * The same graph plus its backward graph: outputs `loss` and, in the order asked for, `gradient:<parameter>` of each
@@ -23,8 +22,7 @@ import { gradientRules, withoutGradient } from './rules/table.ts';
  */
 export function differentiate(model: Model, request: DifferentiateRequest): Model {
   checkRequest(model, request);
-  const { loss, parameters } = request;
-  const rules = request.rules ? { ...gradientRules, ...request.rules } : gradientRules;
+  const { loss, parameters, rules } = request;
   const forward = canonicalForm(model, request);
   const backward = createBackward(forward);
   const lossShape = backward.knownShape(loss) ?? [];
@@ -40,18 +38,8 @@ export function differentiate(model: Model, request: DifferentiateRequest): Mode
     nodes: forward.graph.nodes,
     seeds: new Map([[loss, backward.number(1, loss)]]),
     sources: parameters,
-    table: { rules, withoutGradient },
+    rules: { ...gradientRules, ...rules },
   });
-  const named = parameters.map((parameter): Gradient => {
-    const value = gradients.get(parameter);
-    if (value === undefined)
-      throw new AutodiffError(`Cannot train ${parameter}: the loss ${loss} does not depend on it.`, {
-        code: 'no-path',
-        parameter,
-        loss,
-      });
-    const [type, shape] = [backward.typeOf(parameter), backward.shapeOf(parameter)];
-    return { value, output: { name: gradientName(parameter), type, shape } };
-  });
-  return outputGradients(backward.graph.model(), request, named);
+  const found = requireGradients(parameters, request, (parameter) => gradients.get(parameter));
+  return outputGradients(backward.graph.model(), request, gradientOutputs(backward, parameters, found));
 }

@@ -47,3 +47,21 @@ export function checkRequest(model: Model, { loss, parameters }: DifferentiateRe
   if (taken !== undefined)
     bad(`expected the name ${taken} to be free for a gradient, got a value of that name`);
 }
+
+/** The gradient that each parameter must have. Throws `AutodiffError` `no-path`. */
+export const requireGradients = (
+  parameters: readonly string[],
+  { loss }: DifferentiateRequest,
+  gradientOf: (parameter: string) => string | undefined,
+): ReadonlyMap<string, string> =>
+  new Map(
+    parameters.map((parameter) => {
+      const gradient = gradientOf(parameter);
+      if (gradient !== undefined) return [parameter, gradient];
+      throw new AutodiffError(`Cannot train ${parameter}: the loss ${loss} does not depend on it.`, {
+        code: 'no-path',
+        parameter,
+        loss,
+      });
+    }),
+  );

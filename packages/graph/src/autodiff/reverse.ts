@@ -4,13 +4,15 @@
  * gradients of its outputs into gradients of its inputs, and what several readers of a value contribute is summed when
  * its own node is reached.
  */
+
 import { describeNode } from '../onnx/describe-node.ts';
 import { microsoft, type Node } from '../onnx/model.ts';
 import { subgraphsOf, usedValues } from '../onnx/subgraphs.ts';
 import type { Backward } from './backward.ts';
 import { undoBroadcast } from './broadcast.ts';
 import { AutodiffError } from './errors.ts';
-import { type GradientRule, type RuleContext, type RuleTable, unsupported } from './rules/rule.ts';
+import { type GradientRule, type GradientRules, type RuleContext, unsupported } from './rules/rule.ts';
+import { withoutGradient } from './rules/without-gradient.ts';
 
 /** What to differentiate by what. */
 export interface AppendGradientsRequest {
@@ -20,7 +22,7 @@ export interface AppendGradientsRequest {
   readonly seeds: ReadonlyMap<string, string>;
   /** Values whose gradients are wanted. */
   readonly sources: readonly string[];
-  readonly table: RuleTable;
+  readonly rules: GradientRules;
 }
 
 const isFloat = (type: string): boolean =>
@@ -32,12 +34,12 @@ export const dependenciesOf = (node: Node): readonly string[] =>
 
 /** Values through which some source reaches further. */
 function dependentValues(
-  { nodes, sources, table }: AppendGradientsRequest,
+  { nodes, sources }: AppendGradientsRequest,
   backward: Backward,
 ): ReadonlySet<string> {
   const dependent = new Set(sources);
   for (const node of nodes) {
-    if (table.withoutGradient.has(node.operator)) continue;
+    if (withoutGradient.has(node.operator)) continue;
     if (!dependenciesOf(node).some((value) => dependent.has(value))) continue;
     for (const output of node.outputs)
       if (output !== '' && isFloat(backward.typeOf(output))) dependent.add(output);
@@ -45,7 +47,7 @@ function dependentValues(
   return dependent;
 }
 
-const ruleOf = (node: Node, { rules }: RuleTable): GradientRule | undefined => {
+const ruleOf = (node: Node, rules: GradientRules): GradientRule | undefined => {
   const ours = node.domain === '' || node.domain === microsoft;
   return ours && Object.hasOwn(rules, node.operator) ? rules[node.operator] : undefined;
 };
@@ -54,13 +56,13 @@ const ruleOf = (node: Node, { rules }: RuleTable): GradientRule | undefined => {
 function requireRule(
   node: Node,
   pathFrom: (node: Node) => readonly string[],
-  table: RuleTable,
+  rules: GradientRules,
   backward: Backward,
 ): void {
   const half = node.outputs.find((output) => /float16$/.test(backward.typeOf(output)));
   if (half !== undefined)
     throw unsupported(node, `expected float32 or float64 values, got ${backward.typeOf(half)} in ${half}`);
-  if (ruleOf(node, table)) return;
+  if (ruleOf(node, rules)) return;
   if (subgraphsOf(node).length > 0)
     throw unsupported(
       node,
@@ -79,7 +81,7 @@ function requireRule(
  * any rule is asked.
  */
 function requireRules(
-  { nodes, seeds, table }: AppendGradientsRequest,
+  { nodes, seeds, rules }: AppendGradientsRequest,
   wanted: ReadonlySet<string>,
   backward: Backward,
 ): void {
@@ -98,7 +100,7 @@ function requireRules(
   };
   for (const node of nodes.toReversed()) {
     if (readOutput(node) === undefined) continue;
-    requireRule(node, pathFrom, table, backward);
+    requireRule(node, pathFrom, rules, backward);
     for (const value of dependenciesOf(node)) if (!readers.has(value)) readers.set(value, node);
   }
 }
@@ -161,7 +163,7 @@ export function appendGradients(
   backward: Backward,
   request: AppendGradientsRequest,
 ): ReadonlyMap<string, string> {
-  const { nodes, seeds, sources, table } = request;
+  const { nodes, seeds, sources, rules } = request;
   const wanted = dependentValues(request, backward);
   requireRules(request, wanted, backward);
   const gradients = new Gradients(backward);
@@ -171,11 +173,10 @@ export function appendGradients(
   };
   const contextOf = (node: Node, byOutput: readonly (string | undefined)[], first: string): RuleContext => ({
     node,
-    attributes: node.attributes,
     gradient: byOutput[0] ?? first,
     gradients: byOutput,
     backward,
-    table,
+    rules,
     op: backward.op,
     ops: backward.ops,
     number: (value) => backward.number(value, node.inputs[0] ?? ''),
@@ -191,7 +192,7 @@ export function appendGradients(
   for (const node of nodes.toReversed()) {
     const byOutput = node.outputs.map((output) => (wanted.has(output) ? gradients.take(output) : undefined));
     const first = byOutput.find((gradient) => gradient !== undefined);
-    const rule = first === undefined ? undefined : ruleOf(node, table);
+    const rule = first === undefined ? undefined : ruleOf(node, rules);
     if (first === undefined || !rule) continue;
     const byInput = rule(contextOf(node, byOutput, first));
     node.inputs.forEach((input, index) => {

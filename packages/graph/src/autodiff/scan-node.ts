@@ -4,6 +4,7 @@ import {
   type Dimension,
   type Graph,
   graphOf,
+  int64Tensor,
   intOf,
   intsOf,
   type Model,
@@ -11,8 +12,9 @@ import {
   type Tensor,
   type ValueInfo,
 } from '../onnx/model.ts';
-import { capturedValues } from '../onnx/subgraphs.ts';
-import type { Backward } from './backward.ts';
+import { reachedValues } from '../onnx/prune.ts';
+import { capturedValues, usedValues } from '../onnx/subgraphs.ts';
+import { type Backward, createBackward } from './backward.ts';
 import { fromFront, unsupported } from './rules/rule.ts';
 
 /** One value of a Scan that has a time axis. */
@@ -52,6 +54,29 @@ export interface ScanParts {
 /** Whether a node repeats a graph. */
 export const repeats = ({ operator, domain }: Node): boolean =>
   domain === '' && (operator === 'Scan' || operator === 'Loop');
+
+/** The model with each Scan and Loop that a parameter reaches changed. */
+export function mapRepeating(
+  model: Model,
+  parameters: readonly string[],
+  change: (node: Node, backward: Backward) => Node,
+): Model {
+  if (!model.graph.nodes.some(repeats)) return model;
+  const backward = createBackward(model);
+  const reached = reachedValues(model.graph.nodes, parameters);
+  const nodes = model.graph.nodes.map((node) =>
+    repeats(node) && usedValues(node).some((value) => reached.has(value)) ? change(node, backward) : node,
+  );
+  return { ...model, graph: { ...model.graph, nodes } };
+}
+
+/** What the outputs of a body's Identity nodes are copies of. */
+export const copiesIn = ({ nodes }: Graph): ReadonlyMap<string, string> =>
+  new Map(
+    nodes
+      .filter(({ operator }) => operator === 'Identity')
+      .map(({ inputs, outputs }) => [outputs[0] as string, inputs[0] as string]),
+  );
 
 /** Takes a Scan or a Loop apart. Throws `AutodiffError` `unsupported` when body and node do not fit together. */
 export function scanParts(node: Node): ScanParts {
@@ -100,11 +125,7 @@ export function scanParts(node: Node): ScanParts {
  * a copy made for output stands for what it copies.
  */
 export function stackedValues({ body, outputs, direction }: ScanParts): ReadonlyMap<string, string> {
-  const copies = new Map(
-    body.nodes.flatMap((node): [string, string][] =>
-      node.operator === 'Identity' ? [[node.outputs[0] as string, node.inputs[0] as string]] : [],
-    ),
-  );
+  const copies = copiesIn(body);
   const stacked = new Map<string, string>();
   for (const { outer, inner, axis, direction: own } of outputs) {
     if (outer === '' || axis !== 0 || own !== direction) continue;
@@ -134,12 +155,7 @@ function constantOf(backward: Backward, name: string): Tensor | undefined {
   const numbers = backward.typeOf(name) === 'int64' ? backward.numbersOf(name) : undefined;
   const rank = backward.knownShape(name)?.length;
   return numbers && (rank === 1 || rank === 0)
-    ? {
-        name,
-        type: 'int64',
-        shape: rank === 1 ? [numbers.length] : [],
-        data: BigInt64Array.from(numbers, BigInt),
-      }
+    ? int64Tensor(name, numbers, rank === 1 ? [numbers.length] : [])
     : undefined;
 }
 

@@ -24,6 +24,15 @@ export function neededFor(
   return { nodes: kept.reverse(), values };
 }
 
+/** The sources, and the values that depend on one of them. */
+export function reachedValues(nodes: readonly Node[], sources: readonly string[]): ReadonlySet<string> {
+  const reached = new Set(sources);
+  for (const node of nodes)
+    if (usedValues(node).some((value) => reached.has(value)))
+      for (const output of node.outputs) if (output !== '') reached.add(output);
+  return reached;
+}
+
 /**
  * The part of a model that the named outputs need: other nodes, inputs and initializers are left out. Outputs that
  * the model does not declare but computes are declared without a shape of float32. Throws `OnnxError` when nothing

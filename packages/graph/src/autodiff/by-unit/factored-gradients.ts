@@ -11,7 +11,7 @@ import { floatOf, int, intOf, ints, type Model, microsoft, type Node } from '../
 import type { Backward } from '../backward.ts';
 import { typeCodes } from '../element-types.ts';
 import { appendGradients, dependenciesOf } from '../reverse.ts';
-import type { RuleTable } from '../rules/rule.ts';
+import type { GradientRules } from '../rules/rule.ts';
 import type { GradientPart, UnitFactors } from './gradient-parts.ts';
 import { inFloat64 } from './gradient-parts.ts';
 import { limited, sumOf } from './unit-norms.ts';
@@ -173,12 +173,12 @@ export function factoredGradients(
     nodes,
     gradients,
     parameters,
-    table,
+    rules,
   }: {
     readonly nodes: readonly Node[];
     readonly gradients: ReadonlyMap<string, string>;
     readonly parameters: ReadonlySet<string>;
-    readonly table: RuleTable;
+    readonly rules: GradientRules;
   },
 ): GradientPart {
   const { op, graph } = backward;
@@ -220,7 +220,7 @@ export function factoredGradients(
         nodes: alone,
         seeds: new Map(seeds),
         sources: [...parameters],
-        table,
+        rules,
       });
     },
   };

@@ -1,14 +1,12 @@
 import type { Model } from '../../onnx/model.ts';
 import { renameValues } from '../../onnx/subgraphs.ts';
 import { type Backward, createBackward } from '../backward.ts';
-import { AutodiffError } from '../errors.ts';
 import type { Lowerings } from '../lowerings/lowering.ts';
 import { lowerings } from '../lowerings/table.ts';
 import { lowerOperators } from '../passes/lower-operators.ts';
-import type { DifferentiateRequest } from '../request.ts';
+import { type DifferentiateRequest, requireGradients } from '../request.ts';
 import { appendGradients } from '../reverse.ts';
-import type { RuleTable } from '../rules/rule.ts';
-import { gradientRules, withoutGradient } from '../rules/table.ts';
+import { gradientRules } from '../rules/table.ts';
 import { factoredGradients, factoredParameters } from './factored-gradients.ts';
 import { type GradientPart, gradientRows } from './gradient-parts.ts';
 import { type StackUnitsRequest, stackUnits } from './stack-units.ts';
@@ -26,42 +24,17 @@ export interface UnitGradients {
   finish(model: Model): Model;
 }
 
-const tableOf = ({ rules }: DifferentiateRequest): RuleTable => ({
-  rules: rules ? { ...gradientRules, ...rules } : gradientRules,
-  withoutGradient,
-});
-
-/** The gradient that each parameter must have. */
-const demand = (
-  parameters: readonly string[],
-  { loss }: DifferentiateRequest,
-  gradientOf: (parameter: string) => string | undefined,
-): ReadonlyMap<string, string> =>
-  new Map(
-    parameters.map((parameter) => {
-      const gradient = gradientOf(parameter);
-      if (gradient !== undefined) return [parameter, gradient];
-      throw new AutodiffError(`Cannot train ${parameter}: the loss ${loss} does not depend on it.`, {
-        code: 'no-path',
-        parameter,
-        loss,
-      });
-    }),
-  );
-
 /** A batch of one unit needs nothing but the ordinary gradient, whatever its graph does. */
 export function gradientsOfOne(forward: Model, request: DifferentiateRequest): UnitGradients {
   const renamed = 'unit:loss';
   const rename = (value: string): string => (value === request.loss ? renamed : value);
   const nodes = forward.graph.nodes.map((node) => renameValues(node, rename));
   const backward = createBackward({ ...forward, graph: { ...forward.graph, nodes, outputs: [] } });
-  const gradients = appendGradients(backward, {
-    nodes,
-    seeds: new Map([[renamed, backward.number(1, renamed)]]),
-    sources: request.parameters,
-    table: tableOf(request),
-  });
-  const found = demand(request.parameters, request, (parameter) => gradients.get(parameter));
+  const { parameters } = request;
+  const rules = { ...gradientRules, ...request.rules };
+  const seeds = new Map([[renamed, backward.number(1, renamed)]]);
+  const gradients = appendGradients(backward, { nodes, seeds, sources: parameters, rules });
+  const found = requireGradients(parameters, request, (parameter) => gradients.get(parameter));
   return {
     backward,
     losses: backward.op('Reshape', [renamed, backward.graph.int64s([1])]),
@@ -86,17 +59,17 @@ export function gradientsOfMany(
   { batch, samples }: Pick<StackUnitsRequest, 'batch' | 'samples'>,
 ): UnitGradients {
   const { loss } = request;
+  const rules = { ...gradientRules, ...request.rules };
   const forward = lowerOperators(canonical, [...samples], unstacked);
   const factored = factoredParameters(forward, samples, request.parameters);
   const parameters = request.parameters.filter((parameter) => !factored.has(parameter));
   const stacked = stackUnits(forward, { batch, samples, loss, parameters });
   const { backward, losses, nodes, meetings, copying, copies } = stacked;
-  const table = tableOf(request);
   const ones = backward.expandLike(backward.number(1, losses), losses);
   const readers = nodes.filter(({ inputs }) => inputs.some((input) => factored.has(input)));
   const sources = new Set([...meetings.keys(), ...readers.flatMap(({ outputs }) => outputs)]);
   const seeds = new Map([[losses, ones]]);
-  const atMeetings = appendGradients(backward, { nodes, seeds, sources: [...sources], table });
+  const atMeetings = appendGradients(backward, { nodes, seeds, sources: [...sources], rules });
   const atCopies = [...meetings].flatMap(([value, copy]): [string, string][] => {
     const gradient = atMeetings.get(value);
     return gradient === undefined ? [] : [[copy, gradient]];
@@ -105,13 +78,15 @@ export function gradientsOfMany(
     nodes: copying,
     seeds: new Map(atCopies),
     sources: [...copies.values()],
-    table,
+    rules,
   });
-  const ofCopies = demand(parameters, request, (parameter) => gradients.get(copies.get(parameter) ?? ''));
+  const ofCopies = requireGradients(parameters, request, (parameter) =>
+    gradients.get(copies.get(parameter) ?? ''),
+  );
   const hasGradient = (parameter: string): boolean =>
     readers.some(({ inputs, outputs }) => inputs.includes(parameter) && atMeetings.has(outputs[0] ?? ''));
-  demand([...factored], request, (parameter) => (hasGradient(parameter) ? parameter : undefined));
-  const ofFactored = { nodes: readers, gradients: atMeetings, parameters: factored, table };
+  requireGradients([...factored], request, (parameter) => (hasGradient(parameter) ? parameter : undefined));
+  const ofFactored = { nodes: readers, gradients: atMeetings, parameters: factored, rules };
   const originals = new Map([...meetings].map(([value, copy]) => [copy, value]));
   return {
     backward,

@@ -7,10 +7,9 @@ import {
   type Model,
   type Node,
 } from '../../onnx/model.ts';
-import { usedValues } from '../../onnx/subgraphs.ts';
 import { type Backward, createBackward } from '../backward.ts';
 import { plainNode } from '../plain-node.ts';
-import { bodyModel, repeats, type ScanParts, scanParts, stackedValues } from '../scan-node.ts';
+import { bodyModel, mapRepeating, repeats, type ScanParts, scanParts, stackedValues } from '../scan-node.ts';
 
 /** Operators of a body whose results are kept for the way back, because computing them again is dear. */
 const dear: ReadonlySet<string> = new Set([
@@ -80,14 +79,5 @@ function exposeNode(original: Node, backward: Backward): Node {
  * Makes every Scan and Loop that a parameter reaches give, stacked, its states before each step and the products that
  * its body computes: what the way back through time starts from. `dropSteps` takes away again what nobody came to need.
  */
-export function exposeSteps(model: Model, parameters: readonly string[]): Model {
-  if (!model.graph.nodes.some(repeats)) return model;
-  const backward = createBackward(model);
-  const reached = new Set(parameters);
-  const nodes = model.graph.nodes.map((node) => {
-    if (!usedValues(node).some((value) => reached.has(value))) return node;
-    for (const output of node.outputs) if (output !== '') reached.add(output);
-    return repeats(node) ? exposeNode(node, backward) : node;
-  });
-  return { ...model, graph: { ...model.graph, nodes } };
-}
+export const exposeSteps = (model: Model, parameters: readonly string[]): Model =>
+  mapRepeating(model, parameters, exposeNode);

@@ -1,18 +1,14 @@
 import { type Graph, graphAttribute, type Model, type Node } from '../../onnx/model.ts';
 import { allNames, mapSubgraphs, renameGraph } from '../../onnx/subgraphs.ts';
 import { plainNode } from '../plain-node.ts';
-import { repeats, scanParts } from '../scan-node.ts';
+import { copiesIn, repeats, scanParts } from '../scan-node.ts';
 
 const copyOf = (value: string, name: string): Node => plainNode('Identity', [value], name);
 
 /** A repetition without the states that every step hands on as they are: its body takes them from outside. */
 function hoisted(node: Node): readonly Node[] {
   const { body, states, first } = scanParts(node);
-  const copies = new Map(
-    body.nodes.flatMap(({ operator, inputs, outputs }): [string, string][] =>
-      operator === 'Identity' ? [[outputs[0] as string, inputs[0] as string]] : [],
-    ),
-  );
+  const copies = copiesIn(body);
   const taken = allNames(body);
   const invariant = states.map(
     ({ before, after, initial }) => (copies.get(after) ?? after) === before && !taken.has(initial),

@@ -1,7 +1,7 @@
 import { type Graph, graphAttribute, type Node } from '../../onnx/model.ts';
-import { allNames, capturedValues, givenNames, renameGraph, usedValues } from '../../onnx/subgraphs.ts';
-import { type Backward, createBackward } from '../backward.ts';
-import { bodyModel, repeats, scanParts } from '../scan-node.ts';
+import { allNames, capturedValues, givenNames, renameGraph } from '../../onnx/subgraphs.ts';
+import type { Backward } from '../backward.ts';
+import { bodyModel, mapRepeating, scanParts } from '../scan-node.ts';
 import type { Pass } from './pass.ts';
 
 /** A Scan with its body rewritten as if it were a model whose inputs are all trained. */
@@ -29,18 +29,10 @@ function rewritten(node: Node, backward: Backward, pass: Pass, names: ReadonlySe
 
 /** A pass that applies another one to the bodies of all Scans and Loops that a parameter reaches, at any depth. */
 export function insideScans(pass: Pass): Pass {
+  const both: Pass = (body, values) => inside(pass(body, values), values);
   const inside: Pass = (model, parameters) => {
-    if (!model.graph.nodes.some(repeats)) return model;
-    const reached = new Set(parameters);
-    const backward = createBackward(model);
     const names = allNames(model.graph);
-    const both: Pass = (body, values) => inside(pass(body, values), values);
-    const nodes = model.graph.nodes.map((node) => {
-      if (!usedValues(node).some((value) => reached.has(value))) return node;
-      for (const output of node.outputs) reached.add(output);
-      return repeats(node) ? rewritten(node, backward, both, names) : node;
-    });
-    return { ...model, graph: { ...model.graph, nodes } };
+    return mapRepeating(model, parameters, (node, backward) => rewritten(node, backward, both, names));
   };
   return inside;
 }

@@ -5,23 +5,16 @@
  * place of the node's outputs; the nodes are then moved to where the node was, and those values get the outputs'
  * names, so that nobody else notices.
  */
+
 import { describeNode } from '../../onnx/describe-node.ts';
 import type { Model, Node } from '../../onnx/model.ts';
+import { reachedValues } from '../../onnx/prune.ts';
 import { renameValues, usedValues } from '../../onnx/subgraphs.ts';
 import { type Backward, createBackward } from '../backward.ts';
 import { AutodiffError } from '../errors.ts';
 import { type Lowering, type LoweringContext, type Lowerings, operatorKey } from '../lowerings/lowering.ts';
 import { plainNode } from '../plain-node.ts';
 import { unsupported } from '../rules/rule.ts';
-
-/** Values that depend on one of the parameters. */
-function reachedValues(model: Model, parameters: readonly string[]): ReadonlySet<string> {
-  const reached = new Set(parameters);
-  for (const node of model.graph.nodes)
-    if (usedValues(node).some((value) => reached.has(value)))
-      for (const output of node.outputs) if (output !== '') reached.add(output);
-  return reached;
-}
 
 function createContext(
   node: Node,
@@ -83,7 +76,7 @@ function fitted(
  * stays the same. Throws `AutodiffError` `unsupported` or `unknown-shape` for a node that cannot be replaced.
  */
 export function lowerOperators(model: Model, parameters: readonly string[], lowerings: Lowerings): Model {
-  const reached = reachedValues(model, parameters);
+  const reached = reachedValues(model.graph.nodes, parameters);
   const loweringOf = (node: Node): Lowering | undefined => {
     const key = operatorKey(node);
     const wanted = Object.hasOwn(lowerings, key) && usedValues(node).some((value) => reached.has(value));

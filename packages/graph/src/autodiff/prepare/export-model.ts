@@ -7,7 +7,6 @@ import { simplifyModel } from '../../onnx/simplify/simplify-model.ts';
 import { renameGraph } from '../../onnx/subgraphs.ts';
 import { AutodiffError } from '../errors.ts';
 import { type FrozenValues, frozenKey, frozenOf, frozenValues } from '../frozen/frozen-weights.ts';
-import { readWeights } from '../frozen/store-weights.ts';
 import { readMetadata } from '../metadata.ts';
 import { mergeAdapters } from './merge-adapters.ts';
 import { namesKey, type OriginalNames } from './prepare-training.ts';
@@ -16,8 +15,7 @@ import { outsideTraining } from './training-mode.ts';
 /** A training model's values, flat, and how to write them. */
 export interface ExportRequest {
   readonly parameters: Float32Array;
-  /** A `Float32Array` of all values, in the order of `frozenOf`, is deprecated: use `readWeights`. */
-  readonly frozen?: FrozenValues | Float32Array;
+  readonly frozen?: FrozenValues;
   /** Adapters become part of the weights that they adapt. */
   readonly merge?: boolean;
 }
@@ -36,11 +34,6 @@ function parameterTensors(model: Model, vector: Float32Array): readonly Tensor[]
     shape: slot.shape,
     data: tensorView(vector, slot).slice(),
   }));
-}
-
-function flatFrozenValues(model: Model, vector: Float32Array): FrozenValues {
-  const unquantized = frozenOf(model).map(({ name, shape }) => ({ name, shape }));
-  return readWeights(unquantized, new Uint8Array(vector.slice().buffer));
 }
 
 const isNames = (value: unknown): value is OriginalNames =>
@@ -71,8 +64,7 @@ function withOutputShapes(model: Model): Model {
  * `bad-request` for vectors of other lengths.
  */
 export function exportModel(model: Model, request: ExportRequest): Model {
-  const { parameters, frozen: given = frozenValues(), merge = false } = request;
-  const frozen = given instanceof Float32Array ? flatFrozenValues(model, given) : given;
+  const { parameters, frozen = frozenValues(), merge = false } = request;
   const weights = [
     ...parameterTensors(model, parameters),
     ...frozenOf(model).map(

@@ -1,6 +1,6 @@
 /**
  * From the ONNX file that an institution has to the graph that a run shares. In order: the newest operator forms and
- * constants folded (`upgradeModel`, `simplifyModel`), an embedding and its copy as output head tied, text inputs bound,
+ * constants folded (`simplifyModel`), an embedding and its copy as output head tied, text inputs bound,
  * the loss put on, adapters inserted, weights taken out. Weights are the file's initializers; what it writes as
  * Constant nodes stays constant. What comes out is a *training model*: inputs are samples, parameters (metadata
  * `murmuration.parameters`) and frozen weights (`murmuration.frozen`); outputs are `loss` and what the file gave.
@@ -11,7 +11,6 @@ import type { Model, Node, Tensor } from '../../onnx/model.ts';
 import { pruneModel } from '../../onnx/prune.ts';
 import { simplifyModel } from '../../onnx/simplify/simplify-model.ts';
 import { renameGraph } from '../../onnx/subgraphs.ts';
-import { upgradeModel } from '../../onnx/upgrade/upgrade-model.ts';
 import { AutodiffError } from '../errors.ts';
 import { type FrozenBits, withWidth } from '../frozen/choose-width.ts';
 import type { FrozenWeight } from '../frozen/frozen-weights.ts';
@@ -128,7 +127,7 @@ export function prepareTraining(given: Model, request: TrainingRequest): Prepare
   checkOperators(file);
   const { trains, text, tying = true } = request;
   const source = trains.kind === 'lora' ? mergeAdapters(file) : file;
-  const simple = simplifyModel(upgradeModel(source));
+  const simple = simplifyModel(source);
   const { model: plain, tied } = tying ? tieWeights(simple) : { model: simple, tied: [] };
   const bound = text ? bindTextInputs(plain, text) : plain;
   const { model: whole, loss, logits } = attachLoss(inMode(bound, request), request.loss);

@@ -15,7 +15,7 @@ import { mapDimensions } from '../estimate-memory.ts';
 import { plainNode } from '../plain-node.ts';
 
 /** What a text model's other input is filled with. */
-export type InputFilling = 'ones' | 'zeros' | 'positions';
+type InputFilling = 'ones' | 'zeros' | 'positions';
 
 /** A text model's inputs. */
 export interface TextInputs {
@@ -23,12 +23,10 @@ export interface TextInputs {
   readonly tokens?: string;
   /** The input that takes the next token of each, in a file that computes its loss by itself. */
   readonly targets?: string;
-  /** Fillings by input, beside those that exporters name by convention. */
-  readonly filled?: Readonly<Record<string, InputFilling>>;
 }
 
 /** Inputs that exporters of language models name alike. */
-const conventionalFillings: Readonly<Record<string, InputFilling>> = {
+const fillings: Readonly<Record<string, InputFilling>> = {
   attention_mask: 'ones',
   position_ids: 'positions',
   token_type_ids: 'zeros',
@@ -125,7 +123,6 @@ function widen(model: Model, name: string): Model {
  */
 export function bindTextInputs(model: Model, inputs: TextInputs): Model {
   const fed = fedInputs(model, inputs);
-  const fillings = { ...conventionalFillings, ...inputs.filled };
   const unknown = model.graph.inputs.find(({ name }) => !fed.has(name) && !Object.hasOwn(fillings, name));
   if (unknown)
     throw badRequest(

@@ -68,7 +68,7 @@ const asInput = ({ name, type, shape }: Tensor): ValueInfo => ({ name, type, sha
 export function takeWeightsOut(
   model: Model,
   declarations: readonly ParameterDeclaration[],
-  list = (tensor: Tensor): FrozenWeight => ({ name: tensor.name, shape: tensor.shape }),
+  list: (tensor: Tensor) => FrozenWeight,
 ): WithoutWeights {
   const declared = new Set(declarations.map(({ name }) => name));
   const { initializers } = model.graph;

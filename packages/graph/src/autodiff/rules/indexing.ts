@@ -109,7 +109,7 @@ const oneHot: GradientRule = (context) => {
     [0, 1].map((value) => op('Reshape', [backward.number(value, values), backward.graph.int64s([1])])),
     { axis: int(0) },
   );
-  const hot = op('OneHot', [context.input(0), context.input(1), unit], context.attributes);
+  const hot = op('OneHot', [context.input(0), context.input(1), unit], context.node.attributes);
   const flat = backward.graph.int64s([-1]);
   const whole = { keepdims: int(0) };
   const on = op('Reshape', [op('ReduceSum', [op('Mul', [gradient, hot])], whole), flat]);

@@ -117,7 +117,7 @@ const tile: GradientRule = (context) => {
 const expand: GradientRule = (context) => [context.undo(context.gradient, 0), undefined];
 
 const trilu: GradientRule = (context) => [
-  context.op('Trilu', [context.gradient, ...context.node.inputs.slice(1)], context.attributes),
+  context.op('Trilu', [context.gradient, ...context.node.inputs.slice(1)], context.node.attributes),
 ];
 
 /** The running sum from the other end. */
@@ -125,7 +125,7 @@ const cumulativeSum: GradientRule = (context) => {
   const reverse = intOf(context.node, 'reverse', 0) === 1;
   return [
     context.op('CumSum', [context.gradient, context.input(1)], {
-      ...context.attributes,
+      ...context.node.attributes,
       reverse: int(reverse ? 0 : 1),
     }),
   ];
@@ -133,7 +133,7 @@ const cumulativeSum: GradientRule = (context) => {
 
 /** Reversing twice is doing nothing. */
 const reverseSequence: GradientRule = (context) => [
-  context.op('ReverseSequence', [context.gradient, context.input(1)], context.attributes),
+  context.op('ReverseSequence', [context.gradient, context.input(1)], context.node.attributes),
 ];
 
 /** Cropping and padding around the center undo each other. */
@@ -147,7 +147,7 @@ const centerCropPad: GradientRule = (context) => {
         axes.map((axis) => fromFront(axis, rank)),
       )
     : backward.shapeValue(context.input(0));
-  return [op('CenterCropPad', [context.gradient, target], context.attributes)];
+  return [op('CenterCropPad', [context.gradient, target], context.node.attributes)];
 };
 
 /** Operators that move, join, repeat or border elements. */

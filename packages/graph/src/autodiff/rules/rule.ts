@@ -5,26 +5,24 @@
  *
  * A node with a subgraph (Scan) reads values of the outer graph that are not among its inputs; its rule hands their
  * gradients to `contribute`. To differentiate the subgraph it makes a model of the body, in which the outer values are
- * declared as inputs, starts `createBackward` on it and calls `appendGradients` of `reverse.ts` with `context.table`.
+ * declared as inputs, starts `createBackward` on it and calls `appendGradients` of `reverse.ts` with `context.rules`.
  */
 
 import { describeNode } from '../../onnx/describe-node.ts';
-import type { Attributes, Dimension, Node } from '../../onnx/model.ts';
+import type { Dimension, Node } from '../../onnx/model.ts';
 import type { Backward } from '../backward.ts';
 import { AutodiffError } from '../errors.ts';
 
 /** What a gradient rule sees of its node. */
 export interface RuleContext {
   readonly node: Node;
-  /** The node's attributes, to be passed on to a node of the same kind. */
-  readonly attributes: Attributes;
   /** The gradient of the loss by the node's first output; by the first that has one, if that has none. */
   readonly gradient: string;
   /** The gradients by each output; absent where the loss does not depend on it. */
   readonly gradients: readonly (string | undefined)[];
   readonly backward: Backward;
   /** The rules in force, for operators that contain a graph. */
-  readonly table: RuleTable;
+  readonly rules: GradientRules;
   /** Adds a node to the backward graph. */
   readonly op: Backward['op'];
   /** Adds a node with several outputs to the backward graph. */
@@ -51,12 +49,6 @@ export type GradientRule = (context: RuleContext) => readonly (string | undefine
 
 /** Rules by the names of their operators. */
 export type GradientRules = Readonly<Record<string, GradientRule>>;
-
-/** Which operators have which rule, and which have no gradient by nature. */
-export interface RuleTable {
-  readonly rules: GradientRules;
-  readonly withoutGradient: ReadonlySet<string>;
-}
 
 /** An axis that may count from the back, counted from the front. */
 export const fromFront = (axis: number, rank: number): number => (axis < 0 ? axis + rank : axis);

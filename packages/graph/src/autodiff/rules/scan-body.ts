@@ -1,9 +1,11 @@
-import { floatOf, intOf, type Model, type Node, textOf, type ValueInfo } from '../../onnx/model.ts';
-import { capturedValues, usedValues } from '../../onnx/subgraphs.ts';
+import { floatOf, intOf, type Model, textOf, type ValueInfo } from '../../onnx/model.ts';
+import { reachedValues } from '../../onnx/prune.ts';
+import { capturedValues } from '../../onnx/subgraphs.ts';
 import { type Backward, createBackward } from '../backward.ts';
 import { appendGradients } from '../reverse.ts';
 import { bodyModel, declared, type ScanParts, type State, stepShape } from '../scan-node.ts';
 import type { RuleContext } from './rule.ts';
+import { withoutGradient } from './without-gradient.ts';
 
 /** What a gradient is the sum of at each step, such that all steps can be made at once from stacked values. */
 export type StackedTerm =
@@ -35,17 +37,6 @@ export const runningSum = (name: string): string => `sum.${name}`;
 
 const isFloat = (type: string): boolean => type === 'float32' || type === 'float64';
 
-/** Values of the body that depend on the sources. */
-function dependents(context: RuleContext, nodes: readonly Node[], sources: readonly string[]): Set<string> {
-  const found = new Set(sources);
-  for (const node of nodes) {
-    if (context.table.withoutGradient.has(node.operator)) continue;
-    if (usedValues(node).some((value) => found.has(value)))
-      for (const output of node.outputs) found.add(output);
-  }
-  return found;
-}
-
 /** States whose gradient is wanted: a source reaches them at some step. */
 function wantedStates(context: RuleContext, parts: ScanParts, sources: readonly string[]): readonly number[] {
   const indices = parts.states.map((_, index) => index);
@@ -53,10 +44,11 @@ function wantedStates(context: RuleContext, parts: ScanParts, sources: readonly 
     isFloat(context.backward.typeOf(parts.states[index]?.initial ?? '')),
   );
   const wanted = new Set(float.filter((index) => context.needs(parts.first + index)));
+  const passing = parts.body.nodes.filter(({ operator }) => !withoutGradient.has(operator));
   for (;;) {
     const before = wanted.size;
     const from = [...sources, ...[...wanted].map((index) => parts.states[index]?.before as string)];
-    const reached = dependents(context, parts.body.nodes, from);
+    const reached = reachedValues(passing, from);
     for (const index of float) if (reached.has(parts.states[index]?.after as string)) wanted.add(index);
     if (wanted.size === before) return float.filter((index) => wanted.has(index));
   }
@@ -122,7 +114,7 @@ function stackedTerms(inner: Backward, gradient: string): readonly StackedTerm[]
  * what it gives are inputs.
  */
 export function differentiateBody(context: RuleContext, parts: ScanParts): BodyGradients {
-  const { backward, table } = context;
+  const { backward, rules } = context;
   const captured = capturedValues(parts.body);
   const wantedCaptured = captured.filter((name) => context.isWanted(name) && isFloat(backward.typeOf(name)));
   const wantedInputs = parts.inputs.flatMap((_, index) =>
@@ -147,7 +139,7 @@ export function differentiateBody(context: RuleContext, parts: ScanParts): BodyG
     nodes: parts.body.nodes,
     seeds,
     sources: [...states.map((index) => stateOf(index).before), ...outsiders],
-    table,
+    rules,
   });
   const found = wantedCaptured.flatMap((name): [string, string][] => {
     const gradient = gradients.get(name);

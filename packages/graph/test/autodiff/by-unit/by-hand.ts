@@ -29,6 +29,10 @@ export interface ByUnitResult {
   readonly magnitudes: Readonly<Record<string, Float64Array>>;
 }
 
+/** The model with its data inputs as long as one sample. */
+export const withOneSample = (model: Model, samples: ByUnitCase['samples']): Model =>
+  withSizes(model, cut(samples, 0, Object.values(samples)[0]?.shape[0] ?? 1));
+
 /** The model with its data inputs as long as they are. */
 export const withSizes = (model: Model, samples: ByUnitCase['samples']): Model => ({
   ...model,
@@ -135,7 +139,12 @@ export function assertSame(
 /** Fails unless loss, norms and the sum of clipped gradients are what one unit at a time gives. */
 export async function assertByUnit(given: ByUnitCase, sensitivity = 0): Promise<void> {
   const { model, loss = 'loss', parameters, clipNorm, weights, samples, counts } = given;
-  const graph = differentiateByUnit(withSizes(model, samples), { loss, parameters, clipNorm });
+  const graph = differentiateByUnit(withOneSample(model, samples), {
+    loss,
+    parameters,
+    clipNorm,
+    batch: counts.length,
+  });
   const outputs = await runModel(graph, {
     ...weights,
     ...samples,

@@ -13,7 +13,6 @@ import {
   type Tensor,
 } from '@murmuration/graph';
 import { embedParameters } from '../../../../../test/embed-parameters.ts';
-import { AutodiffError } from '../../../src/autodiff/errors.ts';
 import {
   attentionMasks,
   differentiateByUnit,
@@ -22,7 +21,7 @@ import {
   splitAttention,
 } from '../../../src/index.ts';
 import { runModel, tensor } from '../run-model.ts';
-import { assertByUnit, assertSame, byHand, withSizes } from './by-hand.ts';
+import { assertByUnit, assertSame, byHand, withOneSample, withSizes } from './by-hand.ts';
 import { classifier, modelOf, randomTensor, randomTokens } from './models.ts';
 
 const size = { vocabulary: 13, context: 8, width: 16, layers: 2, heads: 2 };
@@ -60,7 +59,7 @@ test('differentiateByUnit gives the same whatever is held for the backward pass'
   const given = { loss: 'loss', parameters, clipNorm: 0.5 };
   const expected = await byHand({ ...given, model, weights, samples, counts: [1, 1] });
   for (const hold of ['everything', 'costly', 'cuts'] as const) {
-    const graph = differentiateByUnit(withSizes(model, samples), { ...given, hold });
+    const graph = differentiateByUnit(withOneSample(model, samples), { ...given, hold, batch: 2 });
     const outputs = await runModel(graph, { ...weights, ...samples, 'unit:weights': tensor([2], [1, 1]) });
     assertSame(expected, outputs, parameters);
   }
@@ -93,9 +92,9 @@ test('differentiateByUnit measures the sum of what an embedding gets as table an
 });
 
 test('differentiateByUnit never makes the gradient of a large matrix for each sample', () => {
-  const model = withSizes(withTiedHead(150), text([3, 8], 150));
+  const model = withSizes(withTiedHead(150), text([1, 8], 150));
   const parameters = parametersOf(model).map(({ name }) => name);
-  const graph = differentiateByUnit(model, { loss: 'loss', parameters, clipNorm: 1 });
+  const graph = differentiateByUnit(model, { loss: 'loss', parameters, clipNorm: 1, batch: 3 });
   const sizes = [...inferShapes(graph).values()].map(({ shape = [] }) =>
     shape.reduce<number>((product, length) => product * Number(length), 1),
   );
@@ -147,7 +146,8 @@ test('differentiateByUnit adds nothing of filler and of gradients that are not f
   const x = randomTensor([4, 2, 5], 'x');
   (x.data as Float32Array).fill(Number.NaN, 10, 20).fill(Number.POSITIVE_INFINITY, 30);
   const targets = tensor([4, 2], [1, 2, 3, 0, -100, -100, 1, 1], 'int64');
-  const graph = differentiateByUnit(withSizes(model, { x, targets }), {
+  const graph = differentiateByUnit(withOneSample(model, { x, targets }), {
+    batch: 4,
     loss: 'loss',
     parameters,
     clipNorm: 0.5,
@@ -178,7 +178,7 @@ test('differentiateByUnit adds nothing of filler and of gradients that are not f
     );
 });
 
-test('differentiateByUnit takes a model of one sample and a number of samples, too', async () => {
+test('differentiateByUnit takes a simplified model of one sample, and refuses one of a batch', async () => {
   const model = gpt({ ...size, context: 160, layers: 1 });
   const weights = weightsOf(model);
   const parameters = Object.keys(weights);
@@ -191,7 +191,9 @@ test('differentiateByUnit takes a model of one sample and a number of samples, t
   const outputs = await runModel(graph, { ...weights, ...samples, 'unit:weights': tensor([2], [1, 1]) });
   assertSame(await byHand(given), outputs, parameters);
   const whole = simplifyModel(withSizes(model, samples));
-  assert.throws(() => differentiateByUnit(whole, { loss: 'loss', parameters, clipNorm: 0.5 }), refusal);
+  assert.throws(() => differentiateByUnit(whole, { loss: 'loss', parameters, clipNorm: 0.5, batch: 2 }), {
+    code: 'bad-request',
+  });
 });
 
 test('differentiateByUnit gives each sample its own masks of dropout', async () => {
@@ -211,30 +213,24 @@ test('differentiateByUnit gives each sample its own masks of dropout', async () 
     Array.from({ length: 24 }, (_, index) => (index % 3 === 0 ? 0 : 1)),
     'bool',
   );
-  const masked = (units: number): Model =>
-    maskDropout(withSizes(model, { x: { ...x, shape: [units, 3, 4] } }));
-  const [noise = ''] = masked(2)
-    .graph.inputs.map(({ name }) => name)
+  const masked = maskDropout(withOneSample(model, { x }));
+  const [noise = ''] = masked.graph.inputs
+    .map(({ name }) => name)
     .filter((name) => name.startsWith('noise:'));
   const request = { loss: 'loss', parameters: ['w'], clipNorm: 0.1 };
   const feeds = { ...weights, x, [noise]: masks, 'unit:weights': tensor([2], [1, 1]) };
   const expected = await byHand({
     ...request,
-    model: masked(1),
+    model: masked,
     weights,
     samples: { x, [noise]: masks },
     counts: [1, 1],
   });
-  for (const graph of [
-    differentiateByUnit(masked(2), request),
-    differentiateByUnit(masked(1), { ...request, batch: 2 }),
-  ])
-    assertSame(expected, await runModel(graph, feeds), ['w']);
+  const graph = differentiateByUnit(masked, { ...request, batch: 2 });
+  assertSame(expected, await runModel(graph, feeds), ['w']);
 });
 
-const refusal = (error: unknown): boolean => error instanceof AutodiffError && error.code === 'not-by-unit';
-
-test('differentiateByUnit refuses what samples have in common, and takes one sample with it', async () => {
+test('differentiateByUnit takes a mean over the batch of each sample alone', async () => {
   const { model, weights } = modelOf(({ graph, weight }) => {
     const x = graph.input('x', 'float32', ['batch', 4]);
     const rows = graph.node('MatMul', [x, weight('w', [4, 4])]);
@@ -243,8 +239,8 @@ test('differentiateByUnit refuses what samples have in common, and takes one sam
     graph.node('ReduceMean', [all], { keepdims: int(0) }, 'loss');
   });
   const request = { loss: 'loss', parameters: ['w'], clipNorm: 0.1 };
-  const sized = (units: number): Model => withSizes(model, { x: randomTensor([units, 4], 'x') });
-  assert.throws(() => differentiateByUnit(sized(3), request), refusal);
-  const samples = { x: randomTensor([1, 4], 'x') };
-  await assertByUnit({ ...request, model, weights, samples, counts: [1] });
+  for (const counts of [[1], [1, 1, 1]]) {
+    const samples = { x: randomTensor([counts.length, 4], 'x') };
+    await assertByUnit({ ...request, model, weights, samples, counts });
+  }
 });

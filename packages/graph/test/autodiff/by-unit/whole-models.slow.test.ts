@@ -12,7 +12,7 @@ import {
   readOnnx,
   readReference,
 } from '../models/fixture.ts';
-import { assertByUnit, withSizes } from './by-hand.ts';
+import { assertByUnit, withOneSample } from './by-hand.ts';
 
 const folders = caseFolders(new URL('../models/fixtures/exported/', import.meta.url));
 
@@ -53,7 +53,7 @@ for (const [index, folder] of folders.entries()) {
         return;
       }
       assert.throws(
-        () => differentiateByUnit(withSizes(model, samples), request),
+        () => differentiateByUnit(withOneSample(model, samples), { ...request, batch }),
         (error) => error instanceof AutodiffError && error.code === 'not-by-unit',
       );
     });
