@@ -13,7 +13,6 @@ export {
   sampleDirections,
 } from './autodiff/check-directions.ts';
 export { differentiate } from './autodiff/differentiate.ts';
-export { typeCodes } from './autodiff/element-types.ts';
 export { estimateMemory, fixDimensions, type MemoryEstimate } from './autodiff/estimate-memory.ts';
 export { type FrozenBits, frozenBytesOf } from './autodiff/frozen/choose-width.ts';
 export { type DevicePiece, readOnDevice } from './autodiff/frozen/device-reading.ts';
@@ -81,5 +80,5 @@ export { allNodes, renameGraph, renameValues, usedValues } from './onnx/subgraph
 export { withRawColumns } from './onnx/table-export.ts';
 export { tableHeadOf } from './onnx/table-heads.ts';
 export { piecewiseWidthOf, type TableArchitecture, tableNetwork } from './onnx/table-network.ts';
-export { countOf } from './onnx/tensor-data.ts';
+export { castTo, countOf } from './onnx/tensor-data.ts';
 export { writeModel, writeModelWithShapes } from './onnx/write-model.ts';

@@ -14,8 +14,8 @@ import {
   type Tensor,
   tensorAttribute,
 } from '../onnx/model.ts';
+import { castTo } from '../onnx/tensor-data.ts';
 import { createDimensionValues } from './dimension-values.ts';
-import { typeCodes } from './element-types.ts';
 import { AutodiffError } from './errors.ts';
 import { createKnownGraph, type KnownGraph } from './known-graph.ts';
 
@@ -170,7 +170,7 @@ function createDerived({ shapeOf, knownShape, typeOf }: Lookups, building: Build
     castLike(value, like) {
       const type = typeOf(like);
       if (typeOf(value) === type) return value;
-      return op('Cast', [value], { to: int(typeCodes[type === 'float64' ? 'float64' : 'float32']) });
+      return op('Cast', [value], castTo(type === 'float64' ? 'float64' : 'float32'));
     },
     zerosLike(value) {
       const type = typeOf(value);

@@ -1,7 +1,7 @@
 import { inferShapes } from '../onnx/infer-shapes.ts';
 import type { Dimension, Model } from '../onnx/model.ts';
 import { usedValues } from '../onnx/subgraphs.ts';
-import { elementBytes } from './element-types.ts';
+import { elementFormats } from '../onnx/tensor-data.ts';
 
 /** Bytes that a graph's values take while its nodes run in order, each value freed after its last use. */
 export interface MemoryEstimate {
@@ -58,7 +58,7 @@ export function estimateMemory(model: Model, sizes: Readonly<Record<string, numb
       unknown++;
       return 0;
     }
-    return elements * elementBytes[value.type];
+    return elements * elementFormats[value.type].bytes;
   };
   const sum = (names: Iterable<string>): number => {
     let total = 0;

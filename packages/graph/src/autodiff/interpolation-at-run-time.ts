@@ -3,8 +3,7 @@
  * positions, where each lies among the inputs, and how near that is to each input. In single precision, step by step
  * as `interpolation.ts` computes them ahead.
  */
-import { int } from '../onnx/model.ts';
-import { typeCodes } from './element-types.ts';
+import { castTo } from '../onnx/tensor-data.ts';
 import type { Interpolation } from './interpolation.ts';
 import { type RuleContext, unsupported } from './rules/rule.ts';
 
@@ -63,7 +62,7 @@ function counted({ op, backward }: RuleContext, size: string): readonly [string,
   const { graph } = backward;
   const limit = op('Reshape', [size, graph.int64s([])]);
   const positions = op('Range', [graph.int64(0), limit, graph.int64(1)]);
-  const to = { to: int(typeCodes.float32) };
+  const to = castTo('float32');
   return [op('Cast', [positions], to), op('Cast', [size], to)];
 }
 
@@ -94,7 +93,7 @@ export function interpolationAtRunTime(
   const last = op('Sub', [inputs, float(context, 1)]);
   const inside = op('Min', [op('Max', [chosen, float(context, 0)]), last]);
   const column = op('Unsqueeze', [inside, backward.graph.int64s([1])]);
-  if (mode === 'nearest') return op('Cast', [op('Equal', [column, indices])], { to: int(typeCodes.float32) });
+  if (mode === 'nearest') return op('Cast', [op('Equal', [column, indices])], castTo('float32'));
   const distance = op('Abs', [op('Sub', [column, indices])]);
   return op('Max', [op('Sub', [float(context, 1), distance]), float(context, 0)]);
 }

@@ -1,11 +1,10 @@
-import type { Model, Node, ValueInfo } from '../onnx/model.ts';
+import { type Model, type Node, plainNode, type ValueInfo } from '../onnx/model.ts';
 import { pruneModel } from '../onnx/prune.ts';
 import { withRunnableOpset } from '../onnx/runnable-opset.ts';
 import { renameValues } from '../onnx/subgraphs.ts';
 import type { Backward } from './backward.ts';
 import { runPasses } from './passes/pass.ts';
 import { fusingPasses, schedulingPasses } from './passes/table.ts';
-import { plainNode } from './plain-node.ts';
 import { type DifferentiateRequest, gradientName } from './request.ts';
 
 /** A value of the graph that becomes an output. */

@@ -4,6 +4,7 @@ import {
   type Dimension,
   type ElementType,
   float32Tensor,
+  floatTensor,
   type Graph,
   int64Tensor,
   type Model,
@@ -100,13 +101,7 @@ function constantsIn(names: Names, add: (tensor: Tensor) => string): Constants {
     int64s: (values) => constant(`int64[${values}]`, (name) => int64Tensor(name, values)),
     int64: (value) => constant(`int64(${value})`, (name) => int64Tensor(name, [value], [])),
     float32: (value) => constant(`float32(${value})`, (name) => float32Tensor(name, [value], [])),
-    float64: (value) =>
-      constant(`float64(${value})`, (name) => ({
-        name,
-        type: 'float64',
-        shape: [],
-        data: Float64Array.of(value),
-      })),
+    float64: (value) => constant(`float64(${value})`, (name) => floatTensor(name, 'float64', [value], [])),
   };
 }
 

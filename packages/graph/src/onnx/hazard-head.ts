@@ -6,7 +6,7 @@ import type { SettingsOf } from '@murmuration/base';
 import type { GraphBuilder } from './graph-builder.ts';
 import { float32Tensor, int } from './model.ts';
 import type { TableHead } from './table-head.ts';
-import { elementFormats } from './tensor-data.ts';
+import { castTo } from './tensor-data.ts';
 
 /** The first baseline is a constant hazard, which sums to this within the usual follow-up. */
 const firstCumulativeHazard = 0.3;
@@ -21,8 +21,7 @@ function addLoss(graph: GraphBuilder, logits: string, times: readonly number[]):
   const op = (operator: string, ...inputs: readonly string[]): string => graph.node(operator, inputs);
   const list = (value: readonly number[]): string =>
     graph.node('Constant', [], { value_floats: { kind: 'floats', value } });
-  const asFloat = (value: string): string =>
-    graph.node('Cast', [value], { to: int(elementFormats.float32.code) });
+  const asFloat = (value: string): string => graph.node('Cast', [value], castTo('float32'));
   const event = op('Unsqueeze', asFloat(graph.input('targets', 'int64', ['batch'])), graph.int64s([1]));
   const duration = graph.input('durations', 'float32', ['batch', 1]);
   const [starts, ends] = [list(startsOf(times)), list(times)];

@@ -12,20 +12,6 @@ export type { KnownValue } from './shape-rules/rule.ts';
 /** What is known of values by name; a map is one. */
 export type KnownValues = Pick<ReadonlyMap<string, KnownValue>, 'get'>;
 
-/** A graph that is being inferred: its own values, and those of the graphs around it. */
-class Scope implements KnownValues {
-  readonly own = new Map<string, KnownValue>();
-  readonly #outer: KnownValues | undefined;
-
-  constructor(outer?: KnownValues) {
-    this.#outer = outer;
-  }
-
-  get(name: string): KnownValue | undefined {
-    return this.own.get(name) ?? this.#outer?.get(name);
-  }
-}
-
 /** Refuses absurd ranks, forgets long lists: a hostile graph could double both with every node. */
 function bounded(value: KnownValue, where: string): KnownValue {
   const { type, shape, elements } = value;
@@ -48,16 +34,20 @@ function inferBody(
   depth: number,
 ): readonly KnownValue[] {
   if (depth > graphDepthMax) return graph.outputs.map(({ type }) => ({ type }));
-  const scope = new Scope(outer);
-  graph.inputs.forEach((input, index) => {
-    scope.own.set(input.name, inputs[index] ?? declared(input));
-  });
-  inferGraph(graph, scope, depth);
-  return graph.outputs.map(({ name, type, shape }) => scope.get(name) ?? { type, shape });
+  const own = inferGraph(graph, inputs, outer, depth);
+  return graph.outputs.map(({ name, type, shape }) => own.get(name) ?? outer.get(name) ?? { type, shape });
 }
 
-function inferGraph(graph: Graph, scope: Scope, depth: number): void {
-  for (const tensor of graph.initializers) scope.own.set(tensor.name, knownTensor(tensor));
+/** The graph's own values; inputs that are not given are as declared. */
+function inferGraph(
+  graph: Graph,
+  inputs: readonly KnownValue[],
+  outer: KnownValues,
+  depth: number,
+): ReadonlyMap<string, KnownValue> {
+  const own = new Map(graph.inputs.map((input, index) => [input.name, inputs[index] ?? declared(input)]));
+  const scope: KnownValues = { get: (name) => own.get(name) ?? outer.get(name) };
+  for (const tensor of graph.initializers) own.set(tensor.name, knownTensor(tensor));
   const signatureOf = createSignatures();
   const inferred = new Map<string | undefined, readonly KnownValue[]>();
   for (const node of graph.nodes) {
@@ -66,9 +56,10 @@ function inferGraph(graph: Graph, scope: Scope, depth: number): void {
     if (signature !== undefined) inferred.set(signature, values);
     values.forEach((value, index) => {
       const output = node.outputs[index];
-      if (output) scope.own.set(output, value);
+      if (output) own.set(output, value);
     });
   }
+  return own;
 }
 
 const inputsOf = (node: Node, known: KnownValues): readonly (KnownValue | undefined)[] =>
@@ -123,12 +114,7 @@ export function inferSubgraph(
   inputs: readonly KnownValue[],
   outer: KnownValues,
 ): ReadonlyMap<string, KnownValue> {
-  const scope = new Scope(outer);
-  graph.inputs.forEach((input, index) => {
-    scope.own.set(input.name, inputs[index] ?? declared(input));
-  });
-  inferGraph(graph, scope, 1);
-  return scope.own;
+  return inferGraph(graph, inputs, outer, 1);
 }
 
 /**
@@ -137,8 +123,5 @@ export function inferSubgraph(
  * `OnnxError` `invalid-model` when shapes contradict each other.
  */
 export function inferShapes(model: Model): ReadonlyMap<string, KnownValue> {
-  const scope = new Scope();
-  for (const input of model.graph.inputs) scope.own.set(input.name, declared(input));
-  inferGraph(model.graph, scope, 0);
-  return scope.own;
+  return inferGraph(model.graph, [], new Map(), 0);
 }

@@ -18,73 +18,39 @@ const malformed = (message: string): never => {
 };
 
 /** How a scalar lies on the wire. */
-interface ScalarFormat {
-  readonly wireType: WireType;
-  readonly read: (reader: BinaryReader) => unknown;
-  readonly write: (writer: BinaryWriter, value: unknown) => void;
-}
-
-const scalarFormats: Readonly<Record<ScalarType, ScalarFormat>> = {
-  int64: {
-    wireType: WireType.Varint,
-    read: (reader) => BigInt(reader.int64()),
-    write: (writer, value) => writer.int64(value as bigint),
-  },
-  uint64: {
-    wireType: WireType.Varint,
-    read: (reader) => BigInt(reader.uint64()),
-    write: (writer, value) => writer.uint64(value as bigint),
-  },
-  int32: {
-    wireType: WireType.Varint,
-    read: (reader) => reader.int32(),
-    write: (writer, value) => writer.int32(value as number),
-  },
-  float: {
-    wireType: WireType.Bit32,
-    read: (reader) => reader.float(),
-    write: (writer, value) => writer.float(value as number),
-  },
-  double: {
-    wireType: WireType.Bit64,
-    read: (reader) => reader.double(),
-    write: (writer, value) => writer.double(value as number),
-  },
-  string: {
-    wireType: WireType.LengthDelimited,
-    read: (reader) => reader.string(),
-    write: (writer, value) => writer.string(value as string),
-  },
-  name: {
-    wireType: WireType.LengthDelimited,
-    read: (reader) => {
-      const name = reader.string();
-      if (name.length > nameCharactersMax)
-        malformed(`expected names of at most ${nameCharactersMax} characters, got ${name.length}`);
-      return name;
-    },
-    write: (writer, value) => writer.string(value as string),
-  },
-  bytes: {
-    wireType: WireType.LengthDelimited,
-    read: (reader) => reader.bytes(),
-    write: (writer, value) => writer.bytes(value as Uint8Array),
-  },
+const wireTypes: Readonly<Record<ScalarType, WireType>> = {
+  int64: WireType.Varint,
+  uint64: WireType.Varint,
+  int32: WireType.Varint,
+  float: WireType.Bit32,
+  double: WireType.Bit64,
+  string: WireType.LengthDelimited,
+  name: WireType.LengthDelimited,
+  bytes: WireType.LengthDelimited,
 };
+
+function readScalar(reader: BinaryReader, type: ScalarType): unknown {
+  if (type === 'int64' || type === 'uint64') return BigInt(reader[type]());
+  if (type !== 'name') return reader[type]();
+  const name = reader.string();
+  if (name.length > nameCharactersMax)
+    malformed(`expected names of at most ${nameCharactersMax} characters, got ${name.length}`);
+  return name;
+}
 
 /** The values of one occurrence of a repeated field: one, or a packed list of numbers. */
 function readRepeated(
   reader: BinaryReader,
-  format: ScalarFormat,
+  type: ScalarType,
   wireType: WireType,
   allowance: Allowance,
 ): unknown[] {
   const readNext = (from: BinaryReader): unknown => {
     allowance.listed--;
     if (allowance.listed < 0) malformed(`expected at most ${listedMax} values in lists outside raw data`);
-    return format.read(from);
+    return readScalar(from, type);
   };
-  if (wireType === format.wireType) return [readNext(reader)];
+  if (wireType === wireTypes[type]) return [readNext(reader)];
   const values: unknown[] = [];
   const inner = new BinaryReader(reader.bytes());
   while (inner.pos < inner.len) values.push(readNext(inner));
@@ -122,12 +88,11 @@ function readField(
     else into[name] = value;
     return;
   }
-  const format = scalarFormats[type];
   const isPacked = repeated && wireType === WireType.LengthDelimited;
-  if (wireType !== format.wireType && !isPacked)
-    malformed(`field ${name}: expected wire type ${format.wireType}, got ${wireType}`);
-  if (repeated) append(into, name, readRepeated(reader, format, wireType, allowance));
-  else into[name] = format.read(reader);
+  if (wireType !== wireTypes[type] && !isPacked)
+    malformed(`field ${name}: expected wire type ${wireTypes[type]}, got ${wireType}`);
+  if (repeated) append(into, name, readRepeated(reader, type, wireType, allowance));
+  else into[name] = readScalar(reader, type);
 }
 
 function decode(bytes: Uint8Array, type: string, allowance: Allowance): Message {
@@ -199,8 +164,8 @@ function encodeInto(writer: BinaryWriter, type: string, message: Message, pieces
         encodeInto(writer, field.type.message, item as Message);
         writer.join();
       } else {
-        const { wireType, write } = scalarFormats[field.type];
-        write(writer.tag(number, wireType), item);
+        writer.tag(number, wireTypes[field.type]);
+        writer[field.type === 'name' ? 'string' : field.type](item as never);
       }
     }
   }

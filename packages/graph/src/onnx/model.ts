@@ -111,6 +111,22 @@ export interface Model {
 /** The domain of onnxruntime's own operators. */
 export const microsoft = 'com.microsoft';
 
+/** Its LabelEncoder converts between strings and integers, as in models from scikit-learn. */
+export const ml = { domain: 'ai.onnx.ml', version: 2 } as const;
+
+/** Operators that draw their outputs at random. */
+export const randomOperators: ReadonlySet<string> = new Set([
+  ...['RandomNormal', 'RandomNormalLike', 'RandomUniform', 'RandomUniformLike', 'Bernoulli', 'Multinomial'],
+]);
+
+/** A node of ONNX's own domain with one output, which gives it its name too. */
+export const plainNode = (
+  operator: string,
+  inputs: readonly string[],
+  output: string,
+  attributes: Attributes = {},
+): Node => ({ name: output, operator, domain: '', inputs, outputs: [output], attributes });
+
 /** An integer attribute. */
 export const int = (value: number): Attribute => ({ kind: 'int', value });
 /** A float attribute; the format holds float32. */
@@ -124,6 +140,8 @@ export const floats = (value: readonly number[]): Attribute => ({
   kind: 'floats',
   value: value.map(Math.fround),
 });
+/** An attribute that is a list of texts. */
+export const texts = (value: readonly string[]): Attribute => ({ kind: 'texts', value });
 /** A tensor as an attribute. */
 export const tensorAttribute = (value: Tensor): Attribute => ({ kind: 'tensor', value });
 /** A graph as an attribute. */
@@ -179,3 +197,33 @@ export const float32Tensor = (
   values: readonly number[] | Float32Array,
   shape: readonly number[] = [values.length],
 ): Tensor => ({ name, type: 'float32', shape, data: Float32Array.from(values) });
+
+/** A float64 tensor if `like` is that type, else a float32 one. */
+export const floatTensor = (
+  name: string,
+  like: ElementType,
+  values: ArrayLike<number>,
+  shape: readonly number[],
+): Tensor =>
+  like === 'float64'
+    ? { name, type: like, shape, data: Float64Array.from(values) }
+    : { name, type: 'float32', shape, data: Float32Array.from(values) };
+
+/** The tensor of a Constant node, whichever attribute holds it. */
+export function constantTensorOf(node: Node): Tensor | undefined {
+  const [attribute] = Object.values(node.attributes);
+  switch (attribute?.kind) {
+    case 'tensor':
+      return attribute.value;
+    case 'float':
+      return float32Tensor('', [attribute.value], []);
+    case 'floats':
+      return float32Tensor('', attribute.value);
+    case 'int':
+      return int64Tensor('', [attribute.value], []);
+    case 'ints':
+      return int64Tensor('', attribute.value);
+    default:
+      return undefined;
+  }
+}

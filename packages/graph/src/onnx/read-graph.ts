@@ -3,11 +3,28 @@
  * the function: they are read anew for every call, because the call decides the values of attributes that refer to the
  * function's own (`ref_attr_name`). Values inside get new names; what the call gives in and takes out keeps its names.
  */
-import { functionDepthMax, inlinedValuesMax, rankMax } from './defaults.ts';
+
+import {
+  externalBytesMax,
+  functionDepthMax,
+  inlinedValuesMax,
+  rankMax,
+  sparseElementsMax,
+} from './defaults.ts';
 import { describeNode } from './describe-node.ts';
 import { OnnxError } from './errors.ts';
+import type { ReadExternal } from './external-data.ts';
 import type { Message } from './message.ts';
-import type { Attribute, Attributes, Dimension, Graph, Node, Tensor, ValueInfo } from './model.ts';
+import {
+  type Attribute,
+  type Attributes,
+  type Dimension,
+  type Graph,
+  type Node,
+  plainNode,
+  type Tensor,
+  type ValueInfo,
+} from './model.ts';
 import { createNames, type Names } from './names.ts';
 import { integer, listOf, nameOf, readSparseTensor, readTensor, type TensorReading } from './read-tensor.ts';
 import { attributeKinds } from './schema.ts';
@@ -15,8 +32,7 @@ import { allNames, mapSubgraphs, renameGraph, renameValues, sizeOf } from './sub
 import { elementTypeOf } from './tensor-data.ts';
 
 /** What reading one model needs and is allowed. */
-export interface Reading {
-  readonly tensors: TensorReading;
+interface Reading extends TensorReading {
   /** Local functions by domain, name and overload. */
   readonly functions: ReadonlyMap<string, Message>;
   readonly names: Names;
@@ -42,19 +58,6 @@ export const domainOf = (message: Message): string => {
 
 const keyOf = (message: Message, name: string): string =>
   JSON.stringify([domainOf(message), nameOf(message, name), nameOf(message, 'overload')]);
-
-/** Starts reading graphs; `functions` are the file's. */
-export function createReading(tensors: TensorReading, functions: readonly Message[]): Reading {
-  const byKey = new Map(functions.map((each) => [keyOf(each, 'name'), each]));
-  return {
-    tensors,
-    functions: byKey,
-    names: createNames(),
-    made: new Set(),
-    attributes: new WeakMap(),
-    inlined: inlinedValuesMax,
-  };
-}
 
 /** PyTorch writes a dynamic dimension that turned out to be fixed as a symbol with the name of the number. */
 const isNumber = (symbol: string): boolean => /^\d{1,15}$/.test(symbol);
@@ -104,10 +107,7 @@ function readAttribute(message: Message, node: string, reading: Reading, call: C
 function readNewAttribute(message: Message, node: string, reading: Reading, call: Call): Attribute {
   const where = `attribute ${nameOf(message, 'name')} of ${node}`;
   if (message.type === sparseKind)
-    return {
-      kind: 'tensor',
-      value: readSparseTensor((message.sparseTensor ?? {}) as Message, reading.tensors),
-    };
+    return { kind: 'tensor', value: readSparseTensor((message.sparseTensor ?? {}) as Message, reading) };
   const kind = attributeKinds[message.type as keyof typeof attributeKinds];
   switch (kind) {
     case 'int':
@@ -117,7 +117,7 @@ function readNewAttribute(message: Message, node: string, reading: Reading, call
     case 'text':
       return { kind, value: decodeText(message.s) };
     case 'tensor':
-      return { kind, value: readTensor((message.t ?? {}) as Message, reading.tensors) };
+      return { kind, value: readTensor((message.t ?? {}) as Message, reading) };
     case 'ints':
       return {
         kind,
@@ -244,12 +244,8 @@ function inlineCall(body: Message, node: Node, reading: Reading, stack: readonly
     const outside = node.outputs[index] ?? '';
     if (outside === '' || rename(output) === outside) return;
     nodes.push({
+      ...plainNode('Identity', [rename(output)], outside),
       name: ownName('Identity', node, reading),
-      operator: 'Identity',
-      domain: '',
-      inputs: [rename(output)],
-      outputs: [outside],
-      attributes: {},
     });
   });
   return nodes;
@@ -283,8 +279,8 @@ function readNodes(message: Message, reading: Reading, call: Call): readonly Nod
 }
 
 function readInside(message: Message, reading: Reading, call: Call, nested: boolean): Graph {
-  const sparse = listOf(message, 'sparseInitializer').map((each) => readSparseTensor(each, reading.tensors));
-  const dense = listOf(message, 'initializer').map((each): Tensor => readTensor(each, reading.tensors));
+  const sparse = listOf(message, 'sparseInitializer').map((each) => readSparseTensor(each, reading));
+  const dense = listOf(message, 'initializer').map((each): Tensor => readTensor(each, reading));
   const initializers = [...dense, ...sparse];
   const outside = listOf(message, 'input').length + listOf(message, 'output').length;
   charge(initializers.length + outside, reading, call);
@@ -315,8 +311,19 @@ function takeGraphNames(message: Message, names: Names): void {
   takeNames(message, names);
 }
 
-/** The model's graph. */
-export function readGraph(message: Message, reading: Reading): Graph {
+/** The model's graph; `functions` are the file's. */
+export function readGraph(message: Message, functions: readonly Message[], external?: ReadExternal): Graph {
+  const reading: Reading = {
+    functions: new Map(functions.map((each) => [keyOf(each, 'name'), each])),
+    names: createNames(),
+    made: new Set(),
+    attributes: new WeakMap(),
+    inlined: inlinedValuesMax,
+    external,
+    externalBytes: externalBytesMax,
+    sparseElements: sparseElementsMax,
+    known: new WeakMap(),
+  };
   if (reading.functions.size > 0) takeGraphNames(message, reading.names);
   for (const body of reading.functions.values()) takeNames(body, reading.names);
   return readInside(message, reading, { attributes: {}, stack: [] }, false);

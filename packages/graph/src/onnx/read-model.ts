@@ -3,8 +3,8 @@ import { OnnxError } from './errors.ts';
 import type { ReadExternal } from './external-data.ts';
 import { decodeModel, type Message } from './message.ts';
 import type { Model } from './model.ts';
-import { createReading, domainOf, readGraph } from './read-graph.ts';
-import { createTensorReading, integer, listOf, nameOf } from './read-tensor.ts';
+import { domainOf, readGraph } from './read-graph.ts';
+import { integer, listOf, nameOf } from './read-tensor.ts';
 import { allNodes } from './subgraphs.ts';
 
 /** Settings of `readModel`. */
@@ -77,7 +77,7 @@ export function readModel(bytes: Uint8Array, { external }: ReadModelInit = {}): 
     producer: nameOf(message, 'producerName'),
     opsets: allOpsets(message),
     metadata: Object.fromEntries(metadata),
-    graph: readGraph(graph, createReading(createTensorReading(external), functions)),
+    graph: readGraph(graph, functions, external),
   };
   return functions.length > 0 ? withoutFunctionDomains(model, functions) : model;
 }

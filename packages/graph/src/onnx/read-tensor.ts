@@ -14,14 +14,6 @@ export interface TensorReading {
   readonly known: WeakMap<Message, Tensor>;
 }
 
-/** Starts reading tensors with full allowances. */
-export const createTensorReading = (external: ReadExternal | undefined): TensorReading => ({
-  external,
-  externalBytes: externalBytesMax,
-  sparseElements: sparseElementsMax,
-  known: new WeakMap(),
-});
-
 /** A repeated message field. */
 export const listOf = (message: Message, name: string): readonly Message[] =>
   (message[name] ?? []) as readonly Message[];

@@ -3,7 +3,14 @@
  * a name that it gives itself hides the same name outside. What it takes from outside is *captured*: to the node that
  * owns the graph, a captured value is as good as an input.
  */
-import type { Attribute, Attributes, Graph, Model, Node } from './model.ts';
+import {
+  type Attribute,
+  type Attributes,
+  type Graph,
+  type Model,
+  type Node,
+  randomOperators,
+} from './model.ts';
 
 /** The graphs in a node's attributes, in the order of the attributes. */
 export const subgraphsOf = (node: Node): readonly Graph[] =>
@@ -51,12 +58,28 @@ export function usedValues(node: Node): readonly string[] {
   return [...used];
 }
 
-function renameCaptured(graph: Graph, rename: (name: string) => string): Graph {
-  const given = new Set(givenNames(graph));
-  return renameInside(graph, (name) => (given.has(name) ? name : rename(name)));
+/** The nodes that use each value, in order. */
+export function readersIn(nodes: readonly Node[]): ReadonlyMap<string, readonly Node[]> {
+  const readers = new Map<string, Node[]>();
+  for (const node of nodes)
+    for (const value of usedValues(node)) {
+      if (!readers.has(value)) readers.set(value, []);
+      readers.get(value)?.push(node);
+    }
+  return readers;
 }
 
-function renameInside(graph: Graph, rename: (name: string) => string): Graph {
+/** Whether a node run a second time gives the same. Nodes that hold graphs are not asked to. */
+export const isRepeatable = (node: Node): boolean =>
+  !randomOperators.has(node.operator) && node.operator !== 'Dropout' && subgraphsOf(node).length === 0;
+
+function renameCaptured(graph: Graph, rename: (name: string) => string): Graph {
+  const given = new Set(givenNames(graph));
+  return renameGraph(graph, (name) => (given.has(name) ? name : rename(name)));
+}
+
+/** The graph with `rename` applied to every name that it gives or captures, also inside nested graphs. */
+export function renameGraph(graph: Graph, rename: (name: string) => string): Graph {
   return {
     ...graph,
     nodes: graph.nodes.map((node) => renameValues(node, rename)),
@@ -94,10 +117,6 @@ export function renameValues(node: Node, rename: (name: string) => string): Node
     attributes: mapSubgraphs(node.attributes, (graph) => renameCaptured(graph, rename)),
   };
 }
-
-/** The graph with `rename` applied to every name that it gives or captures, also inside nested graphs. */
-export const renameGraph = (graph: Graph, rename: (name: string) => string): Graph =>
-  renameInside(graph, rename);
 
 /** All nodes of a model, those of nested graphs included, each before what is inside it. */
 export function allNodes(model: Model): readonly Node[] {

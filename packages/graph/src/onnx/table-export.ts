@@ -10,17 +10,16 @@ import {
   withColumnsReading,
 } from '@murmuration/base';
 import { createGraphBuilder, type GraphBuilder } from './graph-builder.ts';
-import { ml, texts } from './label-encoder.ts';
-import { int, ints, type Model, type ValueInfo } from './model.ts';
+import { int, ints, type Model, ml, texts, type ValueInfo } from './model.ts';
 import { renameGraph } from './subgraphs.ts';
 import { tableHeadOf } from './table-heads.ts';
-import { elementFormats } from './tensor-data.ts';
+import { castTo } from './tensor-data.ts';
 
 /** The metadata key of the schema, as JSON. */
 const schemaKey = 'murmuration.table';
 
 const asFloat = (graph: GraphBuilder, value: string): string =>
-  graph.node('Cast', [value], { to: int(elementFormats.float32.code) });
+  graph.node('Cast', [value], castTo('float32'));
 const asColumn = (graph: GraphBuilder, value: string): string =>
   graph.node('Unsqueeze', [value, graph.int64s([1])]);
 

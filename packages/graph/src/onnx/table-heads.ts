@@ -3,8 +3,7 @@
 import type { SettingsOf, TableLabel } from '@murmuration/base';
 import type { GraphBuilder } from './graph-builder.ts';
 import { hazardHead } from './hazard-head.ts';
-import { ml, texts } from './label-encoder.ts';
-import { int, ints } from './model.ts';
+import { int, ints, ml, texts } from './model.ts';
 import type { TableHead } from './table-head.ts';
 
 const classHead = ({ name, classes }: Extract<TableLabel, { classes: unknown }>): TableHead => ({

@@ -1,6 +1,6 @@
 import { OnnxError } from './errors.ts';
 import type { Message } from './message.ts';
-import type { ElementType, TensorData } from './model.ts';
+import { type Attributes, type ElementType, int, type TensorData } from './model.ts';
 
 interface ElementFormat {
   /** `TensorProto.DataType`. */
@@ -41,6 +41,9 @@ export function elementTypeOf(code: number, where: string): ElementType {
   return found[0] as ElementType;
 }
 
+/** The attributes of a Cast. */
+export const castTo = (type: ElementType): Attributes => ({ to: int(elementFormats[type].code) });
+
 /** Number of values of a shape. */
 export const countOf = (shape: readonly number[]): number =>
   shape.reduce((product, dimension) => product * dimension, 1);
@@ -76,5 +79,5 @@ export function readTensorData(
 }
 
 /** A tensor's bytes as they lie in memory. */
-export const rawBytes = (data: TensorData): Uint8Array =>
+export const rawBytes = (data: ArrayBufferView): Uint8Array =>
   new Uint8Array(data.buffer, data.byteOffset, data.byteLength);

@@ -1,11 +1,10 @@
 /** Frozen weights as buffers of WebGPU. All sessions of a process are fed the same ones, so the GPU holds them once. */
 import {
+  castTo,
   createGraphBuilder,
   type DevicePiece,
-  int,
   type Model,
   type readOnDevice,
-  typeCodes,
   writeModel,
 } from '@murmuration/graph';
 import type { InferenceSession, Tensor } from 'onnxruntime-node';
@@ -23,7 +22,7 @@ export interface DeviceWeights {
 function loadOperator(type: Tensor.Type, operator: 'Identity' | 'Cast'): Promise<InferenceSession> {
   const graph = createGraphBuilder(operator);
   const [given, isCast] = [type as 'float32', operator === 'Cast'];
-  graph.node(operator, ['x'], isCast ? { to: int(typeCodes.float32) } : {}, 'y');
+  graph.node(operator, ['x'], isCast ? castTo('float32') : {}, 'y');
   graph.output('y', isCast ? 'float32' : given);
   const model = { ...graph.model(), graph: { ...graph.graph(), inputs: [{ name: 'x', type: given }] } };
   return runtime().InferenceSession.create(writeModel(model), {

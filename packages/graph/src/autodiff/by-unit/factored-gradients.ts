@@ -8,8 +8,8 @@
 
 import { inferShapes } from '../../onnx/infer-shapes.ts';
 import { floatOf, int, intOf, ints, type Model, microsoft, type Node } from '../../onnx/model.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import type { Backward } from '../backward.ts';
-import { typeCodes } from '../element-types.ts';
 import { appendGradients, dependenciesOf } from '../reverse.ts';
 import type { GradientRules } from '../rules/rule.ts';
 import type { GradientPart, UnitFactors } from './gradient-parts.ts';
@@ -90,7 +90,7 @@ function useOf(backward: Backward, batch: number, node: Node, gradient: string):
   if (node.operator === 'Gather') {
     const [table = '', indices = ''] = node.inputs;
     const count = graph.int64(Number(shapeOf(table)[0]));
-    const wide = op('Cast', [indices], { to: int(typeCodes.int64) });
+    const wide = op('Cast', [indices], castTo('int64'));
     const rows = op('Reshape', [op('Mod', [wide, count]), graph.int64s([batch, -1])]);
     return { rows, columns: apart(gradient), scale: 1 };
   }

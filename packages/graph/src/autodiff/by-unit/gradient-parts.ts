@@ -1,10 +1,10 @@
 /** The gradients of some parameters, unit by unit, in whichever form is cheapest to measure and to sum. */
-import { int } from '../../onnx/model.ts';
-import type { Backward } from '../backward.ts';
-import { typeCodes } from '../element-types.ts';
 
-export const inFloat64 = ({ op }: Backward, value: string): string =>
-  op('Cast', [value], { to: int(typeCodes.float64) });
+import { int } from '../../onnx/model.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
+import type { Backward } from '../backward.ts';
+
+export const inFloat64 = ({ op }: Backward, value: string): string => op('Cast', [value], castTo('float64'));
 
 /** What each unit's gradient is multiplied by before it is added. */
 export interface UnitFactors {

@@ -4,7 +4,7 @@
  * all. Where both meet, a second node is added that computes the same from a copy of the parameters for each unit. Its
  * output is never read, but by its gradient rules each unit's copy gets a gradient of its own.
  */
-import type { Model, Node } from '../../onnx/model.ts';
+import { type Model, type Node, randomOperators } from '../../onnx/model.ts';
 import { renameValues, subgraphsOf } from '../../onnx/subgraphs.ts';
 import { type Backward, createBackward } from '../backward.ts';
 import { AutodiffError } from '../errors.ts';
@@ -38,11 +38,6 @@ export interface StackedUnits {
   /** The copies of each parameter, stacked. */
   readonly copies: ReadonlyMap<string, string>;
 }
-
-/** Drawn in the graph itself: for a batch it would be drawn once, or in an order that depends on the batch. */
-const random: ReadonlySet<string> = new Set([
-  ...['RandomUniform', 'RandomUniformLike', 'RandomNormal', 'RandomNormalLike', 'Bernoulli', 'Multinomial'],
-]);
 
 const stackedShape = ([first = 1, ...rest]: readonly number[], batch: number): readonly number[] => [
   batch * first,
@@ -175,7 +170,8 @@ class Stacking {
 
   /** What all units share stays as it was. */
   #keep(node: Node): void {
-    if (random.has(node.operator))
+    // For a batch they would be drawn once, or in an order that depends on the batch.
+    if (randomOperators.has(node.operator))
       throw notByUnit(node, 'expected no values that are drawn at random in the graph');
     const renamed = renameValues({ ...node, outputs: [] }, (value) => this.#heldBy(value).name);
     const names = this.backward.graph.nodes(

@@ -3,9 +3,8 @@
  * where no product of float32 values underflows or overflows. The sum itself is float32: where large terms of a gradient
  * cancel, their rounding errors can exceed the gradient, so those count as well.
  */
-import { int } from '../../onnx/model.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import type { Backward } from '../backward.ts';
-import { typeCodes } from '../element-types.ts';
 import type { GradientPart } from './gradient-parts.ts';
 
 /** Up to this norm, neither a clipping factor nor a clipped term loses anything that matters to float32's range. */
@@ -26,8 +25,7 @@ export function limited({ op, graph }: Backward, norms: string): string {
 export function unitNorms(backward: Backward, parts: readonly GradientPart[]): string {
   const { op, graph } = backward;
   const rootOf = (squares: readonly string[]): string => op('Sqrt', [sumOf(backward, squares)]);
-  const inFloat32 = (norms: string): string =>
-    op('Cast', [limited(backward, norms)], { to: int(typeCodes.float32) });
+  const inFloat32 = (norms: string): string => op('Cast', [limited(backward, norms)], castTo('float32'));
   const measured = rootOf(parts.flatMap(({ squares }) => squares));
   const errors = parts.flatMap(({ squaredErrors }) => squaredErrors);
   if (errors.length === 0) return inFloat32(measured);

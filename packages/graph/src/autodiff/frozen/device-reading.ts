@@ -6,8 +6,8 @@
 import type { GraphBuilder } from '../../onnx/graph-builder.ts';
 import { type ElementType, int, type Model } from '../../onnx/model.ts';
 import { usedValues } from '../../onnx/subgraphs.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import { blockLength, devicePartBytesMin, madeShareMax } from '../defaults.ts';
-import { typeCodes } from '../element-types.ts';
 import { type FrozenWeight, type StoredPart, storedLayout } from './frozen-weights.ts';
 import { floatBytes, readStoredBy } from './read-stored.ts';
 import type { Reading } from './reading.ts';
@@ -28,7 +28,7 @@ interface ReadingInit {
 function createDeviceReading(graph: GraphBuilder, { hasHalves, piecesOf }: ReadingInit): Reading {
   // No Reshape may follow: onnxruntime would quantize its result again.
   const sixteenth = (bytes: string): string => graph.node('DequantizeLinear', [bytes, graph.float32(1 / 16)]);
-  const toFloat = (numbers: string): string => graph.node('Cast', [numbers], { to: int(typeCodes.float32) });
+  const toFloat = (numbers: string): string => graph.node('Cast', [numbers], castTo('float32'));
   const reshape = (value: string, shape: readonly number[]): string =>
     graph.node('Reshape', [value, graph.int64s(shape)]);
   const widened = (numbers: string): string => (hasHalves ? toFloat(numbers) : numbers);

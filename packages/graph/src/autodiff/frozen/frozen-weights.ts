@@ -3,10 +3,11 @@
  * blob. There a weight has as many bits as the list says, in one part or several: its numbers, the scales of its
  * blocks, their zeros. The parts lie one after another in the order of the list, each at a multiple of four bytes.
  */
+
 import type { ElementType, Model, Tensor } from '../../onnx/model.ts';
+import { elementFormats } from '../../onnx/tensor-data.ts';
 import { tensorPieces } from '../../onnx/tensor-pieces.ts';
 import { blockLength } from '../defaults.ts';
-import { elementBytes } from '../element-types.ts';
 import { AutodiffError } from '../errors.ts';
 import { hasTexts, readMetadata } from '../metadata.ts';
 
@@ -150,7 +151,7 @@ export function storedLayout(weights: readonly FrozenWeight[]): StoredLayout {
       weight.name,
       piecesOf(weight).map((piece): StoredPart => {
         const offset = Math.ceil(end / alignment) * alignment;
-        const bytes = piece.shape.reduce((product, size) => product * size, elementBytes[piece.type]);
+        const bytes = piece.shape.reduce((product, size) => product * size, elementFormats[piece.type].bytes);
         end = offset + bytes;
         return { ...piece, offset, bytes };
       }),

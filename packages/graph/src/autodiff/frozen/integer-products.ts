@@ -7,9 +7,16 @@
  * weights gains at most a fifth, and doubles their memory.
  */
 import { createGraphBuilder, type GraphBuilder } from '../../onnx/graph-builder.ts';
-import { float32Tensor, floatOf, intOf, type Model, microsoft, type Node } from '../../onnx/model.ts';
+import {
+  float32Tensor,
+  floatOf,
+  intOf,
+  type Model,
+  microsoft,
+  type Node,
+  plainNode,
+} from '../../onnx/model.ts';
 import { rotationLength } from '../defaults.ts';
-import { plainNode } from '../plain-node.ts';
 import type { FrozenWeight } from './frozen-weights.ts';
 
 /** A frozen matrix as the second factor of products, [from, to]. */

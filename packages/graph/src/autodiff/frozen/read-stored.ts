@@ -3,12 +3,12 @@
  * of its own, made of the stored parts right before it and dropped right after it. A runtime must not merge these
  * copies (common subexpressions): it would keep the weights as float32 from the forward part to the backward part.
  */
+
 import { createGraphBuilder, type GraphBuilder } from '../../onnx/graph-builder.ts';
-import { float, int, intOf, type Model, type Node } from '../../onnx/model.ts';
+import { float, int, intOf, type Model, type Node, plainNode } from '../../onnx/model.ts';
 import { renameValues, usedValues } from '../../onnx/subgraphs.ts';
+import { elementFormats } from '../../onnx/tensor-data.ts';
 import { cachedParts, madeBytesMax, madeShareMax } from '../defaults.ts';
-import { elementBytes } from '../element-types.ts';
-import { plainNode } from '../plain-node.ts';
 import { type FrozenWeight, storedLayout } from './frozen-weights.ts';
 import { createReading, type Parts, type Reading } from './reading.ts';
 
@@ -49,7 +49,7 @@ function productInParts(graph: GraphBuilder, node: Node, rows: number, count: nu
 }
 
 export const floatBytes = ({ shape }: FrozenWeight): number =>
-  shape.reduce((product, size) => product * size, elementBytes.float32);
+  shape.reduce((product, size) => product * size, elementFormats.float32.bytes);
 
 const partBytesOf = (weights: readonly FrozenWeight[]): number =>
   Math.max(madeBytesMax, madeShareMax * weights.reduce((sum, weight) => sum + floatBytes(weight), 0));

@@ -1,7 +1,7 @@
 import type { GraphBuilder } from '../../onnx/graph-builder.ts';
 import { int, text } from '../../onnx/model.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import { blockLength } from '../defaults.ts';
-import { typeCodes } from '../element-types.ts';
 import type { FrozenWeight } from './frozen-weights.ts';
 
 /** Names of a weight's parts, whole or some rows of them. */
@@ -22,7 +22,7 @@ export function createReading(graph: GraphBuilder): Reading {
   const [shift, upper] = [byte(4), byte(0xf0)];
   const reshape = (value: string, shape: readonly number[]): string =>
     graph.node('Reshape', [value, graph.int64s(shape)]);
-  const toFloat = (value: string): string => graph.node('Cast', [value], { to: int(typeCodes.float32) });
+  const toFloat = (value: string): string => graph.node('Cast', [value], castTo('float32'));
 
   /** Sixteen times each number of 4 bits, row by row: the first half of a row has the lower bits. */
   function sixteenfold(pairs: string): string {

@@ -1,6 +1,7 @@
 /** Frozen weights to the bytes of their blob and back. */
 
 import { fromHalves, toHalves } from '@murmuration/base';
+import { rawBytes } from '../../onnx/tensor-data.ts';
 import { AutodiffError } from '../errors.ts';
 import { fromBytes, fromNibbles, toBytes, toNibbles } from './block-values.ts';
 import {
@@ -55,9 +56,6 @@ function partsOf(weight: FrozenWeight, values: Float32Array, room: Int8Array): r
   }
 }
 
-const bytesOf = ({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Array =>
-  new Uint8Array(buffer, byteOffset, byteLength);
-
 /**
  * The bytes of the blob in order. Of a weight that `values` has in pieces, only its scales and zeros are in memory as a
  * whole. The next piece may overwrite the last.
@@ -78,7 +76,7 @@ export function* storedPieces(weights: readonly FrozenWeight[], values: FrozenVa
       else
         for (const piece of values.pieces?.(weight.name) ?? [values.tensor(weight.name)]) {
           if (weight.bits === 8 && room.length < piece.length) room = new Int8Array(piece.length);
-          const [numbers, ...others] = partsOf(weight, piece, room).map(bytesOf);
+          const [numbers, ...others] = partsOf(weight, piece, room).map(rawBytes);
           for (const [at, other] of others.entries()) later[at + 1]?.push(other);
           yield numbers as Uint8Array;
         }

@@ -1,5 +1,5 @@
 import { type Dimension, int, intOf, ints, textOf } from '../../onnx/model.ts';
-import { typeCodes } from '../element-types.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import type { Lowering, LoweringContext, Lowerings } from './lowering.ts';
 
 /** The axis of the classes in scores. */
@@ -22,7 +22,7 @@ function labelsOf({ op, backward, node, input, shapeOf }: LoweringContext): Labe
   if (!node.attributes.ignore_index) return { safe: labels, weights: weigh(labels) };
   const like = (value: number): string =>
     backward.typeOf(labels) === 'int32'
-      ? op('Cast', [graph.int64(value)], { to: int(typeCodes.int32) })
+      ? op('Cast', [graph.int64(value)], castTo('int32'))
       : graph.int64(value);
   const ignored = op('Equal', [labels, like(intOf(node, 'ignore_index', 0))]);
   const safe = op('Where', [ignored, like(0), labels]);

@@ -1,6 +1,7 @@
 /** onnxruntime's own attention operators, as its optimizer writes them into models. */
+
 import { floatOf, int, intOf, intsOf, microsoft } from '../../onnx/model.ts';
-import { typeCodes } from '../element-types.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import {
   type AttentionInputs,
   attend,
@@ -38,7 +39,7 @@ function paddingBias(context: LoweringContext, mask: string, key: string): strin
   if (rank < 1 || rank > 3) context.refuse(`expected a mask of 1 to 3 dimensions, got ${rank}`);
   const length = shapeOf(key)[2];
   const present = (): string => {
-    if (rank > 1) return op('Cast', [mask], { to: int(typeCodes.bool) });
+    if (rank > 1) return op('Cast', [mask], castTo('bool'));
     const batch = shapeOf(context.input(0))[0];
     if (typeof batch === 'number' && shapeOf(mask)[0] !== batch)
       context.refuse(`expected one length for each of ${batch} sequences, got [${shapeOf(mask)}]`);
@@ -47,10 +48,7 @@ function paddingBias(context: LoweringContext, mask: string, key: string): strin
         ? graph.int64(length)
         : op('Squeeze', [backward.sizeValue(key, 2), graph.int64s([0])]);
     const positions = op('Range', [graph.int64(0), count, graph.int64(1)]);
-    return op('Less', [
-      positions,
-      unsqueezed(context, op('Cast', [mask], { to: int(typeCodes.int64) }), [1]),
-    ]);
+    return op('Less', [positions, unsqueezed(context, op('Cast', [mask], castTo('int64')), [1])]);
   };
   const shaped = unsqueezed(context, present(), rank === 3 ? [1] : [1, 2]);
   const score = floatOf(node, 'mask_filter_value', paddingScore);

@@ -16,7 +16,7 @@ import {
   tensorAttribute,
   textOf,
 } from '../../onnx/model.ts';
-import { typeCodes } from '../element-types.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import { type Activation, type AddNode, activate, activationsOf } from './activations.ts';
 import type { Lowering, LoweringContext, Lowerings } from './lowering.ts';
 
@@ -184,7 +184,7 @@ function running(context: LoweringContext, x: string, lengths: string): string {
   const count = op('Squeeze', [backward.sizeValue(x, 0), graph.int64s([0])]);
   const steps = op('Range', [graph.int64(0), count, graph.int64(1)]);
   const times = op('Unsqueeze', [steps, graph.int64s([1, 2])]);
-  const ends = op('Unsqueeze', [op('Cast', [lengths], { to: int(typeCodes.int64) }), graph.int64s([1])]);
+  const ends = op('Unsqueeze', [op('Cast', [lengths], castTo('int64')), graph.int64s([1])]);
   return op('Less', [times, ends]);
 }
 

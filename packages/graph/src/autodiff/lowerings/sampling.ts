@@ -2,9 +2,10 @@
  * Sampling an image at the points of a grid, as gathers of the pixels around each point and weights that depend on
  * where between them it lies.
  */
-import { int, intOf, ints, type Tensor, textOf } from '../../onnx/model.ts';
+
+import { floatTensor, int, intOf, ints, textOf } from '../../onnx/model.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import { gridNumbersMax } from '../defaults.ts';
-import { typeCodes } from '../element-types.ts';
 import type { LoweringContext, Lowerings } from './lowering.ts';
 
 /** The `a` of the cubic filter that onnxruntime and PyTorch sample with. */
@@ -146,7 +147,7 @@ function gridSample(context: LoweringContext): readonly string[] {
     axis: int(0),
   });
   const samples = corners.map(({ position, weight, inside }) => {
-    const index = op('Reshape', [op('Cast', [position], { to: int(typeCodes.int64) }), flat]);
+    const index = op('Reshape', [op('Cast', [position], castTo('int64')), flat]);
     const pixel = op('GatherElements', [image, op('Expand', [index, channels])], { axis: int(2) });
     const shown = inside ? op('Where', [inside, weight ?? number(1), number(0)]) : weight;
     return shown === undefined ? pixel : op('Mul', [pixel, op('Reshape', [shown, flat])]);
@@ -181,14 +182,9 @@ function affineGrid(context: LoweringContext): readonly string[] {
   const numbers = sizes.reduce((product, size) => product * Math.max(1, size), sizes.length + 1);
   if (!(numbers <= gridNumbersMax))
     context.refuse(`expected a grid of at most ${gridNumbersMax} numbers per image, got [${sizes}]`);
-  const type = backward.typeOf(input(0)) === 'float64' ? 'float64' : 'float32';
   const values = points(sizes, intOf(node, 'align_corners', 0) === 1);
-  const tensor: Tensor = {
-    name: `${node.outputs[0]}.points`,
-    type,
-    shape: [values.length / (sizes.length + 1), sizes.length + 1],
-    data: type === 'float64' ? Float64Array.from(values) : Float32Array.from(values),
-  };
+  const shape = [values.length / (sizes.length + 1), sizes.length + 1];
+  const tensor = floatTensor(`${node.outputs[0]}.points`, backward.typeOf(input(0)), values, shape);
   const turned = op('Transpose', [input(0)], { perm: ints([0, 2, 1]) });
   const moved = op('MatMul', [graph.initializer(tensor), turned]);
   return [op('Reshape', [moved, graph.int64s([0, ...sizes, sizes.length])])];

@@ -7,9 +7,9 @@
  * values and largest segment wins. The last segment is not repeated: its gradients are due at once.
  */
 import type { Model } from '../../onnx/model.ts';
-import { usedValues } from '../../onnx/subgraphs.ts';
+import { isRepeatable, usedValues } from '../../onnx/subgraphs.ts';
 import { checkpointBoundsTried, checkpointPlacesMax } from '../defaults.ts';
-import { isRepeatable, repeatNodes, splitTraining, type TrainingParts } from './repeat-nodes.ts';
+import { repeatNodes, splitTraining, type TrainingParts } from './repeat-nodes.ts';
 import { valueBytes } from './value-bytes.ts';
 
 /** A place between two forward nodes. */

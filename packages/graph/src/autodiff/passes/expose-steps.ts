@@ -6,9 +6,9 @@ import {
   intsOf,
   type Model,
   type Node,
+  plainNode,
 } from '../../onnx/model.ts';
 import { type Backward, createBackward } from '../backward.ts';
-import { plainNode } from '../plain-node.ts';
 import { bodyModel, mapRepeating, repeats, type ScanParts, scanParts, stackedValues } from '../scan-node.ts';
 
 /** Operators of a body whose results are kept for the way back, because computing them again is dear. */

@@ -1,6 +1,5 @@
-import { type Graph, graphAttribute, type Model, type Node } from '../../onnx/model.ts';
+import { type Graph, graphAttribute, type Model, type Node, plainNode } from '../../onnx/model.ts';
 import { allNames, mapSubgraphs, renameGraph } from '../../onnx/subgraphs.ts';
-import { plainNode } from '../plain-node.ts';
 import { copiesIn, repeats, scanParts } from '../scan-node.ts';
 
 const copyOf = (value: string, name: string): Node => plainNode('Identity', [value], name);

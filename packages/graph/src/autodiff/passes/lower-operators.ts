@@ -7,13 +7,12 @@
  */
 
 import { describeNode } from '../../onnx/describe-node.ts';
-import type { Model, Node } from '../../onnx/model.ts';
+import { type Model, type Node, plainNode } from '../../onnx/model.ts';
 import { reachedValues } from '../../onnx/prune.ts';
 import { renameValues, usedValues } from '../../onnx/subgraphs.ts';
 import { type Backward, createBackward } from '../backward.ts';
 import { AutodiffError } from '../errors.ts';
 import { type Lowering, type LoweringContext, type Lowerings, operatorKey } from '../lowerings/lowering.ts';
-import { plainNode } from '../plain-node.ts';
 import { unsupported } from '../rules/rule.ts';
 
 function createContext(

@@ -6,10 +6,17 @@
 
 import { describeNode } from '../../onnx/describe-node.ts';
 import { inferShapes, type KnownValue } from '../../onnx/infer-shapes.ts';
-import type { Dimension, Model, Node, Tensor, ValueInfo } from '../../onnx/model.ts';
+import {
+  type Dimension,
+  floatTensor,
+  type Model,
+  type Node,
+  plainNode,
+  type Tensor,
+  type ValueInfo,
+} from '../../onnx/model.ts';
 import { AutodiffError } from '../errors.ts';
 import { hasTexts, readMetadata } from '../metadata.ts';
-import { plainNode } from '../plain-node.ts';
 import { unsupported } from '../rules/rule.ts';
 import { freshNames } from './fresh-names.ts';
 
@@ -69,8 +76,7 @@ function scalarOf(node: Node, index: number, otherwise: number, { constants }: M
 
 function constant(value: number, type: 'float32' | 'float64', stem: string, masking: Masking): string {
   const name = masking.fresh(stem);
-  const data = type === 'float32' ? Float32Array.of(value) : Float64Array.of(value);
-  masking.initializers.push({ name, type, shape: [], data });
+  masking.initializers.push(floatTensor(name, type, [value], []));
   return name;
 }
 

@@ -1,6 +1,5 @@
 import type { Attributes, Model, Node, Tensor, TensorData } from '../../onnx/model.ts';
-import { renameValues } from '../../onnx/subgraphs.ts';
-import { isRepeatable } from './repeat-nodes.ts';
+import { isRepeatable, renameValues } from '../../onnx/subgraphs.ts';
 
 /** A number's text, in which 0 and −0 differ, and what is no number has one too. */
 const numberKey = (value: number): string => (Object.is(value, -0) ? '-0' : String(value));

@@ -1,7 +1,14 @@
 import { createGraphBuilder } from '../../onnx/graph-builder.ts';
 import { inferShapes } from '../../onnx/infer-shapes.ts';
-import { type Dimension, intOf, intsOf, type Model, microsoft, type Node } from '../../onnx/model.ts';
-import { plainNode } from '../plain-node.ts';
+import {
+  type Dimension,
+  intOf,
+  intsOf,
+  type Model,
+  microsoft,
+  type Node,
+  plainNode,
+} from '../../onnx/model.ts';
 import { fromFront } from '../rules/rule.ts';
 import { freshNames } from './fresh-names.ts';
 import { type Expressions, expressionsOf, matchPattern, type Pattern } from './pattern.ts';

@@ -1,6 +1,6 @@
 import type { Model, Node } from '../../onnx/model.ts';
 import { neededFor } from '../../onnx/prune.ts';
-import { subgraphsOf, usedValues } from '../../onnx/subgraphs.ts';
+import { isRepeatable, subgraphsOf, usedValues } from '../../onnx/subgraphs.ts';
 import { freshNames } from './fresh-names.ts';
 
 /** A training graph in its two parts. */
@@ -27,16 +27,6 @@ export function splitTraining(model: Model): TrainingParts {
   const held = new Set(backward.flatMap(usedValues).filter((value) => producers.has(value)));
   return { forward, backward, producers, held };
 }
-
-/** Operators that give something else each time, even with equal inputs. */
-const random: ReadonlySet<string> = new Set([
-  ...['RandomNormal', 'RandomNormalLike', 'RandomUniform', 'RandomUniformLike', 'Multinomial'],
-  ...['Bernoulli', 'Dropout'],
-]);
-
-/** Whether a node run a second time gives the same. Nodes that hold graphs are not asked to. */
-export const isRepeatable = (node: Node): boolean =>
-  !random.has(node.operator) && subgraphsOf(node).length === 0;
 
 /**
  * Lets the backward nodes compute forward values again instead of reading them: everything but the values in `kept`,

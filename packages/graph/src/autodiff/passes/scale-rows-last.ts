@@ -6,9 +6,8 @@
  * products of matrices that read the gradient, where it meets far smaller matrices.
  */
 import { inferShapes } from '../../onnx/infer-shapes.ts';
-import { int, intOf, type Model, type Node, tensorAttribute, textOf } from '../../onnx/model.ts';
+import { int, intOf, type Model, type Node, plainNode, tensorAttribute, textOf } from '../../onnx/model.ts';
 import { usedValues } from '../../onnx/subgraphs.ts';
-import { plainNode } from '../plain-node.ts';
 import { freshNames } from './fresh-names.ts';
 import { expressionsOf } from './pattern.ts';
 import { rewrittenModel } from './rewritten-model.ts';

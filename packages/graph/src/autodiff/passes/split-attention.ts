@@ -5,10 +5,9 @@
  */
 import { createGraphBuilder, type GraphBuilder } from '../../onnx/graph-builder.ts';
 import { inferShapes } from '../../onnx/infer-shapes.ts';
-import { int, intOf, type Model, type Node } from '../../onnx/model.ts';
+import { int, intOf, type Model, type Node, plainNode } from '../../onnx/model.ts';
 import { usedValues } from '../../onnx/subgraphs.ts';
 import { queryBlock } from '../defaults.ts';
-import { plainNode } from '../plain-node.ts';
 import { freshNames } from './fresh-names.ts';
 import { type Expressions, expressionsOf } from './pattern.ts';
 import { rewrittenModel } from './rewritten-model.ts';

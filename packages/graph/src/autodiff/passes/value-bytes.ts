@@ -1,7 +1,7 @@
 import { inferShapes } from '../../onnx/infer-shapes.ts';
 import type { Dimension, Model } from '../../onnx/model.ts';
+import { elementFormats } from '../../onnx/tensor-data.ts';
 import { nominalSize } from '../defaults.ts';
-import { elementBytes } from '../element-types.ts';
 
 /** The number that a dimension stands for; each symbol counts as `nominalSize`. */
 function sizeOf(dimension: Dimension): number {
@@ -29,7 +29,7 @@ export function valueBytes(model: Model): ValueBytes {
     bytes(value) {
       const count = elements(value);
       const type = known.get(value)?.type;
-      return count === undefined || type === undefined ? undefined : count * elementBytes[type];
+      return count === undefined || type === undefined ? undefined : count * elementFormats[type].bytes;
     },
     shape: (value) => known.get(value)?.shape,
   };

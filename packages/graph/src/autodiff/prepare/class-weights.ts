@@ -3,25 +3,18 @@
  * The mean is over the samples, not over their weights as with `reduction='mean'`: that would make a sample's gradient
  * depend on the labels beside it, which breaks gradient accumulation and DP-SGD.
  */
-import type { Model, Node, Tensor } from '../../onnx/model.ts';
+import { float32Tensor, type Model, type Node } from '../../onnx/model.ts';
 import { badRequest } from '../errors.ts';
 import { areClassWeights, classesKey, classesOf } from './classes.ts';
 
 const weightsName = 'murmuration.class_weights';
 const unweightedName = 'murmuration.log_probabilities';
 
-const weightsTensor = (weights: readonly number[]): Tensor => ({
-  name: weightsName,
-  type: 'float32',
-  shape: [weights.length],
-  data: Float32Array.from(weights),
-});
-
 /** `attachLoss` passes the log-probabilities on as the first input of each node up to the loss. */
-export function beforeLoss({ graph }: Model, operator: string): Node | undefined {
+export function beforeLoss({ graph }: Model, ...operators: readonly string[]): Node | undefined {
   const producers = new Map(graph.nodes.map((node) => [node.outputs[0], node]));
   let node = producers.get('loss');
-  while (node && node.operator !== operator) node = producers.get(node.inputs[0]);
+  while (node && !operators.includes(node.operator)) node = producers.get(node.inputs[0]);
   return node;
 }
 
@@ -47,7 +40,7 @@ export function withClassWeights(model: Model, weights: readonly number[]): Mode
     graph: {
       ...graph,
       nodes: graph.nodes.flatMap((node) => (node === found ? weighted : [node])),
-      initializers: [...graph.initializers, weightsTensor(weights)],
+      initializers: [...graph.initializers, float32Tensor(weightsName, weights)],
     },
   };
 }
@@ -55,7 +48,9 @@ export function withClassWeights(model: Model, weights: readonly number[]): Mode
 /** The same graph with all class weights set to 1. Its metadata keeps them, for the caller to apply elsewhere. */
 export function withNeutralClassWeights(model: Model): Model {
   const initializers = model.graph.initializers.map((tensor) =>
-    tensor.name === weightsName ? weightsTensor(Array.from({ length: tensor.data.length }, () => 1)) : tensor,
+    tensor.name === weightsName
+      ? float32Tensor(weightsName, new Float32Array(tensor.data.length).fill(1))
+      : tensor,
   );
   return { ...model, graph: { ...model.graph, initializers } };
 }

@@ -1,4 +1,5 @@
 import type { Model } from '../../onnx/model.ts';
+import { beforeLoss } from './class-weights.ts';
 import { classesOf } from './classes.ts';
 
 /**
@@ -7,10 +8,8 @@ import { classesOf } from './classes.ts';
  */
 export function labelSmoothingOf(model: Model): number {
   const { nodes, initializers } = model.graph;
-  const producers = new Map(nodes.map((node) => [node.outputs[0], node]));
-  let node = classesOf(model) && producers.get('loss');
-  while (node && node.operator !== 'LogSoftmax' && node.operator !== 'Add')
-    node = producers.get(node.inputs[0]);
-  const factor = node?.operator === 'Add' && producers.get(node.inputs[1])?.inputs[1];
+  const node = classesOf(model) && beforeLoss(model, 'LogSoftmax', 'Add');
+  const factor =
+    node?.operator === 'Add' && nodes.find(({ outputs }) => outputs[0] === node.inputs[1])?.inputs[1];
   return Number(initializers.find(({ name }) => name === factor)?.data[0] ?? 0);
 }

@@ -6,13 +6,21 @@
  */
 
 import { createGraphBuilder, type GraphBuilder } from '../../onnx/graph-builder.ts';
-import { float, floatOf, intOf, intsOf, type Model, type Node, type Tensor } from '../../onnx/model.ts';
+import {
+  float,
+  floatOf,
+  intOf,
+  intsOf,
+  type Model,
+  type Node,
+  plainNode,
+  type Tensor,
+} from '../../onnx/model.ts';
 import type { ParameterDeclaration } from '../../onnx/parameters.ts';
 import { allNames } from '../../onnx/subgraphs.ts';
 import { loraRankMax } from '../defaults.ts';
 import { AutodiffError } from '../errors.ts';
 import { hasTexts, readMetadata } from '../metadata.ts';
-import { plainNode } from '../plain-node.ts';
 import { firstNames, matchesPattern, matchesWeight } from './patterns.ts';
 import type { Trainable } from './trainable.ts';
 

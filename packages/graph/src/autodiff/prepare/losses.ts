@@ -1,8 +1,9 @@
 /** Losses that a run names, put onto the output of a forward graph that has none. */
+
 import { createGraphBuilder, type GraphBuilder } from '../../onnx/graph-builder.ts';
 import { inferShapes, type KnownValue } from '../../onnx/infer-shapes.ts';
 import { type Dimension, int, ints, type Model } from '../../onnx/model.ts';
-import { typeCodes } from '../element-types.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import { badRequest } from '../errors.ts';
 import { classesKey, type TargetClasses } from './classes.ts';
 
@@ -96,7 +97,7 @@ function crossEntropy(context: LossContext, loss: NamedLoss & { readonly kind: '
   if (loss.ignoreIndex !== undefined) {
     const counts = graph.node('Not', [graph.node('Equal', [flat, graph.int64(loss.ignoreIndex)])]);
     chosen = graph.node('Where', [counts, flat, graph.int64(0)]);
-    const asFloat = graph.node('Cast', [counts], { to: int(typeCodes.float32) });
+    const asFloat = graph.node('Cast', [counts], castTo('float32'));
     weights = weights === undefined ? asFloat : graph.node('Mul', [weights, asFloat]);
   }
   const logProbabilities = graph.node('LogSoftmax', [rows], { axis: int(-1) });

@@ -1,18 +1,19 @@
 /** How a text model's inputs are fed: one takes the tokens, the others follow from them. */
+
 import { createGraphBuilder } from '../../onnx/graph-builder.ts';
 import {
   type Dimension,
-  int,
+  type ElementType,
   int64Tensor,
   type Model,
+  plainNode,
   tensorAttribute,
   type ValueInfo,
 } from '../../onnx/model.ts';
 import { renameGraph } from '../../onnx/subgraphs.ts';
-import { typeCodes } from '../element-types.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import { badRequest } from '../errors.ts';
 import { mapDimensions } from '../estimate-memory.ts';
-import { plainNode } from '../plain-node.ts';
 
 /** What a text model's other input is filled with. */
 type InputFilling = 'ones' | 'zeros' | 'positions';
@@ -50,11 +51,11 @@ export function tokensOf(model: Model, wanted: string | undefined): ValueInfo {
   );
 }
 
-const isFillable = (type: string): type is keyof typeof typeCodes => Object.hasOwn(typeCodes, type);
+const fillable: readonly ElementType[] = ['float32', 'float64', 'int32', 'int64', 'bool'];
 
 /** Computes an input from the tokens' shape, ahead of all nodes. */
 function fill(model: Model, input: ValueInfo, filling: InputFilling): Model {
-  if (!isFillable(input.type) || (input.shape && input.shape.length !== 2))
+  if (!fillable.includes(input.type) || (input.shape && input.shape.length !== 2))
     throw badRequest(
       `Cannot fill the input ${describe(input)}: it must have a supported type and the same shape as the tokens.`,
       {
@@ -74,7 +75,7 @@ function fill(model: Model, input: ValueInfo, filling: InputFilling): Model {
     return builder.node('Sub', [counted, builder.int64(1)]);
   };
   const values = filling === 'positions' ? positions() : constant(filling === 'ones' ? 1 : 0);
-  builder.node('Cast', [values], { to: int(typeCodes[input.type]) }, input.name);
+  builder.node('Cast', [values], castTo(input.type), input.name);
   const made = builder.model();
   const { length } = model.graph.nodes;
   const nodes = [...made.graph.nodes.slice(length), ...made.graph.nodes.slice(0, length)];
@@ -109,7 +110,7 @@ function widen(model: Model, name: string): Model {
   if (model.graph.inputs.find((input) => input.name === name)?.type !== 'int32') return model;
   const narrow = `${name}.int32`;
   const graph = renameGraph(model.graph, (each) => (each === name ? narrow : each));
-  const cast = plainNode('Cast', [name], narrow, { to: int(typeCodes.int32) });
+  const cast = plainNode('Cast', [name], narrow, castTo('int32'));
   const inputs = graph.inputs.map((input) =>
     input.name === narrow ? { ...input, name, type: 'int64' as const } : input,
   );

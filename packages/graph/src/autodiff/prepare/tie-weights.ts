@@ -1,7 +1,6 @@
-import { intOf, ints, intsOf, type Model, type Node, type Tensor } from '../../onnx/model.ts';
+import { intOf, ints, intsOf, type Model, type Node, plainNode, type Tensor } from '../../onnx/model.ts';
 import { renameGraph, usedValues } from '../../onnx/subgraphs.ts';
 import { tensorPieces } from '../../onnx/tensor-pieces.ts';
-import { plainNode } from '../plain-node.ts';
 
 /** An output head that became one with an embedding. */
 export interface Tie {

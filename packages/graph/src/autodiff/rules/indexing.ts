@@ -1,5 +1,5 @@
 import { type Attributes, int, intOf, ints, text, textOf } from '../../onnx/model.ts';
-import { typeCodes } from '../element-types.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import { padAxes } from '../pad-axes.ts';
 import { scatterBack } from './layout.ts';
 import { fromFront, type GradientRule, type GradientRules, type RuleContext } from './rule.ts';
@@ -25,8 +25,7 @@ function zerosInOrder({ op, backward, input }: RuleContext, order: readonly numb
 function addRows(context: RuleContext, axis: number, indices: string, indicesRank: number): string {
   const { op, backward, gradient } = context;
   const rank = context.shape(0).length;
-  const wide =
-    backward.typeOf(indices) === 'int32' ? op('Cast', [indices], { to: int(typeCodes.int64) }) : indices;
+  const wide = backward.typeOf(indices) === 'int32' ? op('Cast', [indices], castTo('int64')) : indices;
   const column = op('Unsqueeze', [wide, backward.graph.int64s([-1])]);
   const order = axisFirst(rank, axis);
   const zeros = zerosInOrder(context, order);

@@ -1,5 +1,5 @@
 import { describeNode } from '../../onnx/describe-node.ts';
-import { type Dimension, floatOf, int, intOf, ints, intsOf, type Tensor, textOf } from '../../onnx/model.ts';
+import { type Dimension, floatOf, floatTensor, int, intOf, ints, intsOf, textOf } from '../../onnx/model.ts';
 import { AutodiffError } from '../errors.ts';
 import {
   cropping,
@@ -117,15 +117,9 @@ function weightsOf(context: RuleContext, axis: ResizedAxis): string {
   const { backward, gradient, output } = context;
   const whole = wholeAxis(axis);
   if (!whole) return backward.castLike(interpolationAtRunTime(context, axis), gradient);
-  const values = interpolationMatrix(whole);
-  const type = backward.typeOf(gradient) === 'float64' ? 'float64' : 'float32';
-  const data = type === 'float64' ? values : Float32Array.from(values);
-  const tensor: Tensor = {
-    name: `${output(0)}.weights${axis.axis}`,
-    type,
-    shape: [whole.outputs, whole.inputs],
-    data,
-  };
+  const name = `${output(0)}.weights${axis.axis}`;
+  const shape = [whole.outputs, whole.inputs];
+  const tensor = floatTensor(name, backward.typeOf(gradient), interpolationMatrix(whole), shape);
   return backward.graph.initializer(tensor);
 }
 

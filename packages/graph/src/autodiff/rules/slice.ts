@@ -3,8 +3,9 @@
  * known only when the graph runs, axes and steps must be constants. All arithmetic is on int64 lists with one element
  * per sliced axis; where sizes are known the lists are constants.
  */
+
 import { type Dimension, int } from '../../onnx/model.ts';
-import { typeCodes } from '../element-types.ts';
+import { castTo } from '../../onnx/tensor-data.ts';
 import { padAxes } from '../pad-axes.ts';
 import { fromFront, type RuleContext } from './rule.ts';
 
@@ -39,7 +40,7 @@ function firstPositions(context: RuleContext, { axes, steps }: Sliced, sizes: re
   });
   if (known?.every((start) => start !== undefined)) return graph.int64s(known);
   const size = backward.sizesValue(context.input(0), axes);
-  const given = op('Cast', [context.input(1)], { to: int(typeCodes.int64) });
+  const given = op('Cast', [context.input(1)], castTo('int64'));
   const zero = graph.int64(0);
   const fromEnd = op('Where', [op('Less', [given, zero]), op('Add', [given, size]), given]);
   return op('Min', [op('Max', [fromEnd, zero]), op('Sub', [size, graph.int64s(highest)])]);

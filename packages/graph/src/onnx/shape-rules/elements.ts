@@ -2,6 +2,7 @@
  * Arithmetic on the elements of small tensors: exporters compute shapes in the graph, by chains of Shape, Gather, Mul,
  * Div, Where, Cast. An element is a number or the text of a dimension; `?` where nothing is known.
  */
+
 import {
   addDimensions,
   compareDimensions,
@@ -13,6 +14,7 @@ import {
   unknown,
 } from '../dimension.ts';
 import type { Dimension, ElementType } from '../model.ts';
+import { broadcastIndex } from '../simplify/constant-tensor.ts';
 import { type KnownValue, smallCount } from './rule.ts';
 
 /** Mod with the attribute `fmod`. */
@@ -132,28 +134,16 @@ const unary: Readonly<Record<string, Unary>> = {
   Identity: itself,
 };
 
-/** For each element of `shape` its place in a value of `from`, which broadcasts to it. */
-function broadcastPlaces(from: readonly number[], shape: readonly number[]): readonly number[] {
-  let places = [0];
-  shape.forEach((size, axis) => {
-    const own = from[axis - shape.length + from.length] ?? 1;
-    places = places.flatMap((place) =>
-      Array.from({ length: size }, (_, index) => place * own + (own === 1 ? 0 : index)),
-    );
-  });
-  return places;
-}
-
 /** The elements of a value spread over a shape, when both are small. */
 export function spreadElements(
   value: KnownValue | undefined,
   shape: readonly Dimension[] | undefined,
 ): readonly Dimension[] | undefined {
   const elements = value?.elements;
-  if (!elements || smallCount(shape) === undefined || smallCount(value.shape) === undefined) return undefined;
-  return broadcastPlaces(value.shape as readonly number[], shape as readonly number[]).map(
-    (place) => elements[place] ?? unknown,
-  );
+  const length = smallCount(shape);
+  if (!elements || length === undefined || smallCount(value.shape) === undefined) return undefined;
+  const placeOf = broadcastIndex(value.shape as readonly number[], shape as readonly number[]);
+  return Array.from({ length }, (_, index) => elements[placeOf(index)] ?? unknown);
 }
 
 /** The elements of an elementwise operator's output, whose shape is given. */

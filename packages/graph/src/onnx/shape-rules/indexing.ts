@@ -8,10 +8,12 @@ import {
   unknown,
 } from '../dimension.ts';
 import { type Dimension, intOf, intsOf } from '../model.ts';
+import { sliceRange } from '../simplify/constant-tensor.ts';
 import {
   axisOf,
   type KnownValue,
   numbersOf,
+  ranked,
   refuse,
   requireRank,
   type ShapeContext,
@@ -20,6 +22,7 @@ import {
   smallCount,
   typeOf,
   unknownOfRank,
+  withSizes,
 } from './rule.ts';
 
 /** From here on an end means "to the end": exporters write the largest 32-bit or 64-bit integer. */
@@ -30,20 +33,10 @@ const isNegative = (bound: Dimension): boolean =>
     ? bound < 0
     : !isAtLeast(bound, 0) && isAtLeast(multiplyDimensions([-1, bound]), 0);
 
-function numericLength(size: number, start: number, end: number, step: number): number {
-  const clamp = (value: number, low: number, high: number) =>
-    Math.min(Math.max(value < 0 ? value + size : value, low), high);
-  const length =
-    step > 0
-      ? Math.ceil((clamp(end, 0, size) - clamp(start, 0, size)) / step)
-      : Math.ceil((clamp(end, -1, size - 1) - clamp(start, 0, size - 1)) / step);
-  return Math.max(0, length);
-}
-
 /** Length of `start:end:step` along one dimension; bounds that are symbols, or of a symbol, are taken to lie inside. */
 function sliceLength(size: Dimension, start: Dimension, end: Dimension, step: number): Dimension {
   if (typeof size === 'number' && typeof start === 'number' && typeof end === 'number')
-    return numericLength(size, start, end, step);
+    return sliceRange(size, start, end, step)[1];
   if (step < 0) {
     const whole =
       (start === -1 || (typeof start === 'number' && start >= openEnd)) && typeof end === 'number';
@@ -71,7 +64,7 @@ function sliceElements(
   const first = start < 0 ? start + size : start;
   const from = step > 0 ? Math.max(0, first) : Math.min(first, size - 1);
   return Array.from(
-    { length: numericLength(size, start, end, step) },
+    { length: sliceRange(size, start, end, step)[1] },
     (_, index) => elements[from + index * step] ?? unknown,
   );
 }
@@ -115,22 +108,13 @@ function boundsOf({ inputs, node }: ShapeContext): Bounds | undefined {
   return axes && steps && { starts, ends, axes, steps };
 }
 
-const slice: ShapeRule = (context) => {
-  const x = context.inputs[0];
-  const type = typeOf(context);
-  if (!x?.shape) return [{ type }];
+const slice = ranked((context, x) => {
+  const { type } = x;
   const rank = x.shape.length;
   const bounds = boundsOf(context);
   if (!bounds) {
     const axes = numbersOf(context.inputs[3])?.map((axis) => axisOf(context, axis, rank));
-    return [
-      {
-        type,
-        shape: axes
-          ? x.shape.map((size, axis) => (axes.includes(axis) ? unknown : size))
-          : unknownOfRank(rank),
-      },
-    ];
+    return [{ type, shape: axes ? withSizes(x.shape, axes) : unknownOfRank(rank) }];
   }
   let result: KnownValue = x;
   bounds.axes.forEach((given, index) => {
@@ -146,7 +130,7 @@ const slice: ShapeRule = (context) => {
     };
   });
   return [result];
-};
+});
 
 const gather: ShapeRule = (context) => {
   const [x, indices] = context.inputs;
@@ -203,47 +187,35 @@ const oneHot: ShapeRule = (context) => {
   return [{ type, shape: indices.shape.toSpliced(axis, 0, depth?.elements?.[0] ?? unknown) }];
 };
 
-const compress: ShapeRule = (context) => {
+/** Some slices along an axis, or some of all elements. */
+function someOf(context: ShapeContext): KnownValue {
   const x = context.inputs[0];
-  const type = typeOf(context);
   const { axis } = context.node.attributes;
-  if (axis?.kind !== 'int') return [{ type, shape: [unknown] }];
-  return [{ type, shape: x?.shape?.with(axisOf(context, axis.value, x.shape.length), unknown) }];
-};
+  const shape =
+    axis?.kind === 'int' ? x?.shape?.with(axisOf(context, axis.value, x.shape.length), unknown) : [unknown];
+  return { type: typeOf(context), shape };
+}
 
 const nonZero: ShapeRule = ({ inputs }) => [
   { type: 'int64', shape: [inputs[0]?.shape ? Math.max(1, inputs[0].shape.length) : unknown, unknown] },
 ];
 
 const unique: ShapeRule = (context) => {
-  const x = context.inputs[0];
-  const { axis } = context.node.attributes;
-  const shape =
-    axis?.kind === 'int' ? x?.shape?.with(axisOf(context, axis.value, x.shape.length), unknown) : [unknown];
   const places = { type: 'int64', shape: [unknown] } as const;
-  return [{ type: typeOf(context), shape }, places, places, places];
+  return [someOf(context), places, places, places];
 };
 
 const nonMaxSuppression: ShapeRule = () => [{ type: 'int64', shape: [unknown, 3] }];
 
-const roiRows =
-  (height: string, width: string): ShapeRule =>
-  (context) => {
-    const [x, rois] = context.inputs;
-    const pooled = intsOf(context.node, 'pooled_shape');
-    requireRank(context, x?.shape, 4, 4);
-    return [
-      {
-        type: typeOf(context),
-        shape: [
-          rois?.shape?.[0] ?? unknown,
-          x?.shape?.[1] ?? unknown,
-          pooled?.[0] ?? intOf(context.node, height, 1),
-          pooled?.[1] ?? intOf(context.node, width, 1),
-        ],
-      },
-    ];
-  };
+const roiRows: ShapeRule = (context) => {
+  const { node, inputs } = context;
+  const [x, rois] = inputs;
+  requireRank(context, x?.shape, 4, 4);
+  const [height = intOf(node, 'output_height', 1), width = intOf(node, 'output_width', 1)] =
+    intsOf(node, 'pooled_shape') ?? [];
+  const shape = [rois?.shape?.[0] ?? unknown, x?.shape?.[1] ?? unknown, height, width];
+  return [{ type: typeOf(context), shape }];
+};
 
 /** Operators that choose or place elements by index. */
 export const indexingRules: ShapeRules = {
@@ -257,10 +229,10 @@ export const indexingRules: ShapeRules = {
   TensorScatter: scatter,
   TopK: topK,
   OneHot: oneHot,
-  Compress: compress,
+  Compress: (context) => [someOf(context)],
   NonZero: nonZero,
   Unique: unique,
   NonMaxSuppression: nonMaxSuppression,
-  RoiAlign: roiRows('output_height', 'output_width'),
-  MaxRoiPool: roiRows('output_height', 'output_width'),
+  RoiAlign: roiRows,
+  MaxRoiPool: roiRows,
 };

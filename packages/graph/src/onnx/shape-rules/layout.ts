@@ -11,12 +11,15 @@ import {
   unknown,
 } from '../dimension.ts';
 import { type Dimension, intOf, intsOf } from '../model.ts';
+import { stridesOf } from '../simplify/constant-tensor.ts';
 import { spreadElements } from './elements.ts';
 import {
   axisOf,
   integersBy,
   type KnownValue,
+  listedAxes,
   numbersOf,
+  ranked,
   refuse,
   requireRank,
   type ShapeContext,
@@ -26,6 +29,7 @@ import {
   smallCount,
   typeOf,
   unknownOfRank,
+  withSizes,
 } from './rule.ts';
 
 /** The one size that a reshape leaves open, when it follows from the others. */
@@ -77,20 +81,17 @@ const reshape: ShapeRule = (context) => {
   return [{ type, shape: sizes, elements: x?.elements }];
 };
 
-const flatten: ShapeRule = (context) => {
-  const shape = context.inputs[0]?.shape;
-  const type = typeOf(context);
-  if (!shape) return [{ type }];
+const flatten = ranked((context, { type, shape }) => {
   const given = intOf(context.node, 'axis', 1);
   const axis = given < 0 ? given + shape.length : given;
   if (axis < 0 || axis > shape.length)
     refuse(context, `expected an axis of ${shape.length} dimensions, got ${given}`);
   return [{ type, shape: [multiplyDimensions(shape.slice(0, axis)), multiplyDimensions(shape.slice(axis))] }];
-};
+});
 
 /** For each element after a permutation of the axes its place before. */
 function permutedPlaces(shape: readonly number[], permutation: readonly number[]): readonly number[] {
-  const strides = shape.map((_, axis) => shape.slice(axis + 1).reduce((product, size) => product * size, 1));
+  const strides = stridesOf(shape);
   let places = [0];
   for (const axis of permutation)
     places = places.flatMap((place) =>
@@ -99,11 +100,8 @@ function permutedPlaces(shape: readonly number[], permutation: readonly number[]
   return places;
 }
 
-const transpose: ShapeRule = (context) => {
-  const x = context.inputs[0];
-  const type = typeOf(context);
-  if (!x?.shape) return [{ type }];
-  const { shape } = x;
+const transpose = ranked((context, x) => {
+  const { type, shape } = x;
   const permutation = intsOf(context.node, 'perm') ?? shape.map((_, axis) => shape.length - 1 - axis);
   const axes = new Set(permutation.map((axis) => axisOf(context, axis, shape.length)));
   if (axes.size !== shape.length || permutation.length !== shape.length)
@@ -119,7 +117,7 @@ const transpose: ShapeRule = (context) => {
       elements: places?.map((place) => x.elements?.[place] ?? unknown),
     },
   ];
-};
+});
 
 /** Unknown dimensions, as many as a rank and the number of axes that are added (1) or taken away (−1). */
 function unknownBeside(
@@ -131,36 +129,29 @@ function unknownBeside(
   return result >= 0 && result <= rankMax ? unknownOfRank(result) : undefined;
 }
 
-const squeeze: ShapeRule = (context) => {
-  const x = context.inputs[0];
-  const type = typeOf(context);
-  if (!x?.shape) return [{ type }];
-  const rank = x.shape.length;
+const squeeze = ranked((context, { type, shape, elements }) => {
+  const rank = shape.length;
   const given = integersBy(context, 1, 'axes');
-  if (!given && (context.inputs[1] || x.shape.includes(unknown)))
+  if (!given && (context.inputs[1] || shape.includes(unknown)))
     return [{ type, shape: unknownBeside(rank, context.inputs[1], -1) }];
-  const axes = (given ?? x.shape.flatMap((size, axis) => (size === 1 ? [axis] : []))).map((axis) =>
+  const axes = (given ?? shape.flatMap((size, axis) => (size === 1 ? [axis] : []))).map((axis) =>
     axisOf(context, axis, rank),
   );
-  const wide = axes.find((axis) => typeof x.shape?.[axis] === 'number' && x.shape[axis] !== 1);
-  if (wide !== undefined) refuse(context, `expected dimension ${wide} of [${x.shape}] to be 1`);
-  return [{ type, shape: x.shape.filter((_, axis) => !axes.includes(axis)), elements: x.elements }];
-};
+  const wide = axes.find((axis) => typeof shape[axis] === 'number' && shape[axis] !== 1);
+  if (wide !== undefined) refuse(context, `expected dimension ${wide} of [${shape}] to be 1`);
+  return [{ type, shape: shape.filter((_, axis) => !axes.includes(axis)), elements }];
+});
 
-const unsqueeze: ShapeRule = (context) => {
-  const x = context.inputs[0];
+const unsqueeze = ranked((context, { type, shape: from, elements }) => {
   const axes = integersBy(context, 1, 'axes');
-  const type = typeOf(context);
-  if (!x?.shape) return [{ type }];
-  if (!axes) return [{ type, shape: unknownBeside(x.shape.length, context.inputs[1], 1) }];
-  const rank = x.shape.length + axes.length;
+  if (!axes) return [{ type, shape: unknownBeside(from.length, context.inputs[1], 1) }];
+  const rank = from.length + axes.length;
   const added = new Set(axes.map((axis) => axisOf(context, axis, rank)));
   if (added.size !== axes.length) refuse(context, `expected different axes, got [${axes}]`);
   let next = 0;
-  const from = x.shape;
   const shape = Array.from({ length: rank }, (_, axis) => (added.has(axis) ? 1 : (from[next++] ?? unknown)));
-  return [{ type, shape, elements: x.elements }];
-};
+  return [{ type, shape, elements }];
+});
 
 const expand: ShapeRule = (context) => {
   const [x, shape] = context.inputs;
@@ -186,18 +177,11 @@ const tile: ShapeRule = (context) => {
   ];
 };
 
-/** The axes that a list of amounts is for: an optional input, else all. */
-function amountAxes(context: ShapeContext, index: number, rank: number): readonly number[] | undefined {
-  const input = context.inputs[index];
-  const axes = input ? numbersOf(input) : Array.from({ length: rank }, (_, axis) => axis);
-  return axes?.map((axis) => axisOf(context, axis, rank));
-}
-
-const pad: ShapeRule = (context) => {
-  const [x, pads] = context.inputs;
-  const type = typeOf(context);
-  if (!x?.shape) return [{ type }];
-  const axes = amountAxes(context, 3, x.shape.length);
+const pad = ranked((context, x) => {
+  const { type } = x;
+  const [, pads, , listed] = context.inputs;
+  const given = listed ? numbersOf(listed) : [...x.shape.keys()];
+  const axes = given?.map((axis) => axisOf(context, axis, x.shape.length));
   const amounts = pads ? pads.elements : intsOf(context.node, 'pads');
   let shape: readonly Dimension[] = x.shape;
   if (!axes || !amounts) return [{ type, shape: shape.map(() => unknown) }];
@@ -210,27 +194,13 @@ const pad: ShapeRule = (context) => {
     shape = shape.with(axis, size);
   });
   return [{ type, shape }];
-};
+});
 
-const centerCropPad: ShapeRule = (context) => {
-  const [x, shape] = context.inputs;
-  const type = typeOf(context);
-  if (!x?.shape) return [{ type }];
-  const rank = x.shape.length;
-  const axes = (intsOf(context.node, 'axes') ?? x.shape.map((_, axis) => axis)).map((axis) =>
-    axisOf(context, axis, rank),
-  );
-  let result: readonly Dimension[] = x.shape;
-  axes.forEach((axis, index) => {
-    result = result.with(axis, shape?.elements?.[index] ?? unknown);
-  });
-  return [{ type, shape: result }];
-};
+const centerCropPad = ranked((context, { type, shape }) => [
+  { type, shape: withSizes(shape, listedAxes(context, shape), context.inputs[1]?.elements) },
+]);
 
-const depthToSpace: ShapeRule = (context) => {
-  const shape = context.inputs[0]?.shape;
-  const type = typeOf(context);
-  if (!shape) return [{ type }];
+const depthToSpace = ranked((context, { type, shape }) => {
   requireRank(context, shape, 4, 4);
   const block = intOf(context.node, 'blocksize', 1);
   const [batch = unknown, channels = unknown, height = unknown, width = unknown] = shape;
@@ -238,7 +208,7 @@ const depthToSpace: ShapeRule = (context) => {
   return context.node.operator === 'DepthToSpace'
     ? [{ type, shape: [batch, deep(channels, block * block), wide(height, block), wide(width, block)] }]
     : [{ type, shape: [batch, wide(channels, block * block), deep(height, block), deep(width, block)] }];
-};
+});
 
 const concat: ShapeRule = (context) => {
   const { inputs, node, where } = context;

@@ -5,7 +5,7 @@ import {
   subtractDimensions,
   unknown,
 } from '../dimension.ts';
-import { type Dimension, type ElementType, float32Tensor, int64Tensor, intOf, intsOf } from '../model.ts';
+import { constantTensorOf, type Dimension, type ElementType, intOf, intsOf } from '../model.ts';
 import { elementTypeOf } from '../tensor-data.ts';
 import { castElements } from './elements.ts';
 import {
@@ -21,21 +21,8 @@ import {
 } from './rule.ts';
 
 const constant: ShapeRule = ({ node }) => {
-  const [attribute] = Object.values(node.attributes);
-  switch (attribute?.kind) {
-    case 'tensor':
-      return [knownTensor(attribute.value)];
-    case 'int':
-      return [knownTensor(int64Tensor('', [attribute.value], []))];
-    case 'ints':
-      return [knownTensor(int64Tensor('', attribute.value))];
-    case 'float':
-      return [knownTensor(float32Tensor('', [attribute.value], []))];
-    case 'floats':
-      return [knownTensor(float32Tensor('', attribute.value))];
-    default:
-      return [{ type: 'float32' }];
-  }
+  const tensor = constantTensorOf(node);
+  return [tensor ? knownTensor(tensor) : { type: 'float32' }];
 };
 
 const shapeOf: ShapeRule = ({ node, inputs }) => {

@@ -1,13 +1,10 @@
 import { intOf } from '../model.ts';
 import { reduceElements } from './elements.ts';
-import { axisOf, integersBy, type ShapeRule, type ShapeRules, typeOf, unknownOfRank } from './rule.ts';
+import { axisOf, integersBy, ranked, type ShapeRule, type ShapeRules, unknownOfRank } from './rule.ts';
 
-const reduce: ShapeRule = (context) => {
+const reduce = ranked((context, x) => {
   const { node, inputs } = context;
-  const x = inputs[0];
-  const type = typeOf(context);
-  if (!x?.shape) return [{ type }];
-  const { shape } = x;
+  const { type, shape } = x;
   const given = integersBy(context, 1, 'axes');
   const isEmpty = inputs[1]?.shape?.length === 1 && inputs[1].shape[0] === 0;
   const keep = intOf(node, 'keepdims', 1) === 1;
@@ -29,7 +26,7 @@ const reduce: ShapeRule = (context) => {
       elements: axes.size === shape.length ? reduceElements(node.operator, x) : undefined,
     },
   ];
-};
+});
 
 const argument: ShapeRule = (context) => {
   const shape = context.inputs[0]?.shape;

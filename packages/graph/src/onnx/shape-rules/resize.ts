@@ -1,8 +1,9 @@
 import { floorDivideDimension, multiplyDimensions, unknown } from '../dimension.ts';
-import { type Dimension, intsOf, textOf } from '../model.ts';
+import { type Dimension, textOf } from '../model.ts';
 import {
-  axisOf,
   type KnownValue,
+  listedAxes,
+  ranked,
   refuse,
   requireRank,
   type ShapeContext,
@@ -10,6 +11,7 @@ import {
   type ShapeRules,
   shapeFrom,
   typeOf,
+  withSizes,
 } from './rule.ts';
 
 /** ⌊size · scale⌋ in single precision; of a symbol when the scale is a whole number or one part of one. */
@@ -47,9 +49,7 @@ function resizedShape(
   scales: KnownValue | undefined,
   sizes: KnownValue | undefined,
 ): readonly Dimension[] {
-  const axes = (intsOf(context.node, 'axes') ?? shape.map((_, axis) => axis)).map((axis) =>
-    axisOf(context, axis, shape.length),
-  );
+  const axes = listedAxes(context, shape);
   const given = isPresent(sizes) ? sizes.elements : isPresent(scales) ? scales.elements : undefined;
   if (given && given.length !== axes.length)
     refuse(context, `expected ${axes.length} scales or sizes, got ${given.length}`);
@@ -58,20 +58,14 @@ function resizedShape(
     : isPresent(sizes)
       ? proportionate(context, shape, axes, given)
       : axes.map((axis, index) => scaled(shape[axis] ?? unknown, given[index] ?? unknown));
-  let result = shape;
-  axes.forEach((axis, index) => {
-    result = result.with(axis, wanted[index] ?? unknown);
-  });
-  return result;
+  return withSizes(shape, axes, wanted);
 }
 
-const resize: ShapeRule = (context) => {
-  const [x, second, third, fourth] = context.inputs;
-  const type = typeOf(context);
-  if (!x?.shape) return [{ type }];
+const resize = ranked((context, { type, shape }) => {
+  const [, second, third, fourth] = context.inputs;
   const isOld = context.node.inputs.length === 2;
-  return [{ type, shape: resizedShape(context, x.shape, isOld ? second : third, fourth) }];
-};
+  return [{ type, shape: resizedShape(context, shape, isOld ? second : third, fourth) }];
+});
 
 const upsample: ShapeRule = (context) => {
   const [x, scales] = context.inputs;

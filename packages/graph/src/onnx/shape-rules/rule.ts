@@ -32,6 +32,17 @@ export type ShapeRule = (context: ShapeContext) => readonly KnownValue[];
 /** Rules by the names of their operators. */
 export type ShapeRules = Readonly<Record<string, ShapeRule>>;
 
+/** A value of which at least the rank is known. */
+type Ranked = KnownValue & { readonly shape: readonly Dimension[] };
+
+/** A rule that needs the rank of its first input. Without it, only that input's type is known of the output. */
+export const ranked =
+  (rule: (context: ShapeContext, x: Ranked) => readonly KnownValue[]): ShapeRule =>
+  (context) => {
+    const [x] = context.inputs;
+    return x?.shape ? rule(context, x as Ranked) : [{ type: typeOf(context) }];
+  };
+
 /** Refuses a node whose shapes contradict each other. */
 export function refuse({ where }: Pick<ShapeContext, 'where'>, message: string): never {
   throw new OnnxError(`${where}: ${message}`, { code: 'invalid-model' });
@@ -47,6 +58,18 @@ export function axisOf(context: Pick<ShapeContext, 'where'>, axis: number, rank:
     refuse(context, `expected an axis of ${rank} dimensions, got ${axis}`);
   return index;
 }
+
+/** The axes that the attribute `axes` lists, or all. */
+export const listedAxes = (context: ShapeContext, shape: readonly Dimension[]): readonly number[] =>
+  (intsOf(context.node, 'axes') ?? [...shape.keys()]).map((axis) => axisOf(context, axis, shape.length));
+
+/** A shape with other sizes along some axes. */
+export const withSizes = (
+  shape: readonly Dimension[],
+  axes: readonly number[],
+  sizes: readonly Dimension[] = [],
+): readonly Dimension[] =>
+  axes.reduce((result, axis, index) => result.with(axis, sizes[index] ?? unknown), shape);
 
 /** Refuses an input of another rank. */
 export function requireRank(

@@ -11,6 +11,7 @@ import { same } from './elementwise.ts';
 import {
   axisOf,
   type KnownValue,
+  ranked,
   refuse,
   requireRank,
   type ShapeContext,
@@ -150,12 +151,9 @@ function transformAxis(context: ShapeContext, rank: number): number | undefined 
   return axisOf(context, isOld ? intOf(node, 'axis', 1) : -2, rank);
 }
 
-const discreteFourier: ShapeRule = (context) => {
+const discreteFourier = ranked((context, { type, shape }) => {
   const { node, inputs } = context;
-  const shape = inputs[0]?.shape;
-  const type = typeOf(context);
   requireRank(context, shape, 2);
-  if (!shape) return [{ type }];
   const axis = transformAxis(context, shape.length);
   if (axis === undefined) return [{ type, shape: shape.map(() => unknown) }];
   const length = inputs[1] ? (inputs[1].elements?.[0] ?? unknown) : (shape[axis] ?? unknown);
@@ -166,7 +164,7 @@ const discreteFourier: ShapeRule = (context) => {
     return [{ type, shape: shape.with(axis, whole).with(-1, 1) }];
   }
   return [{ type, shape: shape.with(axis, one ? oneSide(length) : length).with(-1, 2) }];
-};
+});
 
 const shortTimeFourier: ShapeRule = (context) => {
   const { node, inputs } = context;

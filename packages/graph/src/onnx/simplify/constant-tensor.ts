@@ -93,6 +93,20 @@ export function axesOf(axes: readonly number[], rank: number): readonly number[]
     : undefined;
 }
 
+/** Start, count and step along one axis, as NumPy cuts it. */
+export function sliceRange(
+  size: number,
+  start: number,
+  end: number,
+  step: number,
+): readonly [number, number, number] {
+  const clamp = (value: number, low: number, high: number): number =>
+    Math.min(Math.max(value < 0 ? value + size : value, low), high);
+  const first = step > 0 ? clamp(start, 0, size) : clamp(start, 0, size - 1);
+  const last = step > 0 ? clamp(end, 0, size) : clamp(end, -1, size - 1);
+  return [first, Math.max(0, Math.ceil((last - first) / step)), step];
+}
+
 /** The broadcast shape of constants; nothing when they do not fit together. */
 export function broadcast(shapes: readonly (readonly number[])[]): readonly number[] | undefined {
   const rank = Math.max(0, ...shapes.map((shape) => shape.length));

@@ -1,5 +1,5 @@
 /** Branches that are always taken, and loops whose number of rounds is known. */
-import { type Graph, graphOf, int, int64Tensor, type Node, type Tensor } from '../model.ts';
+import { type Graph, graphOf, int, int64Tensor, type Node, plainNode, type Tensor } from '../model.ts';
 import type { Names } from '../names.ts';
 import { allNames, renameGraph, sizeOf } from '../subgraphs.ts';
 import type { Scope } from './scope.ts';
@@ -107,21 +107,11 @@ function stackRounds(
 ): readonly Node[] {
   return outputs.flatMap((output, which) => {
     if (output === '') return [];
-    const rows = (stacks[which] ?? []).map((value): Node => {
-      const row = names.fresh(`${output}:round`);
-      return plainNode(row, 'Unsqueeze', [value, axes], row);
-    });
+    const rows = (stacks[which] ?? []).map((value) =>
+      plainNode('Unsqueeze', [value, axes], names.fresh(`${output}:round`)),
+    );
     const values = rows.flatMap((row) => row.outputs);
-    const joined = plainNode(names.fresh(`${output}:rounds`), 'Concat', values, output);
-    return [...rows, { ...joined, attributes: { axis: int(0) } }];
+    const joined = plainNode('Concat', values, output, { axis: int(0) });
+    return [...rows, { ...joined, name: names.fresh(`${output}:rounds`) }];
   });
 }
-
-const plainNode = (name: string, operator: string, inputs: readonly string[], output: string): Node => ({
-  name,
-  operator,
-  domain: '',
-  inputs,
-  outputs: [output],
-  attributes: {},
-});

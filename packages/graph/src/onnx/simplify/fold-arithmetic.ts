@@ -5,7 +5,6 @@
  */
 import { type ElementType, intOf, type Tensor } from '../model.ts';
 import { elementFormats } from '../tensor-data.ts';
-import type { Fold } from './constant-tensor.ts';
 import {
   axesOf,
   broadcast,
@@ -13,6 +12,8 @@ import {
   build,
   coordinatesOf,
   type Element,
+  type Fold,
+  type Folded,
   indexOf,
   isInteger,
   isReal,
@@ -32,12 +33,8 @@ interface Arithmetic {
   readonly narrow?: (a: number, b: number, type: ElementType) => number | undefined;
 }
 
-const lesser = (a: bigint, b: bigint): bigint => {
-  if (a < b) return a;
-  return b;
-};
-
-const greater = (a: bigint, b: bigint): bigint => lesser(-a, -b) * -1n;
+const lesser = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+const greater = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 
 /** The last 64 bits: a product of many would grow without end. */
 const wrap = (value: bigint): bigint => BigInt.asIntN(64, value);
@@ -61,6 +58,18 @@ const arithmetic: Readonly<Record<string, Arithmetic>> = {
   Sum: { narrow: (a, b, type) => (isReal(type) ? a + b : undefined) },
 };
 
+/** A tensor of the broadcast shape, each element computed from those of the inputs at its place. */
+function elementwise(
+  type: ElementType,
+  tensors: readonly Tensor[],
+  compute: (elements: readonly Element[]) => Element | undefined,
+): Folded {
+  const shape = broadcast(tensors.map((tensor) => tensor.shape));
+  if (!shape) return undefined;
+  const sources = tensors.map(({ data, shape: own }) => ({ data, at: broadcastIndex(own, shape) }));
+  return [build(type, shape, (index) => compute(sources.map(({ data, at }) => data[at(index)] as Element)))];
+}
+
 /** Elementwise over any number of inputs of one type, from the left. */
 function chain(rule: Arithmetic): Fold {
   return (_, inputs) => {
@@ -69,25 +78,13 @@ function chain(rule: Arithmetic): Fold {
     if (!first || tensors.length !== inputs.length) return undefined;
     const { type } = first;
     if (!isExact(type) || type === 'bool' || tensors.some((tensor) => tensor.type !== type)) return undefined;
-    const shape = broadcast(tensors.map((tensor) => tensor.shape));
-    if (!shape) return undefined;
-    const sources = tensors.map((tensor) => broadcastIndex(tensor.shape, shape));
-    const apply = (a: Element, b: Element): Element | undefined =>
-      isWide(type) ? rule.wide?.(a as bigint, b as bigint) : rule.narrow?.(a as number, b as number, type);
-    const round =
-      type === 'float32' ? (value: Element) => Math.fround(value as number) : (value: Element) => value;
-    return [
-      build(type, shape, (index) => {
-        let total: Element | undefined;
-        for (const [which, tensor] of tensors.entries()) {
-          const value = tensor.data[(sources[which] as (index: number) => number)(index)] as Element;
-          const next: Element | undefined = which === 0 ? value : apply(total as Element, value);
-          if (next === undefined) return undefined;
-          total = round(next);
-        }
-        return total;
-      }),
-    ];
+    const combine = (a: Element | undefined, b: Element): Element | undefined => {
+      if (a === undefined) return undefined;
+      if (isWide(type)) return rule.wide?.(a as bigint, b as bigint);
+      const result = rule.narrow?.(a as number, b as number, type);
+      return type === 'float32' && result !== undefined ? Math.fround(result) : result;
+    };
+    return elementwise(type, tensors, ([start, ...others]) => others.reduce(combine, start));
   };
 }
 
@@ -114,30 +111,15 @@ const comparisons: Readonly<Record<string, (a: Element, b: Element) => boolean>>
 
 const compare =
   (holds: (a: Element, b: Element) => boolean): Fold =>
-  (_, [a, b]) => {
-    const shape = a && b && a.type === b.type && isExact(a.type) && broadcast([a.shape, b.shape]);
-    if (!shape) return undefined;
-    const left = broadcastIndex(a.shape, shape);
-    const right = broadcastIndex(b.shape, shape);
-    return [
-      build('bool', shape, (index) =>
-        Number(holds(a.data[left(index)] as Element, b.data[right(index)] as Element)),
-      ),
-    ];
-  };
+  (_, [a, b]) =>
+    a && b && a.type === b.type && isExact(a.type)
+      ? elementwise('bool', [a, b], ([left = 0, right = 0]) => Number(holds(left, right)))
+      : undefined;
 
-const where: Fold = (_, [condition, a, b]) => {
-  const shape = condition && a && b && a.type === b.type && broadcast([condition.shape, a.shape, b.shape]);
-  if (!shape) return undefined;
-  const choose = broadcastIndex(condition.shape, shape);
-  const left = broadcastIndex(a.shape, shape);
-  const right = broadcastIndex(b.shape, shape);
-  return [
-    build(a.type, shape, (index) =>
-      condition.data[choose(index)] ? a.data[left(index)] : b.data[right(index)],
-    ),
-  ];
-};
+const where: Fold = (_, [condition, a, b]) =>
+  condition && a && b && a.type === b.type
+    ? elementwise(a.type, [condition, a, b], ([holds, yes, no]) => (holds ? yes : no))
+    : undefined;
 
 const halfToEven = (value: number): number => {
   const nearest = Math.round(value);

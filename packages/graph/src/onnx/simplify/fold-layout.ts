@@ -1,7 +1,6 @@
 /** Constant forms of operators that move elements and never change them. */
 import { intOf, intsOf, type Node, type Tensor } from '../model.ts';
 import { countOf } from '../tensor-data.ts';
-import type { Fold, Folded } from './constant-tensor.ts';
 import {
   axesOf,
   axisOf,
@@ -9,9 +8,12 @@ import {
   broadcastIndex,
   build,
   coordinatesOf,
+  type Fold,
+  type Folded,
   indexOf,
   numbersOf,
   pick,
+  sliceRange,
   stridesOf,
 } from './constant-tensor.ts';
 
@@ -102,16 +104,6 @@ const concat: Fold = (node, inputs) => {
   ];
 };
 
-/** Start, count and step along one axis, as NumPy cuts it. */
-function cut(size: number, start: number, end: number, step: number): readonly [number, number, number] {
-  const from = start < 0 ? start + size : start;
-  const to = end < 0 ? end + size : end;
-  const clamp = (value: number, low: number, high: number) => Math.min(Math.max(value, low), high);
-  const first = step > 0 ? clamp(from, 0, size) : clamp(from, 0, size - 1);
-  const last = step > 0 ? clamp(to, 0, size) : clamp(to, -1, size - 1);
-  return [first, Math.max(0, Math.ceil((last - first) / step)), step];
-}
-
 const slice: Fold = (_, [data, starts, ends, axesInput, stepsInput]) => {
   if (!data || !starts || !ends) return undefined;
   const from = numbersOf(starts);
@@ -124,7 +116,7 @@ const slice: Fold = (_, [data, starts, ends, axesInput, stepsInput]) => {
     const at = axes.indexOf(axis);
     return at < 0
       ? ([0, size, 1] as const)
-      : cut(size, from[at] as number, to[at] as number, steps[at] as number);
+      : sliceRange(size, from[at] as number, to[at] as number, steps[at] as number);
   });
   const shape = cuts.map(([, count]) => count);
   const strides = stridesOf(data.shape);

@@ -7,7 +7,7 @@
  *   which the kernel refuses.
  */
 import type { KnownValues } from '../infer-shapes.ts';
-import { type Attributes, int, int64Tensor, type Node } from '../model.ts';
+import { type Attributes, int, int64Tensor, type Node, plainNode } from '../model.ts';
 import { numbersOf } from './constant-tensor.ts';
 import type { Scope } from './scope.ts';
 
@@ -27,16 +27,14 @@ function constantList(scope: Scope, node: Node, stem: string, values: readonly n
 }
 
 /** A node in front of another one; its output has its name. */
-function inFront(
+const inFront = (
   scope: Scope,
   node: Node,
   operator: string,
   inputs: readonly string[],
-  attributes: Attributes = {},
-): Node & { readonly outputs: readonly [string] } {
-  const name = scope.session.names.fresh(`${node.outputs[0]}:${operator}`);
-  return { name, operator, domain: '', inputs, outputs: [name], attributes };
-}
+  attributes?: Attributes,
+): Node =>
+  plainNode(operator, inputs, scope.session.names.fresh(`${node.outputs[0]}:${operator}`), attributes);
 
 /** Where in a list of pads for some axes, with a zero behind it, the pads of each axis are. */
 function placesOf(axes: readonly number[], rank: number): readonly number[] | undefined {

@@ -9,18 +9,18 @@ import { expressionCharactersMax, mergedElementsMax, simplifyRoundsMax } from '.
 import { inferShapes, type KnownValue } from '../infer-shapes.ts';
 import {
   type Attribute,
-  float32Tensor,
+  constantTensorOf,
   type Graph,
-  int64Tensor,
   intOf,
   type Model,
   type Node,
+  plainNode,
   type Tensor,
 } from '../model.ts';
 import { createNames, type Names } from '../names.ts';
 import { neededFor } from '../prune.ts';
 import { withRunnableOpset } from '../runnable-opset.ts';
-import { allNames, givenNames, mapSubgraphs, renameGraph, renameValues } from '../subgraphs.ts';
+import { allNames, givenNames, isRepeatable, mapSubgraphs, renameGraph, renameValues } from '../subgraphs.ts';
 import { elementTypeOf } from '../tensor-data.ts';
 import { upgradeModel } from '../upgrade/upgrade-model.ts';
 import { build } from './constant-tensor.ts';
@@ -28,32 +28,6 @@ import { inlineBranch, unrollLoop } from './control-flow.ts';
 import { foldCost, foldNode } from './fold.ts';
 import { hasOtherForm, inRunnableForm } from './runnable-forms.ts';
 import { contentOf, createSession, Scope, type Session } from './scope.ts';
-
-/** Operators whose outputs differ from run to run. */
-const random: ReadonlySet<string> = new Set([
-  ...['RandomNormal', 'RandomNormalLike', 'RandomUniform', 'RandomUniformLike'],
-  ...['Multinomial', 'Bernoulli', 'Dropout'],
-]);
-
-/** The tensor of a Constant node, whichever attribute holds it. */
-function constantOf(node: Node): Tensor | undefined {
-  const [[kind, attribute] = []] = Object.entries(node.attributes);
-  if (kind === undefined || !attribute) return undefined;
-  switch (attribute.kind) {
-    case 'tensor':
-      return attribute.value;
-    case 'float':
-      return float32Tensor('', [attribute.value], []);
-    case 'floats':
-      return float32Tensor('', attribute.value);
-    case 'int':
-      return int64Tensor('', [attribute.value], []);
-    case 'ints':
-      return int64Tensor('', attribute.value);
-    default:
-      return undefined;
-  }
-}
 
 /** The complete contents of a small integer value, if shape inference knows them. */
 function knownTensor(known: KnownValue | undefined): Tensor | undefined {
@@ -86,7 +60,7 @@ function expressionOf(node: Node, session: Session): string | undefined {
   const named = node.inputs.reduce((sum, input) => sum + input.length, 0);
   if (named > session.expressionCharacters) return undefined;
   const attributes = Object.entries(node.attributes).map(attributeKey);
-  if (node.domain !== '' || random.has(node.operator) || attributes.includes(undefined)) return undefined;
+  if (node.domain !== '' || !isRepeatable(node) || attributes.includes(undefined)) return undefined;
   const outputs = node.outputs.map((output) => output !== '');
   const text = JSON.stringify([node.operator, node.inputs, outputs, attributes.sort()]);
   session.expressionCharacters -= text.length;
@@ -133,7 +107,7 @@ function replaced(node: Node, scope: Scope): boolean {
   const [output = ''] = node.outputs;
   switch (node.operator) {
     case 'Constant': {
-      const tensor = constantOf(node);
+      const tensor = constantTensorOf(node);
       if (tensor) scope.addComputed(output, tensor);
       return tensor !== undefined;
     }
@@ -190,15 +164,6 @@ function withoutDead(graph: Graph): Graph {
   return { ...graph, nodes, initializers: graph.initializers.filter(({ name }) => values.has(name)) };
 }
 
-const identity = (name: string, input: string, output: string): Node => ({
-  name,
-  operator: 'Identity',
-  domain: '',
-  inputs: [input],
-  outputs: [output],
-  attributes: {},
-});
-
 /**
  * Gives the graph's outputs their names back: by renaming what gives them, by a copy of a constant, or by Identity.
  * Constants that are outputs come last, in their order.
@@ -220,7 +185,11 @@ function withOutputs(graph: Graph, scope: Scope): Graph {
       computed.add(name);
       constants.set(name, { ...constant.tensor, name });
     } else if (produced.has(value) && !outputs.has(value) && !renamed.has(value)) renamed.set(value, name);
-    else identities.push(identity(nodeNames.fresh(`${name}:Identity`), renamed.get(value) ?? value, name));
+    else
+      identities.push({
+        ...plainNode('Identity', [renamed.get(value) ?? value], name),
+        name: nodeNames.fresh(`${name}:Identity`),
+      });
   }
   const rename = (name: string): string => renamed.get(name) ?? name;
   const nodes = renamed.size > 0 ? scope.nodes.map((node) => renameValues(node, rename)) : scope.nodes;

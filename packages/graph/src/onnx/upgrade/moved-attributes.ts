@@ -1,15 +1,15 @@
 /** Settings that were attributes once and are inputs now. */
-import { int, type Node } from '../model.ts';
+import { floatOf, int, intOf, ints, intsOf, type Node } from '../model.ts';
 import { type Change, type ChangeContext, withAttributes, withInput } from './change.ts';
 
-/** An attribute's value as a constant; a single integer is a list of one unless `scalar`. */
-function constantFrom(node: Node, name: string, context: ChangeContext, scalar: boolean): string | undefined {
+/** An attribute's value as a constant; a single integer is a list of one. */
+function constantFrom(node: Node, name: string, context: ChangeContext): string | undefined {
   const attribute = node.attributes[name];
   switch (attribute?.kind) {
     case 'ints':
       return context.int64s(attribute.value);
     case 'int':
-      return context.int64s([attribute.value], scalar ? [] : [1]);
+      return context.int64s([attribute.value]);
     case 'floats':
       return context.float32s(attribute.value);
     default:
@@ -23,7 +23,7 @@ const moved = (since: number, names: Readonly<Record<string, number>>): Change =
   apply: (node, context) => {
     let changed = withAttributes(node, Object.keys(names));
     for (const [name, index] of Object.entries(names)) {
-      const value = constantFrom(node, name, context, false);
+      const value = constantFrom(node, name, context);
       if (value !== undefined) changed = withInput(changed, index, value);
     }
     return changed;
@@ -35,24 +35,15 @@ const reducedAxes = (since: number): Change => {
   const { apply } = moved(since, { axes: 1 });
   return {
     since,
-    apply: (node, context) => {
-      const axes = node.attributes.axes;
-      return axes?.kind === 'ints' && axes.value.length === 0
-        ? withAttributes(node, ['axes'])
-        : apply(node, context);
-    },
+    apply: (node, context) =>
+      intsOf(node, 'axes')?.length === 0 ? withAttributes(node, ['axes']) : apply(node, context),
   };
 };
 
 const slice: Change = {
   since: 10,
   apply: (node, context) => {
-    const starts = node.attributes.starts;
-    const count = starts?.kind === 'ints' ? starts.value.length : 0;
-    const axes = node.attributes.axes ?? {
-      kind: 'ints',
-      value: Array.from({ length: count }, (_, axis) => axis),
-    };
+    const axes = node.attributes.axes ?? ints([...(intsOf(node, 'starts') ?? []).keys()]);
     const whole = { ...node, attributes: { ...node.attributes, axes } };
     return moved(10, { starts: 1, ends: 2, axes: 3 }).apply(whole, context);
   },
@@ -68,11 +59,9 @@ const pad: Change = {
   since: 11,
   late: true,
   apply: (node, context) => {
-    const value = node.attributes.value;
+    const value = floatOf(node, 'value', 0);
     const changed = moved(11, { pads: 1 }).apply(withAttributes(node, ['value']), context);
-    return value?.kind === 'float' && value.value !== 0
-      ? withInput(changed, 2, scalarLike(context, value.value, node.inputs[0] ?? ''))
-      : changed;
+    return value === 0 ? changed : withInput(changed, 2, scalarLike(context, value, node.inputs[0] ?? ''));
   },
 };
 
@@ -81,10 +70,7 @@ const clip: Change = {
   late: true,
   apply: (node, context) => {
     let changed = withAttributes(node, ['min', 'max']);
-    for (const [name, index] of [
-      ['min', 1],
-      ['max', 2],
-    ] as const) {
+    for (const [name, index] of Object.entries({ min: 1, max: 2 })) {
       const bound = node.attributes[name];
       if (bound?.kind === 'float')
         changed = withInput(changed, index, scalarLike(context, bound.value, node.inputs[0] ?? ''));
@@ -101,10 +87,8 @@ const splitInto: Change = {
 
 const fourierAxis: Change = {
   since: 20,
-  apply: (node, context) => {
-    const axis = node.attributes.axis?.kind === 'int' ? node.attributes.axis.value : 1;
-    return withInput(withAttributes(node, ['axis']), 2, context.int64s([axis], []));
-  },
+  apply: (node, context) =>
+    withInput(withAttributes(node, ['axis']), 2, context.int64s([intOf(node, 'axis', 1)], [])),
 };
 
 const reductions = [

@@ -74,8 +74,6 @@ const perChannel: Change = {
   },
 };
 
-const outputsOf = (node: Node): string => node.outputs[0] ?? '';
-
 /** Before opset 13 the dimensions from `axis` on were one. */
 const overOneAxis: Change = {
   since: 13,
@@ -87,7 +85,7 @@ const overOneAxis: Change = {
     const first = axis < 0 && shape ? axis + shape.length : axis;
     if (first === -1 || shape?.slice(first + 1).every((dimension) => dimension === 1))
       return withAttributes(node, ['axis'], { axis: int(first) });
-    const y = outputsOf(node);
+    const y = node.outputs[0] ?? '';
     const flat = context.fresh(`${y}:flat`);
     context.after('Reshape', [flat, context.op('Shape', [x])], y);
     return {

@@ -33,13 +33,11 @@ interface Round {
   readonly version: number;
   readonly select: (change: Change) => boolean;
   readonly context: Omit<ChangeContext, 'op' | 'after'>;
-  /** Constants made on the way. */
-  readonly constants: Map<string, Tensor>;
 }
 
-function nextChange(node: Node, version: number, round: Round): Change | undefined {
+function nextChange(node: Node, version: number, select: Round['select']): Change | undefined {
   if (node.domain !== '' || !Object.hasOwn(changes, node.operator)) return undefined;
-  return changes[node.operator]?.find((change) => change.since > version && round.select(change));
+  return changes[node.operator]?.find((change) => change.since > version && select(change));
 }
 
 function upgradeNode(node: Node, round: Round): readonly Node[] {
@@ -51,7 +49,7 @@ function upgradeNode(node: Node, round: Round): readonly Node[] {
   };
   let { version } = round;
   for (;;) {
-    const change = nextChange(current, version, round);
+    const change = nextChange(current, version, round.select);
     if (!change) return [...before, current, ...after];
     const behind: Node[] = [];
     const stem = current.outputs.find((output) => output !== '') ?? current.operator;
@@ -113,7 +111,6 @@ function runRound(
   const upgraded = upgradeGraph(graph, {
     version,
     select,
-    constants,
     context: {
       fresh: names.fresh,
       known: (value) => known.get(value),
@@ -154,10 +151,8 @@ export function upgradeModel(model: Model): Model {
   const isNew = model.irVersion >= canonicalIrVersion ? completeOpset : canonicalOpset;
   if (model.opsets[''] !== undefined && version >= isNew) return withRunnableOpset(model);
   const early = runRound(model, version, ({ late }) => !late, new Map());
-  const isLate = ({ domain, operator }: Node): boolean =>
-    domain === '' &&
-    Object.hasOwn(changes, operator) &&
-    (changes[operator] ?? []).some(({ late, since }) => late === true && since > version);
+  const isLate = (node: Node): boolean =>
+    nextChange(node, version, ({ late }) => late === true) !== undefined;
   const upgraded = allNodes(early).some(isLate)
     ? runRound(early, version, ({ late }) => late === true, inferShapes(early))
     : early;

@@ -1,5 +1,5 @@
 import { int, intOf } from '../../../onnx/model.ts';
-import { typeCodes } from '../../element-types.ts';
+import { castTo } from '../../../onnx/tensor-data.ts';
 import { fromFront } from '../../rules/rule.ts';
 import type { StackingRule, StackingRules } from './rule.ts';
 
@@ -17,8 +17,7 @@ const gather: StackingRule = (context) => {
   const { graph } = backward;
   const rows = data[0] ?? 1;
   const indices = context.apart(1);
-  const wide =
-    backward.typeOf(indices) === 'int64' ? indices : op('Cast', [indices], { to: int(typeCodes.int64) });
+  const wide = backward.typeOf(indices) === 'int64' ? indices : op('Cast', [indices], castTo('int64'));
   const starts = graph.int64s(Array.from({ length: batch }, (_, unit) => unit * rows));
   const firsts = op('Reshape', [starts, graph.int64s([batch, ...context.shape(1).map(() => 1)])]);
   return context.again([context.input(0), op('Add', [op('Mod', [wide, graph.int64(rows)]), firsts])]);
