@@ -1,23 +1,26 @@
 /**
- * What gradient rules build with. A `Backward` goes on from a forward model: it tells what is known of values
- * (lookups), adds nodes (building), and makes the values that many rules need from others (derived).
+ * What gradient rules build with. A `Backward` goes on from a forward model: it tells what is known of values, adds
+ * nodes, and makes the values that many rules need from others.
  */
 
+import { areNumbers } from '../onnx/dimension.ts';
 import type { GraphBuilder } from '../onnx/graph-builder.ts';
 import {
   type Attributes,
   type Dimension,
   type ElementType,
+  floatTensor,
   int,
   type Model,
   type Node,
   type Tensor,
   tensorAttribute,
 } from '../onnx/model.ts';
-import { castTo } from '../onnx/tensor-data.ts';
+import { numbersOf } from '../onnx/shape-rules/rule.ts';
+import { castTo, countOf } from '../onnx/tensor-data.ts';
 import { createDimensionValues } from './dimension-values.ts';
 import { AutodiffError } from './errors.ts';
-import { createKnownGraph, type KnownGraph } from './known-graph.ts';
+import { createKnownGraph } from './known-graph.ts';
 
 /** What gradient rules build with: the forward graph, what is known of its values, and nodes to append. */
 export interface Backward {
@@ -61,6 +64,8 @@ export interface Backward {
   zerosLike(value: string): string;
   /** A value with its elements in order in the shape of `like`; by a constant shape wherever that is possible. */
   reshapeLike(value: string, like: string): string;
+  /** A value reshaped to some leading sizes, followed by those of `like` from an axis on. */
+  reshapeBehind(value: string, leading: readonly number[], like: string, from: number): string;
   /** A value repeated to the shape of `like`. */
   expandLike(value: string, like: string): string;
   /** The node that gives a value, also one of the backward graph. */
@@ -81,79 +86,52 @@ function constantTarget(from: readonly Dimension[], to: readonly Dimension[]): r
   return target.filter((size) => size === -1).length <= 1 ? target : undefined;
 }
 
-type Lookups = Pick<
-  Backward,
-  'shapeOf' | 'knownShape' | 'typeOf' | 'numbersOf' | 'constantOf' | 'producerOf'
->;
-type Building = Pick<Backward, 'graph' | 'op' | 'ops' | 'shapeValue' | 'sizeValue' | 'sizesValue'>;
-type Derived = Omit<Backward, keyof Lookups | keyof Building>;
-
-const createLookups = ({ known, constants, producers }: KnownGraph): Lookups => ({
-  shapeOf(value) {
-    const shape = known.get(value)?.shape;
-    if (!shape)
-      throw new AutodiffError(
-        `Cannot differentiate the model: shape inference found no rank for ${value}. ` +
-          'Export the model with declared input shapes.',
-        {
-          code: 'unknown-shape',
-          value,
-        },
-      );
-    return shape;
-  },
-  knownShape: (value) => known.get(value)?.shape,
-  typeOf: (value) => known.get(value)?.type ?? 'float32',
-  numbersOf(value) {
-    const elements = known.get(value)?.elements;
-    return elements?.every((element) => typeof element === 'number') ? (elements as number[]) : undefined;
-  },
-  constantOf: (value) => constants.get(value),
-  producerOf: (value) => producers.get(value),
-});
-
-function createBuilding(graph: GraphBuilder, model: Model, { shapeOf, knownShape }: Lookups): Building {
-  const dimensions = createDimensionValues(graph, model.graph.inputs);
+/** Starts a backward graph on top of a forward model. */
+export function createBackward(model: Model): Backward {
+  const { graph, known, constants, producers } = createKnownGraph(model);
+  const dimensionValues = createDimensionValues(graph, model.graph.inputs);
   const shapeFromSizes = (value: string, { start, end }: Attributes): string | undefined => {
     const shape = knownShape(value);
     const [from, to] = [start, end].map((limit) => (limit?.kind === 'int' ? limit.value : undefined));
-    return shape && dimensions.list(shape.slice(from ?? 0, to ?? shape.length));
+    return shape && dimensionValues(shape.slice(from, to));
   };
-  const op: Backward['op'] = (operator, inputs, attributes = {}, domain = undefined) => {
-    const sizes = operator === 'Shape' ? shapeFromSizes(inputs[0] ?? '', attributes) : undefined;
-    return sizes ?? graph.node(operator, inputs, attributes, `backward.${operator}`, domain);
-  };
-  const sizesValue: Backward['sizesValue'] = (value, axes) => {
-    const shape = shapeOf(value);
-    const sizes = dimensions.list(axes.map((axis) => shape[axis] ?? '?'));
-    return sizes ?? op('Gather', [op('Shape', [value]), graph.int64s(axes)]);
-  };
-  return {
+  const backward: Backward = {
     graph,
-    op,
-    ops(operator, inputs, outputs, attributes = {}, domain = undefined) {
+    op(operator, inputs, attributes = {}, domain = undefined) {
+      const sizes = operator === 'Shape' ? shapeFromSizes(inputs[0] ?? '', attributes) : undefined;
+      return sizes ?? graph.node(operator, inputs, attributes, `backward.${operator}`, domain);
+    },
+    ops(operator, inputs, outputs, attributes, domain) {
       const stems = Array.from({ length: outputs }, () => `backward.${operator}`);
       return graph.nodes(operator, inputs, stems, attributes, domain);
     },
+    shapeOf(value) {
+      const shape = knownShape(value);
+      if (shape) return shape;
+      throw new AutodiffError(
+        `Cannot differentiate the model: shape inference found no rank for ${value}. ` +
+          'Export the model with declared input shapes.',
+        { code: 'unknown-shape', value },
+      );
+    },
+    knownShape: (value) => known.get(value)?.shape,
+    typeOf: (value) => known.get(value)?.type ?? 'float32',
+    numbersOf: (value) => numbersOf(known.get(value)),
+    constantOf: (value) => constants.get(value),
+    producerOf: (value) => producers.get(value),
     shapeValue: (value) => op('Shape', [value]),
     sizeValue: (value, axis) => sizesValue(value, [axis]),
-    sizesValue,
-  };
-}
-
-function createDerived({ shapeOf, knownShape, typeOf }: Lookups, building: Building): Derived {
-  const { graph, op, shapeValue, sizesValue } = building;
-  const derived: Derived = {
+    sizesValue(value, axes) {
+      const shape = shapeOf(value);
+      const sizes = dimensionValues(axes.map((axis) => shape[axis] ?? '?'));
+      return sizes ?? op('Gather', [shapeValue(value), graph.int64s(axes)]);
+    },
     countValue(value, axes) {
       const shape = shapeOf(value);
       const sizes = axes.map((axis) => shape[axis]);
-      if (sizes.every((size) => typeof size === 'number'))
-        return derived.number(
-          sizes.reduce((product, size) => product * size, 1),
-          value,
-        );
+      if (areNumbers(sizes)) return backward.number(countOf(sizes), value);
       const count = op('ReduceProd', [sizesValue(value, axes)], { keepdims: int(0) });
-      return derived.castLike(count, value);
+      return backward.castLike(count, value);
     },
     number(value, like) {
       const type = typeOf(like);
@@ -161,10 +139,7 @@ function createDerived({ shapeOf, knownShape, typeOf }: Lookups, building: Build
       if (type === 'float64') return graph.float64(value);
       throw new AutodiffError(
         `Cannot differentiate ${type} values: only float32 and float64 are supported. Export the model in float32.`,
-        {
-          code: 'unsupported',
-          type,
-        },
+        { code: 'unsupported', type },
       );
     },
     castLike(value, like) {
@@ -174,8 +149,7 @@ function createDerived({ shapeOf, knownShape, typeOf }: Lookups, building: Build
     },
     zerosLike(value) {
       const type = typeOf(value);
-      const data = type === 'float64' ? Float64Array.of(0) : Float32Array.of(0);
-      const zero: Tensor = { name: '', type, shape: [1], data };
+      const zero = { ...floatTensor('', type, [0], [1]), type };
       return op('ConstantOfShape', [shapeValue(value)], { value: tensorAttribute(zero) });
     },
     reshapeLike(value, like) {
@@ -184,15 +158,14 @@ function createDerived({ shapeOf, knownShape, typeOf }: Lookups, building: Build
       if (constant) return op('Reshape', [value, graph.int64s(constant)]);
       return op('Reshape', [value, shapeValue(like)], shape?.includes(0) ? allowZero : {});
     },
+    reshapeBehind(value, leading, like, from) {
+      const sizes = shapeOf(like).slice(from);
+      if (areNumbers(sizes)) return op('Reshape', [value, graph.int64s([...leading, ...sizes])]);
+      const lists = [graph.int64s(leading), op('Shape', [like], { start: int(from) })];
+      return op('Reshape', [value, op('Concat', lists, { axis: int(0) })]);
+    },
     expandLike: (value, like) => op('Expand', [value, shapeValue(like)]),
   };
-  return derived;
-}
-
-/** Starts a backward graph on top of a forward model. */
-export function createBackward(model: Model): Backward {
-  const knownGraph = createKnownGraph(model);
-  const lookups = createLookups(knownGraph);
-  const building = createBuilding(knownGraph.graph, model, lookups);
-  return { ...lookups, ...building, ...createDerived(lookups, building) };
+  const { op, shapeOf, knownShape, typeOf, shapeValue, sizesValue } = backward;
+  return backward;
 }

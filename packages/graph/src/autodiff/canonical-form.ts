@@ -1,4 +1,4 @@
-import type { Model, Tensor, ValueInfo } from '../onnx/model.ts';
+import type { Model, ValueInfo } from '../onnx/model.ts';
 import { pruneModel } from '../onnx/prune.ts';
 import { simplifyModel } from '../onnx/simplify/simplify-model.ts';
 import { runPasses } from './passes/pass.ts';
@@ -22,15 +22,10 @@ export function canonicalForm(model: Model, { loss, parameters }: DifferentiateR
     },
   };
   const lowered = runPasses(simplifyModel(pruneModel(opened, [loss])), loweringPasses, parameters);
-  return closed(lowered, withData, asInputs);
-}
-
-/** Puts the data of parameters back. */
-function closed(model: Model, withData: readonly Tensor[], asInputs: readonly ValueInfo[]): Model {
   const added = new Set(asInputs.map(({ name }) => name));
-  const { graph } = model;
+  const { graph } = lowered;
   return {
-    ...model,
+    ...lowered,
     graph: {
       ...graph,
       inputs: graph.inputs.filter(({ name }) => !added.has(name)),

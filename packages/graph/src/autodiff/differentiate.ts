@@ -6,7 +6,7 @@
 import type { Model } from '../onnx/model.ts';
 import { createBackward } from './backward.ts';
 import { canonicalForm } from './canonical-form.ts';
-import { AutodiffError } from './errors.ts';
+import { badRequest } from './errors.ts';
 import { gradientOutputs, outputGradients } from './output-gradients.ts';
 import { checkRequest, type DifferentiateRequest, requireGradients } from './request.ts';
 import { appendGradients } from './reverse.ts';
@@ -27,12 +27,9 @@ export function differentiate(model: Model, request: DifferentiateRequest): Mode
   const backward = createBackward(forward);
   const lossShape = backward.knownShape(loss) ?? [];
   if (lossShape.length !== 0)
-    throw new AutodiffError(
+    throw badRequest(
       `The loss ${loss} must be a scalar, but has shape [${lossShape}]. Reduce it to a mean or a sum.`,
-      {
-        code: 'bad-request',
-        loss,
-      },
+      { loss },
     );
   const gradients = appendGradients(backward, {
     nodes: forward.graph.nodes,

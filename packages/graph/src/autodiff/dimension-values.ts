@@ -5,18 +5,16 @@
  * one-element lists. Each value is made once.
  */
 
+import { areNumbers } from '../onnx/dimension.ts';
 import type { GraphBuilder } from '../onnx/graph-builder.ts';
 import { type Attributes, type Dimension, int, type ValueInfo } from '../onnx/model.ts';
 import { type Polynomial, parse as parsePolynomial } from '../onnx/polynomial.ts';
 
-/** Gives int64 lists of one element or of many; absent where a symbol is no dimension of an input. */
-export interface DimensionValues {
-  size(dimension: Dimension): string | undefined;
-  list(dimensions: readonly Dimension[]): string | undefined;
-}
-
 /** The rounded quotient that a symbol's text stands for. */
 const quotient = /^floor\((.+)\/(\d+)\)$/;
+
+/** Gives an int64 list; absent where a symbol is no dimension of an input. */
+type DimensionValues = (dimensions: readonly Dimension[]) => string | undefined;
 
 /** Starts without any values; `inputs` are those of the graph that `graph` builds. */
 export function createDimensionValues(graph: GraphBuilder, inputs: readonly ValueInfo[]): DimensionValues {
@@ -38,7 +36,7 @@ export function createDimensionValues(graph: GraphBuilder, inputs: readonly Valu
     if (place) return op('Shape', [place[0]], { start: int(place[1]), end: int(place[1] + 1) });
     const [, top, by] = quotient.exec(symbol) ?? [];
     if (top === undefined || by === undefined) return undefined;
-    const whole = values.size(top.replace(/^\((.*)\)$/, '$1'));
+    const whole = sizeOf(top.replace(/^\((.*)\)$/, '$1'));
     return whole && op('Div', [whole, graph.int64s([Number(by)])]);
   };
   const polynomialSize = (polynomial: Polynomial): string | undefined => {
@@ -53,22 +51,18 @@ export function createDimensionValues(graph: GraphBuilder, inputs: readonly Valu
       : undefined;
   };
 
-  const values: DimensionValues = {
-    size(dimension) {
-      if (typeof dimension === 'number') return graph.int64s([dimension]);
-      const polynomial = dimension === '?' ? undefined : parsePolynomial(dimension);
-      return polynomial && polynomial.size > 0
-        ? once(dimension, () => polynomialSize(polynomial))
-        : undefined;
-    },
-    list(dimensions) {
-      if (dimensions.every((dimension) => typeof dimension === 'number')) return graph.int64s(dimensions);
-      if (dimensions.length === 1) return values.size(dimensions[0] as Dimension);
-      return once(`[${dimensions}]`, () => {
-        const parts = dimensions.map((dimension) => values.size(dimension));
-        return parts.every((part) => part !== undefined) ? op('Concat', parts, { axis: int(0) }) : undefined;
-      });
-    },
+  const sizeOf = (dimension: Dimension): string | undefined => {
+    if (typeof dimension === 'number') return graph.int64s([dimension]);
+    const polynomial = dimension === '?' ? undefined : parsePolynomial(dimension);
+    return polynomial && polynomial.size > 0 ? once(dimension, () => polynomialSize(polynomial)) : undefined;
   };
-  return values;
+
+  return (dimensions) => {
+    if (areNumbers(dimensions)) return graph.int64s(dimensions);
+    if (dimensions.length === 1) return sizeOf(dimensions[0] as Dimension);
+    return once(`[${dimensions}]`, () => {
+      const parts = dimensions.map(sizeOf);
+      return parts.every((part) => part !== undefined) ? op('Concat', parts, { axis: int(0) }) : undefined;
+    });
+  };
 }

@@ -20,5 +20,5 @@ export class AutodiffError extends FactError<
   | 'wrong-gradient'
 > {}
 
-export const badRequest = (message: string, facts: object): AutodiffError =>
+export const badRequest = (message: string, facts: object = {}): AutodiffError =>
   new AutodiffError(message, { code: 'bad-request', ...facts });

@@ -60,11 +60,7 @@ export function estimateMemory(model: Model, sizes: Readonly<Record<string, numb
     }
     return elements * elementFormats[value.type].bytes;
   };
-  const sum = (names: Iterable<string>): number => {
-    let total = 0;
-    for (const name of names) total += bytesOf(name);
-    return total;
-  };
+  const sum = (names: readonly string[]): number => names.reduce((total, name) => total + bytesOf(name), 0);
   const { nodes, inputs, initializers, outputs } = model.graph;
   const given = [...inputs, ...initializers].map(({ name }) => name);
   const kept = new Set([...given, ...outputs.map(({ name }) => name)]);

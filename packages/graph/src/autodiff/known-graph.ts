@@ -4,7 +4,14 @@
  */
 import { createGraphBuilder, type GraphBuilder } from '../onnx/graph-builder.ts';
 import { inferNode, inferShapes, type KnownValue } from '../onnx/infer-shapes.ts';
-import type { ElementType, Model, Node, Tensor } from '../onnx/model.ts';
+import {
+  float32Tensor,
+  floatTensor,
+  int64Tensor,
+  type Model,
+  type Node,
+  type Tensor,
+} from '../onnx/model.ts';
 import { AutodiffError } from './errors.ts';
 
 /** What is known of the values of a graph; the maps grow with it. */
@@ -16,11 +23,12 @@ export interface KnownGraph {
   readonly constants: ReadonlyMap<string, Tensor>;
 }
 
-/** Numbers that an int64 constant can hold; a rule may have computed them from what a stranger wrote. */
-function wholeNumbers(values: readonly number[]): readonly number[] {
-  const bad = values.find((value) => !Number.isSafeInteger(value));
-  if (bad === undefined) return values;
-  throw new AutodiffError(`expected whole numbers below 2^53 as sizes, got ${bad}`, { code: 'unsupported' });
+/** A number that an int64 constant can hold; a rule may have computed it from what a stranger wrote. */
+function whole(value: number): number {
+  if (Number.isSafeInteger(value)) return value;
+  throw new AutodiffError(`expected whole numbers below 2^53 as sizes, got ${value}`, {
+    code: 'unsupported',
+  });
 }
 
 /** Goes on from a model. */
@@ -32,12 +40,7 @@ export function createKnownGraph(model: Model): KnownGraph {
     for (const output of node.outputs) if (output !== '') producers.set(output, node);
   };
   model.graph.nodes.forEach(noteProducer);
-  const noteConstant = (
-    name: string,
-    type: ElementType,
-    shape: readonly number[],
-    data: Tensor['data'],
-  ): string => {
+  const noteConstant = ({ name, type, shape, data }: Tensor): string => {
     constants.set(name, { name, type, shape, data });
     const listed = type === 'int64' && shape.length <= 1;
     known.set(name, { type, shape, elements: listed ? Array.from(data, Number) : undefined });
@@ -57,17 +60,11 @@ export function createKnownGraph(model: Model): KnownGraph {
       known.set(name, { type, shape });
       return inner.input(name, type, shape);
     },
-    initializer: (tensor) => noteConstant(inner.initializer(tensor), tensor.type, tensor.shape, tensor.data),
-    int64s(values) {
-      const data = BigInt64Array.from(wholeNumbers(values), BigInt);
-      return noteConstant(inner.int64s(values), 'int64', [values.length], data);
-    },
-    int64(value) {
-      const data = BigInt64Array.from(wholeNumbers([value]), BigInt);
-      return noteConstant(inner.int64(value), 'int64', [], data);
-    },
-    float32: (value) => noteConstant(inner.float32(value), 'float32', [], Float32Array.of(value)),
-    float64: (value) => noteConstant(inner.float64(value), 'float64', [], Float64Array.of(value)),
+    initializer: (tensor) => noteConstant({ ...tensor, name: inner.initializer(tensor) }),
+    int64s: (values) => noteConstant(int64Tensor(inner.int64s(values.map(whole)), values)),
+    int64: (value) => noteConstant(int64Tensor(inner.int64(whole(value)), [value], [])),
+    float32: (value) => noteConstant(float32Tensor(inner.float32(value), [value], [])),
+    float64: (value) => noteConstant(floatTensor(inner.float64(value), 'float64', [value], [])),
     node: (operator, inputs, attributes = {}, output = operator, domain = undefined) =>
       graph.nodes(operator, inputs, [output], attributes, domain)[0] as string,
     nodes(operator, inputs, stems, attributes = {}, domain = undefined) {

@@ -1,5 +1,5 @@
 import type { Model } from '../onnx/model.ts';
-import { AutodiffError } from './errors.ts';
+import { badRequest } from './errors.ts';
 
 /** What an entry of a model's metadata must be; it may come from anywhere. */
 export interface MetadataFormat<T> {
@@ -20,10 +20,7 @@ export function readMetadata<T>(model: Model, { key, expected, holds }: Metadata
     value = undefined;
   }
   if (holds(value)) return value;
-  throw new AutodiffError(`metadata ${key}: expected ${expected} as JSON, got ${json.slice(0, 60)}`, {
-    code: 'bad-request',
-    key,
-  });
+  throw badRequest(`metadata ${key}: expected ${expected} as JSON, got ${json.slice(0, 60)}`, { key });
 }
 
 /** Whether a value is an object with text under the named keys. */

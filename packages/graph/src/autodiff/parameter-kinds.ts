@@ -1,23 +1,6 @@
-import type { Model, Node, Tensor } from '../onnx/model.ts';
-import { usedValues } from '../onnx/subgraphs.ts';
+import type { Model, Tensor } from '../onnx/model.ts';
+import { readersIn } from '../onnx/subgraphs.ts';
 import { kindDepth } from './defaults.ts';
-
-/** Where a value is used: by which operator, and as which of its inputs; -1 inside a graph that the operator has. */
-interface Use {
-  readonly node: Node;
-  readonly position: number;
-}
-
-function usesOf({ graph }: Model): ReadonlyMap<string, readonly Use[]> {
-  const uses = new Map<string, Use[]>();
-  for (const node of graph.nodes)
-    for (const name of usedValues(node)) {
-      const known = uses.get(name) ?? [];
-      known.push({ node, position: node.inputs.indexOf(name) });
-      uses.set(name, known);
-    }
-  return uses;
-}
 
 /**
  * Numbers that are equal for parameters of one shape which the graph uses in the same way, as far as a few operators
@@ -28,7 +11,7 @@ export function parameterKinds(
   inputs: Readonly<Record<string, Tensor>>,
   parameters: readonly string[],
 ): ReadonlyMap<string, number> {
-  const uses = usesOf(model);
+  const uses = readersIn(model.graph.nodes);
   const numbers = new Map<string, number>();
   const numberOf = (text: string): number => {
     const number = numbers.get(text) ?? numbers.size;
@@ -40,8 +23,8 @@ export function parameterKinds(
     const behind = kinds;
     const kindOf = (name: string): number => {
       const words = (uses.get(name) ?? []).map(
-        ({ node, position }) =>
-          `${node.domain}:${node.operator}.${position}(${node.outputs.map((output) => behind.get(output))})`,
+        ({ domain, operator, inputs: read, outputs }) =>
+          `${domain}:${operator}.${read.indexOf(name)}(${outputs.map((output) => behind.get(output))})`,
       );
       return numberOf([...new Set(words)].toSorted().join(' '));
     };

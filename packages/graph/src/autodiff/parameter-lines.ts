@@ -3,7 +3,7 @@ import { createRandom } from '@murmuration/base';
 import type { Model, Tensor } from '../onnx/model.ts';
 import { pruneModel } from '../onnx/prune.ts';
 import type { Line } from './compare-line.ts';
-import { AutodiffError } from './errors.ts';
+import { AutodiffError, badRequest } from './errors.ts';
 import { gradientName } from './request.ts';
 
 /** Runs a model on inputs by name and gives its outputs by name, as floats: all, or at least those that are wanted. */
@@ -77,10 +77,7 @@ export function drawnCourse(subject: Subject, distance: number, seed: string): C
 export function pointOf(inputs: Readonly<Record<string, Tensor>>, parameter: string): Values {
   const data = inputs[parameter]?.data;
   if (data instanceof Float32Array || data instanceof Float64Array) return data;
-  throw new AutodiffError(`parameter ${parameter}: expected float values among the inputs, got none`, {
-    code: 'bad-request',
-    parameter,
-  });
+  throw badRequest(`parameter ${parameter}: expected float values among the inputs, got none`, { parameter });
 }
 
 /** A parameter's gradient among the outputs. Throws `AutodiffError` `wrong-gradient` for another number of values. */

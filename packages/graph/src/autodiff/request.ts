@@ -1,6 +1,6 @@
 import type { Model } from '../onnx/model.ts';
 import { allNames } from '../onnx/subgraphs.ts';
-import { AutodiffError } from './errors.ts';
+import { AutodiffError, badRequest } from './errors.ts';
 import type { GradientRules } from './rules/rule.ts';
 
 /** What to differentiate: a scalar value by float inputs or initializers of the graph. */
@@ -26,7 +26,7 @@ const isFloat = (type: string): boolean => type === 'float32' || type === 'float
 /** Throws `AutodiffError` `bad-request` unless the loss and the parameters are values that a gradient exists for. */
 export function checkRequest(model: Model, { loss, parameters }: DifferentiateRequest): void {
   const bad = (message: string): never => {
-    throw new AutodiffError(message, { code: 'bad-request', loss, parameters });
+    throw badRequest(message, { loss, parameters });
   };
   if (!model.graph.nodes.some((node) => node.outputs.includes(loss)))
     bad(`loss ${loss}: expected a value that a node gives`);

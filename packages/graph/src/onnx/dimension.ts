@@ -21,6 +21,10 @@ import {
 /** The dimension of which nothing is known. */
 export const unknown = '?';
 
+/** Whether sizes are fixed. */
+export const areNumbers = (sizes: readonly (Dimension | undefined)[]): sizes is readonly number[] =>
+  sizes.every((size) => typeof size === 'number');
+
 const polynomialOf = (dimension: Dimension): Polynomial | undefined =>
   typeof dimension === 'string'
     ? parse(dimension)

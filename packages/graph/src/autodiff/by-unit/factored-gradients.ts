@@ -8,12 +8,11 @@
 
 import { inferShapes } from '../../onnx/infer-shapes.ts';
 import { floatOf, int, intOf, ints, type Model, microsoft, type Node } from '../../onnx/model.ts';
-import { castTo } from '../../onnx/tensor-data.ts';
+import { castTo, countOf } from '../../onnx/tensor-data.ts';
 import type { Backward } from '../backward.ts';
 import { appendGradients, dependenciesOf } from '../reverse.ts';
 import type { GradientRules } from '../rules/rule.ts';
-import type { GradientPart, UnitFactors } from './gradient-parts.ts';
-import { inFloat64 } from './gradient-parts.ts';
+import { type GradientPart, inFloat64, type UnitFactors } from './gradient-parts.ts';
 import { limited, sumOf } from './unit-norms.ts';
 
 const products: ReadonlySet<string> = new Set(['MatMul', 'FusedMatMul', 'Gemm']);
@@ -44,23 +43,22 @@ function usesRows(node: Node, weight: string): boolean {
  * factors also take less time to measure than they do to multiply.
  */
 export function factoredParameters(
-  { graph, ...rest }: Model,
+  model: Model,
   samples: ReadonlySet<string>,
   parameters: readonly string[],
 ): ReadonlySet<string> {
-  const known = inferShapes({ graph, ...rest });
+  const known = inferShapes(model);
   const sizes = (value = ''): readonly number[] => known.get(value)?.shape?.map(Number) ?? [Number.NaN];
-  const count = (shape: readonly number[]): number => shape.reduce((product, size) => product * size, 1);
   const dependent = new Set(samples);
   const readers = new Map<string, Node[]>(parameters.map((name) => [name, []]));
-  for (const node of graph.nodes) {
+  for (const node of model.graph.nodes) {
     const read = dependenciesOf(node);
     if (read.some((value) => dependent.has(value))) for (const output of node.outputs) dependent.add(output);
     for (const value of new Set(read)) readers.get(value)?.push(node);
   }
   const factorSizes = (node: Node): number => {
     const [from, to] = [sizes(node.inputs[node.operator === 'Gather' ? 1 : 0]), sizes(node.outputs[0])];
-    return count(from) + count(to);
+    return countOf(from) + countOf(to);
   };
   const isFactored = (weight: string): boolean => {
     const uses = readers.get(weight) ?? [];
@@ -69,7 +67,7 @@ export function factoredParameters(
       return usesRows(node, weight) && dependent.has(other) && sizes(other).length > 0;
     });
     const total = uses.reduce((sum, node) => sum + factorSizes(node), 0);
-    return sizes(weight).length === 2 && uses.length > 0 && isDirect && total < count(sizes(weight));
+    return sizes(weight).length === 2 && uses.length > 0 && isDirect && total < countOf(sizes(weight));
   };
   return new Set(parameters.filter(isFactored));
 }

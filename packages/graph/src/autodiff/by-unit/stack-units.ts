@@ -4,6 +4,7 @@
  * all. Where both meet, a second node is added that computes the same from a copy of the parameters for each unit. Its
  * output is never read, but by its gradient rules each unit's copy gets a gradient of its own.
  */
+import { areNumbers } from '../../onnx/dimension.ts';
 import { type Model, type Node, randomOperators } from '../../onnx/model.ts';
 import { renameValues, subgraphsOf } from '../../onnx/subgraphs.ts';
 import { type Backward, createBackward } from '../backward.ts';
@@ -77,8 +78,7 @@ class Stacking {
 
   shapeOf(node: Node, value: string): readonly number[] {
     const shape = value === '' ? [] : this.#one.shapeOf(value);
-    const sizes = shape.filter((size) => typeof size === 'number');
-    if (sizes.length === shape.length) return sizes;
+    if (areNumbers(shape)) return shape;
     throw notByUnit(node, `expected a known shape of ${value}, got [${shape}]`);
   }
 
@@ -132,7 +132,7 @@ class Stacking {
           node.domain,
           into,
         ),
-      inputs: node.inputs.length,
+      indices: [...node.inputs.keys()],
       has: (index) => (node.inputs[index] ?? '') !== '',
       isStacked: (index) => heldAt(index).isStacked,
       outputShape: (index) => this.shapeOf(node, node.outputs[index] ?? ''),

@@ -8,7 +8,7 @@ import type { ElementType, Model, Tensor } from '../../onnx/model.ts';
 import { elementFormats } from '../../onnx/tensor-data.ts';
 import { tensorPieces } from '../../onnx/tensor-pieces.ts';
 import { blockLength } from '../defaults.ts';
-import { AutodiffError } from '../errors.ts';
+import { type AutodiffError, badRequest } from '../errors.ts';
 import { hasTexts, readMetadata } from '../metadata.ts';
 
 /** The metadata key under which weights that are inputs and never train are listed, as JSON. */
@@ -35,10 +35,7 @@ export interface FrozenValues {
 }
 
 export const noSuchWeight = (name: string): AutodiffError =>
-  new AutodiffError(`expected the frozen weight ${name}, got none of that name`, {
-    code: 'bad-request',
-    name,
-  });
+  badRequest(`expected the frozen weight ${name}, got none of that name`, { name });
 
 /** The values of tensors where they lie. */
 export function frozenValues(tensors: readonly Pick<Tensor, 'name' | 'data'>[] = []): FrozenValues {
@@ -89,10 +86,10 @@ export function frozenOf(model: Model): readonly FrozenWeight[] {
   for (const { name, shape } of list) {
     const input = inputs.get(name);
     if (input?.type !== 'float32' || input.shape?.join() !== shape.join())
-      throw new AutodiffError(
+      throw badRequest(
         `metadata ${frozenKey}: expected ${name} to be a float32 input of shape [${shape}], ` +
           `got ${input ? `${input.type} [${input.shape}]` : 'no such input'}`,
-        { code: 'bad-request', name },
+        { name },
       );
   }
   return list;

@@ -2,7 +2,7 @@
 
 import { fromHalves, toHalves } from '@murmuration/base';
 import { rawBytes } from '../../onnx/tensor-data.ts';
-import { AutodiffError } from '../errors.ts';
+import { badRequest } from '../errors.ts';
 import { fromBytes, fromNibbles, toBytes, toNibbles } from './block-values.ts';
 import {
   type FrozenValues,
@@ -101,8 +101,7 @@ export function storeWeights(weights: readonly FrozenWeight[], values: FrozenVal
 export function readWeights(weights: readonly FrozenWeight[], blob: Uint8Array): FrozenValues {
   const { parts, bytes } = storedLayout(weights);
   if (blob.length !== bytes)
-    throw new AutodiffError(`frozen weights: expected ${bytes} bytes, got ${blob.length}`, {
-      code: 'bad-request',
+    throw badRequest(`frozen weights: expected ${bytes} bytes, got ${blob.length}`, {
       expected: bytes,
       length: blob.length,
     });

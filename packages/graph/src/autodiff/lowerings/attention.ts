@@ -102,17 +102,15 @@ export function attend(
 export const hideUnless = ({ op, backward }: LoweringContext, condition: string, like: string): string =>
   op('Where', [condition, backward.number(0, like), backward.number(hiddenScore, like)]);
 
-/** Positions 0 … length − 1 of the axis before the last, as a column or a row. */
-function positions(context: LoweringContext, value: string, as: 'column' | 'row'): string {
-  const { op, backward } = context;
+/** Positions 0 … length − 1 of the axis before the last. */
+export function positionsOf({ op, backward }: LoweringContext, value: string): string {
   const { graph } = backward;
   const length = backward.shapeOf(value)[2];
   const count =
     typeof length === 'number'
       ? graph.int64(length)
       : op('Squeeze', [backward.sizeValue(value, 2), graph.int64s([0])]);
-  const range = op('Range', [graph.int64(0), count, graph.int64(1)]);
-  return op('Unsqueeze', [range, graph.int64s([as === 'column' ? 1 : 0])]);
+  return op('Range', [graph.int64(0), count, graph.int64(1)]);
 }
 
 /**
@@ -130,8 +128,8 @@ export function causalBias(
   const { op, backward, shapeOf } = context;
   const lengths = [shapeOf(query)[2], shapeOf(key)[2]];
   const make = (): string => {
-    const columns = positions(context, key, 'row');
-    const own = positions(context, query, 'column');
+    const columns = op('Unsqueeze', [positionsOf(context, key), backward.graph.int64s([0])]);
+    const own = op('Unsqueeze', [positionsOf(context, query), backward.graph.int64s([1])]);
     const rows = earlier === '' ? own : op('Add', [own, backward.sizeValue(earlier, 2)]);
     const past = op('GreaterOrEqual', [rows, columns]);
     if (window <= 0) return hideUnless(context, past, query);

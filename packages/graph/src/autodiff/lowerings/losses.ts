@@ -1,11 +1,9 @@
-import { type Dimension, int, intOf, ints, textOf } from '../../onnx/model.ts';
+import { int, intOf, ints, textOf } from '../../onnx/model.ts';
 import { castTo } from '../../onnx/tensor-data.ts';
 import type { Lowering, LoweringContext, Lowerings } from './lowering.ts';
 
 /** The axis of the classes in scores. */
 const classAxis = 1;
-
-const axesOf = (shape: readonly Dimension[]): readonly number[] => [...shape.keys()];
 
 interface Labels {
   /** The label of each row; class 0 where it is to be ignored. */
@@ -33,7 +31,7 @@ function labelsOf({ op, backward, node, input, shapeOf }: LoweringContext): Labe
 
 /** Scores of each position as rows over the classes. */
 function rowsOf({ op, backward, input, shapeOf }: LoweringContext): string {
-  const axes = axesOf(shapeOf(input(0)));
+  const axes = [...shapeOf(input(0)).keys()];
   if (axes.length === 2) return input(0);
   const perm = ints([...axes.toSpliced(classAxis, 1), classAxis]);
   const classes = shapeOf(input(0))[classAxis];
@@ -48,7 +46,7 @@ function rowsOf({ op, backward, input, shapeOf }: LoweringContext): string {
 
 /** Rows over the classes in the shape of the scores. */
 function asScores({ op, backward, input, shapeOf }: LoweringContext, rows: string): string {
-  const axes = axesOf(shapeOf(input(0)));
+  const axes = [...shapeOf(input(0)).keys()];
   if (axes.length === 2) return rows;
   const order = [...axes.toSpliced(classAxis, 1), classAxis];
   const spread = op('Reshape', [rows, backward.sizesValue(input(0), order)]);

@@ -7,6 +7,7 @@ import {
   attend,
   causalBias,
   joinHeads,
+  positionsOf,
   refusePast,
   scaleOf,
   splitHeads,
@@ -34,21 +35,17 @@ const unsqueezed = ({ op, backward }: LoweringContext, value: string, axes: read
  */
 function paddingBias(context: LoweringContext, mask: string, key: string): string {
   const { op, backward, shapeOf, node } = context;
-  const { graph } = backward;
   const rank = shapeOf(mask).length;
   if (rank < 1 || rank > 3) context.refuse(`expected a mask of 1 to 3 dimensions, got ${rank}`);
-  const length = shapeOf(key)[2];
   const present = (): string => {
     if (rank > 1) return op('Cast', [mask], castTo('bool'));
     const batch = shapeOf(context.input(0))[0];
     if (typeof batch === 'number' && shapeOf(mask)[0] !== batch)
       context.refuse(`expected one length for each of ${batch} sequences, got [${shapeOf(mask)}]`);
-    const count =
-      typeof length === 'number'
-        ? graph.int64(length)
-        : op('Squeeze', [backward.sizeValue(key, 2), graph.int64s([0])]);
-    const positions = op('Range', [graph.int64(0), count, graph.int64(1)]);
-    return op('Less', [positions, unsqueezed(context, op('Cast', [mask], castTo('int64')), [1])]);
+    return op('Less', [
+      positionsOf(context, key),
+      unsqueezed(context, op('Cast', [mask], castTo('int64')), [1]),
+    ]);
   };
   const shaped = unsqueezed(context, present(), rank === 3 ? [1] : [1, 2]);
   const score = floatOf(node, 'mask_filter_value', paddingScore);

@@ -5,7 +5,6 @@
  * the longest keep their state from their end on, and their outputs there are zero.
  */
 
-import type { GraphBuilder } from '../../onnx/graph-builder.ts';
 import {
   type Attributes,
   type ElementType,
@@ -17,7 +16,7 @@ import {
   textOf,
 } from '../../onnx/model.ts';
 import { castTo } from '../../onnx/tensor-data.ts';
-import { type Activation, type AddNode, activate, activationsOf } from './activations.ts';
+import { type Activation, type AddNode, activationsOf } from './activations.ts';
 import type { Lowering, LoweringContext, Lowerings } from './lowering.ts';
 
 /** A cell: how one step makes new states from the last ones. */
@@ -27,7 +26,7 @@ interface Cell {
   /** Positions of the inputs with the initial states. */
   readonly states: readonly number[];
   /** Whether the biases of the recurrent product are added inside the step. */
-  innerBias(context: LoweringContext): boolean;
+  innerBias?(context: LoweringContext): boolean;
   step(step: Step): readonly string[];
 }
 
@@ -46,8 +45,6 @@ interface Direction {
 interface Step {
   readonly context: LoweringContext;
   readonly direction: Direction;
-  readonly hidden: number;
-  readonly body: GraphBuilder;
   readonly op: AddNode;
   /** The inputs' share [batch, gates·hidden]. */
   readonly x: string;
@@ -66,7 +63,6 @@ const rnn: Cell = {
   gates: 1,
   activations: ['Tanh'],
   states: [5],
-  innerBias: () => false,
   step({ op, x, states, direction, activate }) {
     return [activate(0, op('Gemm', [states[0] as string, direction.weights, x], transposed))];
   },
@@ -110,7 +106,6 @@ const lstm: Cell = {
   gates: 4,
   activations: ['Sigmoid', 'Tanh', 'Tanh'],
   states: [5, 6],
-  innerBias: () => false,
   step(step) {
     const { context, op, x, states, direction, number, split, activate } = step;
     const [h = '', c = ''] = states;
@@ -216,8 +211,6 @@ function buildBody({ context, cell, direction, type, masked, givesSteps }: BodyI
   const next = cell.step({
     context,
     direction,
-    hidden: hiddenSize(context),
-    body,
     op,
     x,
     states,
@@ -230,7 +223,7 @@ function buildBody({ context, cell, direction, type, masked, givesSteps }: BodyI
         { axis: int(-1) },
       ),
     activate: (index, value, asIs = false) =>
-      activate(op, direction.activations[index] as Activation, asIs ? value : clipped(value), number),
+      (direction.activations[index] as Activation)(op, asIs ? value : clipped(value), number),
   });
   const kept = next.map((state, index) =>
     masked ? op('Where', [mask, state, states[index] as string]) : state,
@@ -269,7 +262,7 @@ function lowerDirection(
 function biasesOf(context: LoweringContext, cell: Cell, bias: string): readonly [string, string] {
   if (bias === '') return ['', ''];
   const [outer = '', inner = ''] = splitRows(context, bias, [cell.gates, cell.gates]);
-  return cell.innerBias(context) ? [outer, inner] : [context.op('Add', [outer, inner]), ''];
+  return cell.innerBias?.(context) ? [outer, inner] : [context.op('Add', [outer, inner]), ''];
 }
 
 const lowering =

@@ -1,8 +1,7 @@
-import { inferShapes } from '../../onnx/infer-shapes.ts';
 import { type Dimension, intsOf, type Model, type Node } from '../../onnx/model.ts';
 import { renameValues } from '../../onnx/subgraphs.ts';
-import { expressionsOf } from './pattern.ts';
-import { rewrittenModel } from './rewritten-model.ts';
+import { rewrittenModel } from './pass.ts';
+import { factsOf } from './pattern.ts';
 
 /** Operators that give their first input unchanged if the result has its shape. */
 const shaping: ReadonlySet<string> = new Set(['Reshape', 'Flatten', 'Squeeze', 'Unsqueeze', 'Expand']);
@@ -17,8 +16,7 @@ const sameShape = (left?: readonly Dimension[], right?: readonly Dimension[]): b
  */
 export function dropIdentities(model: Model, parameters: readonly string[] = []): Model {
   const { graph } = model;
-  const known = inferShapes(model);
-  const { scalarOf, tensorOf } = expressionsOf(model);
+  const { scalarOf, tensorOf, shapeOf, typeOf } = factsOf(model);
   const isOne = (value: string): boolean => scalarOf(value) === 1 && !parameters.includes(value);
   const outputs = new Set(graph.outputs.map(({ name }) => name));
   /** The input that a node gives again. */
@@ -26,18 +24,15 @@ export function dropIdentities(model: Model, parameters: readonly string[] = [])
     const { operator, domain, inputs } = node;
     const [output = ''] = node.outputs;
     const [first = '', second = ''] = inputs;
-    const keepsShape = (value: string): boolean =>
-      sameShape(known.get(value)?.shape, known.get(output)?.shape);
+    const keepsShape = (value: string): boolean => sameShape(shapeOf(value), shapeOf(output));
     if (domain !== '' || outputs.has(output)) return undefined;
     if (shaping.has(operator)) return keepsShape(first) ? first : undefined;
     switch (operator) {
       case 'Identity':
         return first;
       case 'Cast':
-      case 'CastLike': {
-        const type = known.get(output)?.type;
-        return type !== undefined && type === known.get(first)?.type ? first : undefined;
-      }
+      case 'CastLike':
+        return typeOf(output) !== undefined && typeOf(output) === typeOf(first) ? first : undefined;
       case 'Transpose':
         return intsOf(node, 'perm')?.every((from, to) => from === to) ? first : undefined;
       case 'Concat':
@@ -65,5 +60,5 @@ export function dropIdentities(model: Model, parameters: readonly string[] = [])
     return [];
   });
   if (renamed.size === 0) return model;
-  return rewrittenModel(model, { nodes });
+  return rewrittenModel(model, nodes);
 }

@@ -1,10 +1,7 @@
-import { createGraphBuilder } from '../../onnx/graph-builder.ts';
-import { inferShapes } from '../../onnx/infer-shapes.ts';
 import type { Model, Node } from '../../onnx/model.ts';
-import { usedValues } from '../../onnx/subgraphs.ts';
-import { freshNames } from './fresh-names.ts';
-import { expressionsOf } from './pattern.ts';
-import { rewrittenModel } from './rewritten-model.ts';
+import { readersIn } from '../../onnx/subgraphs.ts';
+import { constantsFor, freshNames, isUnchanged, rewrittenModel } from './pass.ts';
+import { factsOf } from './pattern.ts';
 
 /**
  * Moves a Reshape that joins all rows of a product with a matrix before the product, as in [batch, context, width] ·
@@ -12,23 +9,20 @@ import { rewrittenModel } from './rewritten-model.ts';
  * of a step is read by products of matrices, and by nothing else.
  */
 export function flattenRows(model: Model): Model {
-  const known = inferShapes(model);
-  const { producerOf } = expressionsOf(model);
-  const builder = createGraphBuilder(model.graph.name, { ...model, graph: { ...model.graph, nodes: [] } });
+  const { producerOf, shapeOf } = factsOf(model);
+  const builder = constantsFor(model);
   const fresh = freshNames(model.graph);
-  const readers = new Map<string, number>();
+  const readers = readersIn(model.graph.nodes);
   const outputs = model.graph.outputs.map(({ name }) => name);
-  for (const value of [...model.graph.nodes.flatMap(usedValues), ...outputs])
-    readers.set(value, (readers.get(value) ?? 0) + 1);
 
   const moved = (node: Node): readonly Node[] | undefined => {
     const [product = '', shape = ''] = node.inputs;
     const inner = producerOf(product);
     if (node.operator !== 'Reshape' || inner?.operator !== 'MatMul' || inner.domain !== '') return undefined;
-    if (readers.get(product) !== 1) return undefined;
+    if (readers.get(product)?.length !== 1 || outputs.includes(product)) return undefined;
     const [x = '', weight = ''] = inner.inputs;
     const to = node.outputs[0] ?? '';
-    const [from, matrix, result] = [x, weight, to].map((value) => known.get(value)?.shape);
+    const [from, matrix, result] = [x, weight, to].map(shapeOf);
     const [width, columns] = matrix ?? [];
     const isMatrix = matrix?.length === 2 && result?.length === 2 && result[1] === columns && columns !== '?';
     if (!isMatrix || !from || from.length < 3 || typeof width !== 'number' || shape === '') return undefined;
@@ -39,13 +33,6 @@ export function flattenRows(model: Model): Model {
     ];
   };
 
-  let found = false;
-  const nodes = model.graph.nodes.flatMap((node) => {
-    const replacement = moved(node);
-    if (replacement) found = true;
-    return replacement ?? [node];
-  });
-  if (!found) return model;
-  const { initializers } = builder.model().graph;
-  return rewrittenModel(model, { nodes, initializers });
+  const nodes = model.graph.nodes.flatMap((node) => moved(node) ?? [node]);
+  return isUnchanged(model, nodes) ? model : rewrittenModel(model, nodes, builder);
 }

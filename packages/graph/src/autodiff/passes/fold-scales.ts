@@ -1,8 +1,7 @@
-import { inferShapes } from '../../onnx/infer-shapes.ts';
 import { float, type Model, microsoft, type Node } from '../../onnx/model.ts';
-import { usedValues } from '../../onnx/subgraphs.ts';
-import { type Expressions, expressionsOf } from './pattern.ts';
-import { fusedModel } from './rewritten-model.ts';
+import { readersIn } from '../../onnx/subgraphs.ts';
+import { fusedModel } from './pass.ts';
+import { type Expressions, factsOf } from './pattern.ts';
 
 interface Scaled {
   readonly value: string;
@@ -32,12 +31,9 @@ const isProduct = ({ operator, domain }: Node): boolean => operator === 'MatMul'
  * come divided by a root of the channels, or their scores do.
  */
 export function foldScales(model: Model): Model {
-  const expressions = expressionsOf(model);
-  const known = inferShapes(model);
-  const rankOf = (value: string): number | undefined => known.get(value)?.shape?.length;
-  const readers = new Map<string, number>();
-  for (const value of model.graph.nodes.flatMap(usedValues))
-    readers.set(value, (readers.get(value) ?? 0) + 1);
+  const expressions = factsOf(model);
+  const rankOf = (value: string): number | undefined => expressions.shapeOf(value)?.length;
+  const readers = readersIn(model.graph.nodes);
 
   /** The product that a node is, or that it multiplies by a constant and nobody else reads. */
   const productOf = (node: Node): { readonly product: Node; readonly scale: number } | undefined => {
@@ -45,13 +41,12 @@ export function foldScales(model: Model): Model {
     const [output = ''] = node.outputs;
     const { value, scale } = unscaled(output, expressions);
     const product = expressions.producerOf(value);
-    const isOurs = readers.get(value) === 1 && rankOf(value) === rankOf(output);
+    const isOurs = readers.get(value)?.length === 1 && rankOf(value) === rankOf(output);
     return product && isProduct(product) && isOurs ? { product, scale } : undefined;
   };
 
-  let found = false;
   const folded = (node: Node): Node => {
-    const whole = known.get(node.outputs[0] ?? '')?.type === 'float32' ? productOf(node) : undefined;
+    const whole = expressions.typeOf(node.outputs[0] ?? '') === 'float32' ? productOf(node) : undefined;
     if (!whole) return node;
     const factors = whole.product.inputs.map((input) => {
       const inner = unscaled(input, expressions);
@@ -59,7 +54,6 @@ export function foldScales(model: Model): Model {
     });
     const alpha = factors.reduce((product, { scale }) => product * scale, whole.scale);
     if (alpha === 1) return node;
-    found = true;
     return {
       ...node,
       operator: 'FusedMatMul',
@@ -68,7 +62,5 @@ export function foldScales(model: Model): Model {
       inputs: factors.map(({ value }) => value),
     };
   };
-  const nodes = model.graph.nodes.map(folded);
-  if (!found) return model;
-  return fusedModel(model, { nodes });
+  return fusedModel(model, model.graph.nodes.map(folded));
 }

@@ -1,10 +1,7 @@
-import { createGraphBuilder } from '../../onnx/graph-builder.ts';
-import { inferShapes } from '../../onnx/infer-shapes.ts';
-import { int, type Model, type Node, type Tensor } from '../../onnx/model.ts';
+import { int, type Model, type Node } from '../../onnx/model.ts';
 import { fromFront } from '../rules/rule.ts';
-import { freshNames } from './fresh-names.ts';
-import { expressionsOf } from './pattern.ts';
-import { rewrittenModel } from './rewritten-model.ts';
+import { constantsFor, freshNames, rewrittenModel } from './pass.ts';
+import { factsOf } from './pattern.ts';
 
 /** A part of a value along an axis, from `start` to before `end`. */
 interface Part {
@@ -26,15 +23,12 @@ function wholeOf(parts: readonly Part[], size: number): readonly Part[] | undefi
  */
 export function joinSlices(model: Model): Model {
   const { graph } = model;
-  const known = inferShapes(model);
-  const { tensorOf } = expressionsOf(model);
-  const single = (data: Tensor['data'] | undefined): number | undefined =>
-    data?.length === 1 ? Number(data[0]) : undefined;
+  const { scalarOf, shapeOf } = factsOf(model);
   const groups = new Map<string, { size: number; axis: number; parts: Part[] }>();
   for (const node of graph.nodes) {
     const [x = '', ...lists] = node.inputs;
-    const shape = known.get(x)?.shape;
-    const [start, end, given, step = 1] = lists.map((list) => single(tensorOf(list)?.data));
+    const shape = shapeOf(x);
+    const [start, end, given, step = 1] = lists.map(scalarOf);
     if (node.operator !== 'Slice' || node.domain !== '' || !shape || lists.length < 3 || step !== 1) continue;
     if (start === undefined || end === undefined || given === undefined) continue;
     const axis = fromFront(given, shape.length);
@@ -47,7 +41,7 @@ export function joinSlices(model: Model): Model {
     if (limit(start) < limit(end)) group.parts.push({ node, start: limit(start), end: limit(end) });
   }
 
-  const builder = createGraphBuilder(graph.name, { ...model, graph: { ...graph, nodes: [] } });
+  const builder = constantsFor(model);
   const fresh = freshNames(graph);
   const replaced = new Map<Node, readonly Node[]>();
   for (const { size, axis, parts } of groups.values()) {
@@ -68,6 +62,5 @@ export function joinSlices(model: Model): Model {
   }
   if (replaced.size === 0) return model;
   const nodes = graph.nodes.flatMap((node) => replaced.get(node) ?? [node]);
-  const { initializers } = builder.model().graph;
-  return rewrittenModel(model, { nodes, initializers });
+  return rewrittenModel(model, nodes, builder);
 }

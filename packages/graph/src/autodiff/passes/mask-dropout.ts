@@ -15,10 +15,10 @@ import {
   type Tensor,
   type ValueInfo,
 } from '../../onnx/model.ts';
-import { AutodiffError } from '../errors.ts';
+import { AutodiffError, badRequest } from '../errors.ts';
 import { hasTexts, readMetadata } from '../metadata.ts';
 import { unsupported } from '../rules/rule.ts';
-import { freshNames } from './fresh-names.ts';
+import { freshNames } from './pass.ts';
 
 /** The metadata key under which mask inputs are listed, as JSON: `{ name, keep }`. */
 const noiseKey = 'murmuration.noise';
@@ -46,10 +46,10 @@ export function noiseOf(model: Model): readonly NoiseDeclaration[] {
   const inputs = new Map(model.graph.inputs.map(({ name, type }) => [name, type]));
   const other = list.find(({ name }) => inputs.get(name) !== 'bool');
   if (other)
-    throw new AutodiffError(
+    throw badRequest(
       `metadata ${noiseKey}: expected ${other.name} to be a bool input, ` +
         `got ${inputs.get(other.name) ?? 'no such input'}`,
-      { code: 'bad-request', name: other.name },
+      { name: other.name },
     );
   return list;
 }

@@ -1,7 +1,7 @@
 import { inferShapes } from '../../onnx/infer-shapes.ts';
 import type { Model, Node } from '../../onnx/model.ts';
+import { rewrittenModel } from './pass.ts';
 import { expressionsOf } from './pattern.ts';
-import { rewrittenModel } from './rewritten-model.ts';
 
 /**
  * Lets a Reshape of reshaped values read the values as they were before. Only where the target says all sizes or leaves
@@ -23,5 +23,5 @@ export function mergeReshapes(model: Model): Model {
     if (!isReshape(node) || !isReshape(producerOf(value)) || !copiesNothing(shape)) return node;
     return { ...node, inputs: [sourceOf(value), shape] };
   });
-  return rewrittenModel(model, { nodes });
+  return rewrittenModel(model, nodes);
 }

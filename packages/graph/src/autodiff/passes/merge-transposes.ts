@@ -1,7 +1,6 @@
-import { inferShapes } from '../../onnx/infer-shapes.ts';
 import { type Dimension, ints, intsOf, type Model, type Node } from '../../onnx/model.ts';
-import { expressionsOf } from './pattern.ts';
-import { rewrittenModel } from './rewritten-model.ts';
+import { isUnchanged, rewrittenModel } from './pass.ts';
+import { factsOf } from './pattern.ts';
 
 interface Transposed {
   readonly value: string;
@@ -18,9 +17,7 @@ const sameShape = (left: readonly Dimension[], right: readonly Dimension[]): boo
  * joined by a Reshape and parted again, as exporters write a transposition of rank 4 in terms of rank 3.
  */
 export function mergeTransposes(model: Model): Model {
-  const { producerOf } = expressionsOf(model);
-  const known = inferShapes(model);
-  const shapeOf = (value: string): readonly Dimension[] | undefined => known.get(value)?.shape;
+  const { producerOf, shapeOf } = factsOf(model);
 
   const plainTransposition = (node: Node | undefined): Transposed | undefined => {
     if (node?.operator !== 'Transpose' || node.domain !== '') return undefined;
@@ -54,7 +51,6 @@ export function mergeTransposes(model: Model): Model {
 
   /** Values as one transposition of what was not transposed before. */
   const whole = new Map<string, Transposed>();
-  let found = false;
   const merged = (node: Node): Node => {
     const own = transpositionOf(node);
     if (!own) return node;
@@ -65,13 +61,11 @@ export function mergeTransposes(model: Model): Model {
       : own.permutation;
     whole.set(node.outputs[0] ?? '', { value, permutation });
     if (value === node.inputs[0]) return node;
-    found = true;
     const same = { ...node, inputs: [value] };
     return isIdentity(permutation)
       ? { ...same, operator: 'Identity', attributes: {} }
       : { ...same, operator: 'Transpose', attributes: { perm: ints(permutation) } };
   };
   const nodes = model.graph.nodes.map(merged);
-  if (!found) return model;
-  return rewrittenModel(model, { nodes });
+  return isUnchanged(model, nodes) ? model : rewrittenModel(model, nodes);
 }

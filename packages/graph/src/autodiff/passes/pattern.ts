@@ -2,7 +2,8 @@
  * Finds expressions in a graph. A pattern is a tree of operators over names; it matches a value when the nodes that
  * give the value and what it is made of are those operators, and every name stands for one value throughout.
  */
-import type { Model, Node, Tensor } from '../../onnx/model.ts';
+import { inferShapes } from '../../onnx/infer-shapes.ts';
+import type { Dimension, ElementType, Model, Node, Tensor } from '../../onnx/model.ts';
 
 /** What a value must be. */
 export type Pattern =
@@ -40,6 +41,21 @@ export interface Expressions {
   /** The single element of a constant. */
   scalarOf(value: string): number | undefined;
   tensorOf(value: string): Tensor | undefined;
+}
+
+/** The same with what shape inference knows. */
+export interface Facts extends Expressions {
+  shapeOf(value: string): readonly Dimension[] | undefined;
+  typeOf(value: string): ElementType | undefined;
+}
+
+export function factsOf(model: Model): Facts {
+  const known = inferShapes(model);
+  return {
+    ...expressionsOf(model),
+    shapeOf: (value) => known.get(value)?.shape,
+    typeOf: (value) => known.get(value)?.type,
+  };
 }
 
 /** Looks at the nodes and initializers of a model. */
@@ -115,6 +131,5 @@ function* matchAll(
 
 /** The first way in which a pattern matches a value, if there is one. */
 export function matchPattern(pattern: Pattern, value: string, expressions: Expressions): Match | undefined {
-  for (const match of matches(pattern, value, expressions, nothing)) return match;
-  return undefined;
+  return matches(pattern, value, expressions, nothing).next().value;
 }

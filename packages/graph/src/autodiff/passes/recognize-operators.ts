@@ -4,10 +4,8 @@
  * same up to rounding.
  */
 
-import { inferShapes } from '../../onnx/infer-shapes.ts';
 import {
   type Attributes,
-  type Dimension,
   float,
   int,
   intOf,
@@ -16,8 +14,8 @@ import {
   type Node,
   text,
 } from '../../onnx/model.ts';
-import { type Expressions, expressionsOf, type Match, matchPattern, type Pattern } from './pattern.ts';
-import { fusedModel } from './rewritten-model.ts';
+import { fusedModel } from './pass.ts';
+import { type Facts, factsOf, type Match, matchPattern, type Pattern } from './pattern.ts';
 
 /** An operator with its inputs and attributes. */
 interface Replacement {
@@ -26,11 +24,6 @@ interface Replacement {
   readonly domain?: string;
   readonly inputs: readonly string[];
   readonly attributes: Attributes;
-}
-
-interface Facts {
-  readonly expressions: Expressions;
-  shapeOf(value: string): readonly Dimension[] | undefined;
 }
 
 interface Recognition {
@@ -89,8 +82,7 @@ const normal = either(divide(centred, deviation), multiply(centred, unary('Recip
 /** Whether a reduction is over the last axis of x, which stays as a dimension of 1. */
 function isOverLast({ nodes, values }: Match, name: string, rank: number, facts: Facts): boolean {
   const node = nodes.get(name);
-  const axes = facts.expressions.tensorOf(values.get(`${name}.axes`) ?? '')?.data;
-  const axis = axes?.length === 1 ? Number(axes[0]) : undefined;
+  const axis = facts.scalarOf(values.get(`${name}.axes`) ?? '');
   return node !== undefined && intOf(node, 'keepdims', 1) === 1 && (axis === -1 || axis === rank - 1);
 }
 
@@ -142,27 +134,22 @@ const recognitions: readonly Recognition[] = [
 
 /** Puts operators in the place of expressions, the largest first. float32 only: the operators have no other kernels. */
 export function recognizeOperators(model: Model): Model {
-  const known = inferShapes(model);
-  const facts: Facts = { expressions: expressionsOf(model), shapeOf: (value) => known.get(value)?.shape };
+  const facts = factsOf(model);
   /** A constant with more dimensions than the input gives the expression's value these, but not the operator's. */
   const hasRank = (x: string, output: string): boolean => {
     const rank = facts.shapeOf(output)?.length;
     return rank !== undefined && facts.shapeOf(x)?.length === rank;
   };
-  let found = false;
   const replaced = (node: Node): Node => {
     const output = node.outputs[0] ?? '';
-    if (known.get(output)?.type !== 'float32') return node;
+    if (facts.typeOf(output) !== 'float32') return node;
     for (const { pattern, replace } of recognitions) {
-      const match = matchPattern(pattern, output, facts.expressions);
+      const match = matchPattern(pattern, output, facts);
       const replacement = match && replace(match, facts);
       if (!replacement || !hasRank(replacement.inputs[0] ?? '', output)) continue;
-      found = true;
       return { ...node, domain: '', ...replacement };
     }
     return node;
   };
-  const nodes = model.graph.nodes.map(replaced);
-  if (!found) return model;
-  return fusedModel(model, { nodes });
+  return fusedModel(model, model.graph.nodes.map(replaced));
 }

@@ -1,5 +1,3 @@
-import { createGraphBuilder } from '../../onnx/graph-builder.ts';
-import { inferShapes } from '../../onnx/infer-shapes.ts';
 import {
   type Dimension,
   intOf,
@@ -10,9 +8,8 @@ import {
   plainNode,
 } from '../../onnx/model.ts';
 import { fromFront } from '../rules/rule.ts';
-import { freshNames } from './fresh-names.ts';
-import { type Expressions, expressionsOf, matchPattern, type Pattern } from './pattern.ts';
-import { fusedModel } from './rewritten-model.ts';
+import { constantsFor, freshNames, fusedModel } from './pass.ts';
+import { type Facts, factsOf, matchPattern, type Pattern } from './pattern.ts';
 
 /** x·cosines + concat(−second half of x, first half of x)·sines; which factor is x, its halves tell. */
 const rotation: Pattern = {
@@ -32,10 +29,6 @@ const rotation: Pattern = {
 /** Operators that change each element by itself. */
 const unary: ReadonlySet<string> = new Set(['Cos', 'Sin', 'Cast', 'Neg', 'Identity']);
 const binary: ReadonlySet<string> = new Set(['Add', 'Sub', 'Mul', 'Div']);
-
-interface Facts extends Expressions {
-  shapeOf(value: string): readonly Dimension[] | undefined;
-}
 
 const lastOf = (value: string, { shapeOf }: Facts): Dimension | undefined => shapeOf(value)?.at(-1);
 
@@ -111,10 +104,7 @@ function halfOf(value: string, facts: Facts): Half | undefined {
     const isOurs = node.outputs.length === 2 && fromFront(intOf(node, 'axis', 0), rank) === rank - 1;
     return isOurs ? { of, half: value === node.outputs[0] ? 0 : 1 } : undefined;
   }
-  const [start, , axis, step] = lists.map((list) => {
-    const data = facts.tensorOf(list)?.data;
-    return data?.length === 1 ? Number(data[0]) : undefined;
-  });
+  const [start, , axis, step] = lists.map(facts.scalarOf);
   const isPlain = start !== undefined && axis !== undefined && (lists.length === 3 || step === 1);
   if (node.operator !== 'Slice' || !isPlain || fromFront(axis, rank) !== rank - 1) return undefined;
   if (start === 0 || start === -width) return { of, half: 0 };
@@ -134,8 +124,7 @@ interface Rotation {
  */
 export function recognizeRotations(model: Model): Model {
   const { graph } = model;
-  const known = inferShapes(model);
-  const facts: Facts = { ...expressionsOf(model), shapeOf: (value) => known.get(value)?.shape };
+  const facts = factsOf(model);
   const haveEqualHalves = createHalves(facts);
 
   /** Whether there is one angle for every position and half channel, the same for all heads. */
@@ -148,7 +137,7 @@ export function recognizeRotations(model: Model): Model {
   };
 
   const rotationOf = (output: string): Rotation | undefined => {
-    const match = known.get(output)?.type === 'float32' && matchPattern(rotation, output, facts);
+    const match = facts.typeOf(output) === 'float32' && matchPattern(rotation, output, facts);
     if (!match) return undefined;
     const value = (name: string): string => match.values.get(name) ?? '';
     const [first, second] = [halfOf(value('first'), facts), halfOf(value('second'), facts)];
@@ -166,7 +155,7 @@ export function recognizeRotations(model: Model): Model {
       : undefined;
   };
 
-  const builder = createGraphBuilder(graph.name, { ...model, graph: { ...graph, nodes: [] } });
+  const builder = constantsFor(model);
   const fresh = freshNames(graph);
   const tables = new Map<string, string>();
   const nodes: Node[] = [];
@@ -203,7 +192,5 @@ export function recognizeRotations(model: Model): Model {
     const found = rotationOf(node.outputs[0] ?? '');
     nodes.push(found ? rotating(node, found) : node);
   }
-  if (tables.size === 0) return model;
-  const { initializers } = builder.model().graph;
-  return fusedModel(model, { nodes, initializers });
+  return fusedModel(model, nodes, builder);
 }

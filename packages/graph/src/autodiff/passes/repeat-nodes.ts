@@ -1,7 +1,7 @@
 import type { Model, Node } from '../../onnx/model.ts';
 import { neededFor } from '../../onnx/prune.ts';
 import { isRepeatable, subgraphsOf, usedValues } from '../../onnx/subgraphs.ts';
-import { freshNames } from './fresh-names.ts';
+import { freshNames } from './pass.ts';
 
 /** A training graph in its two parts. */
 export interface TrainingParts {

@@ -5,12 +5,20 @@
  * softmax itself, and onnxruntime computes it in place, as it does the subtraction of 1; r moves behind (or before) the
  * products of matrices that read the gradient, where it meets far smaller matrices.
  */
-import { inferShapes } from '../../onnx/infer-shapes.ts';
-import { int, intOf, type Model, type Node, plainNode, tensorAttribute, textOf } from '../../onnx/model.ts';
+
+import {
+  float32Tensor,
+  int,
+  intOf,
+  type Model,
+  type Node,
+  plainNode,
+  tensorAttribute,
+  textOf,
+} from '../../onnx/model.ts';
 import { usedValues } from '../../onnx/subgraphs.ts';
-import { freshNames } from './fresh-names.ts';
-import { expressionsOf } from './pattern.ts';
-import { rewrittenModel } from './rewritten-model.ts';
+import { freshNames, rewrittenModel } from './pass.ts';
+import { factsOf } from './pattern.ts';
 
 /** The parts of one gradient: `gradient` = `rows` · (exp(`logarithms`) − one at `indices`). */
 interface LossGradient {
@@ -52,8 +60,7 @@ function rewriteProduct(node: Node, gradient: string, rows: string): Rewrite | u
 /** Rewrites the gradients of cross-entropies whose readers are all products of matrices. */
 export function scaleRowsLast(model: Model): Model {
   const { graph } = model;
-  const known = inferShapes(model);
-  const { producerOf, scalarOf } = expressionsOf(model);
+  const { producerOf, scalarOf, shapeOf, typeOf } = factsOf(model);
   const isNegative = (left: string, right: string): boolean => {
     const [one, other] = [producerOf(left), producerOf(right)];
     return (
@@ -74,13 +81,9 @@ export function scaleRowsLast(model: Model): Model {
     const logarithms = exponential && producerOf(exponential)?.inputs[0];
     const source = logarithms === undefined ? undefined : producerOf(logarithms);
     if (!logarithms || !rows || !source || !isNegative(rows, values)) return undefined;
-    const shape = known.get(logarithms)?.shape;
-    const ofRows = known.get(rows)?.shape;
-    const ofIndices = known.get(indices)?.shape;
+    const [shape, ofRows, ofIndices] = [logarithms, rows, indices].map(shapeOf);
     const isMatrix =
-      shape?.length === 2 &&
-      known.get(logarithms)?.type === 'float32' &&
-      [1, -1].includes(intOf(gradient, 'axis', 0));
+      shape?.length === 2 && typeOf(logarithms) === 'float32' && [1, -1].includes(intOf(gradient, 'axis', 0));
     const isColumn = ofRows?.length === 2 && ofRows[1] === 1 && ofIndices?.[1] === 1;
     const isLogarithms = source.operator === 'LogSoftmax' && [1, -1].includes(intOf(source, 'axis', -1));
     return isMatrix && isColumn && isLogarithms ? { gradient, logarithms, rows } : undefined;
@@ -103,7 +106,7 @@ export function scaleRowsLast(model: Model): Model {
   }
   if (replaced.size === 0) return model;
   const nodes = graph.nodes.flatMap((node) => replaced.get(node) ?? [node]);
-  return rewrittenModel(model, { nodes });
+  return rewrittenModel(model, nodes);
 }
 
 /** softmax − one at the targets. */
@@ -115,7 +118,7 @@ function oneCopy(
   const probabilities = fresh(`${gradient.name}.softmax`);
   const minusOnes = fresh(`${gradient.name}.minusOnes`);
   const shape = fresh(`${gradient.name}.shape`);
-  const minusOne = { name: '', type: 'float32', shape: [1], data: Float32Array.of(-1) } as const;
+  const minusOne = float32Tensor('', [-1]);
   return [
     plainNode('Softmax', [logarithms], probabilities, { axis: int(1) }),
     plainNode('Shape', [rows], shape),

@@ -3,14 +3,13 @@
  * block of queries needs no keys behind its last query, so products and softmax over shorter rows do the same with
  * less.
  */
-import { createGraphBuilder, type GraphBuilder } from '../../onnx/graph-builder.ts';
-import { inferShapes } from '../../onnx/infer-shapes.ts';
+
+import type { GraphBuilder } from '../../onnx/graph-builder.ts';
 import { int, intOf, type Model, type Node, plainNode } from '../../onnx/model.ts';
-import { usedValues } from '../../onnx/subgraphs.ts';
+import { readersIn } from '../../onnx/subgraphs.ts';
 import { queryBlock } from '../defaults.ts';
-import { freshNames } from './fresh-names.ts';
-import { type Expressions, expressionsOf } from './pattern.ts';
-import { rewrittenModel } from './rewritten-model.ts';
+import { constantsFor, freshNames, rewrittenModel } from './pass.ts';
+import { type Expressions, factsOf } from './pattern.ts';
 
 /** softmax(scale(query·keys) + mask)·values, each step read by the next one alone. */
 interface Attention {
@@ -46,12 +45,9 @@ function scoresOf(
 
 /** Attention of as many queries as keys, with a mask that is the same for all of them in size. */
 function findAttention(model: Model): readonly Attention[] {
-  const known = inferShapes(model);
-  const expressions = expressionsOf(model);
-  const shapeOf = (value: string) => known.get(value)?.shape ?? [];
-  const readers = new Map<string, Node[]>();
-  for (const node of model.graph.nodes)
-    for (const value of usedValues(node)) readers.set(value, [...(readers.get(value) ?? []), node]);
+  const expressions = factsOf(model);
+  const shapeOf = (value: string) => expressions.shapeOf(value) ?? [];
+  const readers = readersIn(model.graph.nodes);
   const outputs = new Set(model.graph.outputs.map(({ name }) => name));
   const onlyReader = ({ outputs: [value = ''] }: Node): Node | undefined => {
     const all = readers.get(value) ?? [];
@@ -134,12 +130,11 @@ export function splitAttention(model: Model, causal: ReadonlySet<string>): Model
   );
   if (found.size === 0) return model;
   const { graph } = model;
-  const builder = createGraphBuilder(graph.name, { ...model, graph: { ...graph, nodes: [] } });
+  const builder = constantsFor(model);
   const fresh = freshNames(graph);
   const nodes = graph.nodes.flatMap((node) => {
     const attention = found.get(node);
     return attention ? inBlocks(attention, builder, fresh) : [node];
   });
-  const { initializers } = builder.model().graph;
-  return rewrittenModel(model, { nodes, initializers });
+  return rewrittenModel(model, nodes, builder);
 }

@@ -1,7 +1,6 @@
-import { inferShapes } from '../../onnx/infer-shapes.ts';
 import { int, intOf, intsOf, type Model, microsoft, type Node } from '../../onnx/model.ts';
-import { expressionsOf } from './pattern.ts';
-import { fusedModel } from './rewritten-model.ts';
+import { fusedModel } from './pass.ts';
+import { factsOf } from './pattern.ts';
 
 /** Products of matrices that can transpose a factor. */
 const products: ReadonlySet<string> = new Set(['MatMul', 'FusedMatMul', 'Gemm']);
@@ -11,20 +10,17 @@ const products: ReadonlySet<string> = new Set(['MatMul', 'FusedMatMul', 'Gemm'])
  * before: they transpose while they multiply, and neither the transposed copy nor its gradient is ever made.
  */
 export function transposeInProducts(model: Model): Model {
-  const known = inferShapes(model);
-  const { producerOf } = expressionsOf(model);
+  const { producerOf, shapeOf, typeOf } = factsOf(model);
   const turnedMatrix = (value: string): string | undefined => {
     const node = producerOf(value);
-    const isMatrix = known.get(value)?.shape?.length === 2 && known.get(value)?.type === 'float32';
+    const isMatrix = shapeOf(value)?.length === 2 && typeOf(value) === 'float32';
     const isTurned = node?.operator === 'Transpose' && intsOf(node, 'perm')?.[0] !== 0;
     return isTurned && isMatrix ? node.inputs[0] : undefined;
   };
-  let found = false;
   const nodes = model.graph.nodes.map((node): Node => {
     const matrix = products.has(node.operator) ? turnedMatrix(node.inputs[1] ?? '') : undefined;
-    const isVector = known.get(node.inputs[0] ?? '')?.shape?.length === 1;
+    const isVector = shapeOf(node.inputs[0] ?? '')?.length === 1;
     if (matrix === undefined || isVector || intOf(node, 'transBatchB', 0) === 1) return node;
-    found = true;
     const transB = int(1 - intOf(node, 'transB', 0));
     const turned = {
       ...node,
@@ -33,6 +29,5 @@ export function transposeInProducts(model: Model): Model {
     };
     return node.operator === 'MatMul' ? { ...turned, operator: 'FusedMatMul', domain: microsoft } : turned;
   });
-  if (!found) return model;
-  return fusedModel(model, { nodes });
+  return fusedModel(model, nodes);
 }

@@ -26,7 +26,7 @@ export function withClassWeights(model: Model, weights: readonly number[]): Mode
   const classes = classesOf(model);
   const found = classes && !classes.weights ? beforeLoss(model, 'LogSoftmax') : undefined;
   if (!classes || !found)
-    throw badRequest('Cannot weight classes: the loss must be a cross-entropy without class weights.', {});
+    throw badRequest('Cannot weight classes: the loss must be a cross-entropy without class weights.');
   if (!areClassWeights(weights, classes.count))
     throw badRequest(`Class weights must be ${classes.count} positive numbers, got ${weights}.`, { weights });
   const { graph } = model;

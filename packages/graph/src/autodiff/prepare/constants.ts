@@ -172,11 +172,6 @@ function* linesOf({ shape, data }: Tensor, axis: number): Generator<Float32Array
       yield Float32Array.from({ length: size }, (_, index) => Number(data[offset + index * stride]));
 }
 
-const every = <T>(values: Iterable<T>, holds: (value: T) => boolean): boolean => {
-  for (const value of values) if (!holds(value)) return false;
-  return true;
-};
-
 /**
  * Half of a row's entries are sines and half their cosines, in any order: its squares add up to half its length. Of a
  * single row, such as a norm's gain, that is true by chance.
@@ -193,7 +188,7 @@ function hasWaveRows(tensor: Tensor): boolean {
     return (
       size >= 4 &&
       values.length > size &&
-      every(linesOf(tensor, axis), isRow) &&
+      linesOf(tensor, axis).every(isRow) &&
       near(common, largest(values) ** 2 * Math.floor(size / 2)) &&
       varies(values)
     );
@@ -218,7 +213,7 @@ function hasPartner(tensor: Tensor, { factors: tables }: Uses): boolean {
 function isEvenlySpaced(tensor: Tensor): boolean {
   const { shape } = tensor;
   if (shape.length < 3 || (shape.at(-1) ?? 0) < 4) return false;
-  return every(linesOf(tensor, shape.length - 1), (row) => {
+  return linesOf(tensor, shape.length - 1).every((row) => {
     const steps = row.subarray(1).map((value, index) => Math.abs(value - (row[index] ?? 0)));
     return steps[0] !== 0 && steps.every((step) => near(step, steps[0] ?? 0));
   });
@@ -286,7 +281,7 @@ const isReadAt = ({ name }: Tensor, { readers }: Readers, places: readonly Place
 
 /** Whether it is read nowhere else. */
 const isReadAs = ({ name }: Tensor, { readers }: Readers, places: readonly Place[]): boolean =>
-  every(readers.get(name) ?? [], (place) => places.includes(place));
+  [...(readers.get(name) ?? [])].every((place) => places.includes(place));
 
 /** The constants among initializers that could train. */
 export function constantsAmong(

@@ -1,6 +1,6 @@
-import type { Model, Node, Tensor } from '../../onnx/model.ts';
+import { floatOf, intOf, type Model, type Node, type Tensor } from '../../onnx/model.ts';
 import type { ParameterDeclaration } from '../../onnx/parameters.ts';
-import { statisticsOf } from './trainable.ts';
+import { isProduct } from './lora.ts';
 
 /** Operators that hand a product's result on as it is, or with a bias. */
 const passing: ReadonlySet<string> = new Set([
@@ -19,23 +19,12 @@ function outputLayers(model: Model, values: readonly string[]): ReadonlySet<stri
     model.graph.nodes.flatMap((node): [string, Node][] => node.outputs.map((name) => [name, node])),
   );
   const layers = new Set<string>();
-  const waiting = [...values];
   const seen = new Set(values);
-  for (let value = waiting.pop(); value !== undefined; value = waiting.pop()) {
+  for (const value of seen) {
     const node = producers.get(value);
     if (!node) layers.add(value);
-    const next =
-      node &&
-      (passing.has(node.operator)
-        ? node.inputs
-        : ['MatMul', 'Gemm'].includes(node.operator)
-          ? node.inputs.slice(1, 2)
-          : []);
-    for (const input of next ?? [])
-      if (!seen.has(input)) {
-        seen.add(input);
-        waiting.push(input);
-      }
+    else if (passing.has(node.operator)) for (const input of node.inputs) seen.add(input);
+    else if (isProduct(node)) for (const weight of node.inputs.slice(1, 2)) seen.add(weight);
   }
   return layers;
 }
@@ -47,6 +36,16 @@ const lookedUp = (model: Model): ReadonlySet<string> =>
     ),
   );
 
+/** The running means and variances of nodes that normalize by the batch, each with the share that a step keeps of it. */
+function statisticsOf({ graph }: Model): ReadonlyMap<string, number> {
+  const found = new Map<string, number>();
+  for (const node of graph.nodes) {
+    if (node.operator !== 'BatchNormalization' || intOf(node, 'training_mode', 0) === 0) continue;
+    for (const name of node.inputs.slice(3, 5)) found.set(name, floatOf(node, 'momentum', 0.9));
+  }
+  return found;
+}
+
 /**
  * How the chosen weights, and the running statistics beside them, train; in the order of the graph. Matrices decay,
  * tables that are looked up do not; those and the layers that give `outputs` are no hidden layers.
@@ -57,15 +56,14 @@ export function declareWeights(
   outputs: readonly string[],
 ): readonly ParameterDeclaration[] {
   const chosen = new Set(weights);
-  const statistics = new Map(statisticsOf(model).map((statistic) => [statistic.name, statistic]));
+  const statistics = statisticsOf(model);
   const tables = lookedUp(model);
   const layers = outputLayers(model, outputs);
   return model.graph.initializers.flatMap((tensor): readonly ParameterDeclaration[] => {
     const { name, shape } = tensor;
-    const statistic = statistics.get(name);
+    const momentum = statistics.get(name);
     const given = { name, shape, initial: { kind: 'given' } } as const;
-    if (statistic)
-      return [{ ...given, decays: false, update: { kind: 'average', momentum: statistic.momentum } }];
+    if (momentum !== undefined) return [{ ...given, decays: false, update: { kind: 'average', momentum } }];
     if (!chosen.has(tensor)) return [];
     const border = shape.length === 2 && (tables.has(name) || layers.has(name));
     return [{ ...given, decays: shape.length > 1 && !tables.has(name), ...(border && { hidden: false }) }];

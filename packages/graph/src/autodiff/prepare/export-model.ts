@@ -5,7 +5,7 @@ import { parametersKey, parametersOf } from '../../onnx/parameters.ts';
 import { pruneModel } from '../../onnx/prune.ts';
 import { simplifyModel } from '../../onnx/simplify/simplify-model.ts';
 import { renameGraph } from '../../onnx/subgraphs.ts';
-import { AutodiffError } from '../errors.ts';
+import { badRequest } from '../errors.ts';
 import { type FrozenValues, frozenKey, frozenOf, frozenValues } from '../frozen/frozen-weights.ts';
 import { readMetadata } from '../metadata.ts';
 import { mergeAdapters } from './merge-adapters.ts';
@@ -23,8 +23,7 @@ export interface ExportRequest {
 function parameterTensors(model: Model, vector: Float32Array): readonly Tensor[] {
   const layout = createLayout(parametersOf(model));
   if (vector.length !== layout.length)
-    throw new AutodiffError(`parameters: expected ${layout.length} values, got ${vector.length}`, {
-      code: 'bad-request',
+    throw badRequest(`parameters: expected ${layout.length} values, got ${vector.length}`, {
       expected: layout.length,
       length: vector.length,
     });

@@ -19,7 +19,7 @@ import {
 import type { ParameterDeclaration } from '../../onnx/parameters.ts';
 import { allNames } from '../../onnx/subgraphs.ts';
 import { loraRankMax } from '../defaults.ts';
-import { AutodiffError } from '../errors.ts';
+import { badRequest } from '../errors.ts';
 import { hasTexts, readMetadata } from '../metadata.ts';
 import { firstNames, matchesPattern, matchesWeight } from './patterns.ts';
 import type { Trainable } from './trainable.ts';
@@ -49,7 +49,7 @@ interface Product {
   readonly transposed: boolean;
 }
 
-const isProduct = ({ operator }: Node): boolean => operator === 'MatMul' || operator === 'Gemm';
+export const isProduct = ({ operator }: Node): boolean => operator === 'MatMul' || operator === 'Gemm';
 
 /** Whether a node turns a matrix. */
 export const swaps = (node: Node | undefined): node is Node =>
@@ -85,22 +85,19 @@ export interface WithAdapters {
 
 function checkSizes({ rank, alpha }: Lora): void {
   if (!Number.isSafeInteger(rank) || rank < 1 || rank > loraRankMax)
-    throw new AutodiffError(`The LoRA rank must be 1 to ${loraRankMax}, got ${rank}.`, {
-      code: 'bad-request',
-      rank,
-    });
+    throw badRequest(`The LoRA rank must be 1 to ${loraRankMax}, got ${rank}.`, { rank });
   if (alpha !== undefined && !(alpha > 0 && alpha < Number.POSITIVE_INFINITY))
-    throw new AutodiffError(`The LoRA alpha must be positive, got ${alpha}.`, { code: 'bad-request', alpha });
+    throw badRequest(`The LoRA alpha must be positive, got ${alpha}.`, { alpha });
 }
 
 /** What `mergeAdapters` goes by must be ours alone: no other adapters, and no other nodes of such a name. */
 function checkNames({ graph }: Model): void {
   const clash = graph.nodes.find(({ name }) => name.startsWith(insertedPrefix));
   if (clash)
-    throw new AutodiffError(
+    throw badRequest(
       `Cannot add LoRA adapters: node ${clash.name} uses the reserved prefix ${insertedPrefix}. ` +
         'Use a model without adapters, or rename the node.',
-      { code: 'bad-request', node: clash.name },
+      { node: clash.name },
     );
 }
 
@@ -118,10 +115,10 @@ function chooseProducts(model: Model, { targets, full }: Lora): readonly Product
     matchesWeight(weight, [pattern]) || matchesPattern(node.name, [pattern]);
   const idle = targets?.find((pattern) => !all.some((product) => matches(product, pattern)));
   if (!targets || targets.length === 0 || idle !== undefined)
-    throw new AutodiffError(
+    throw badRequest(
       `The LoRA target ${JSON.stringify(idle ?? '')} matches no weight of a matrix product. Choose from: ` +
         firstNames(new Set(all.map(({ weight }) => weight.name))),
-      { code: 'bad-request', targets },
+      { targets },
     );
   return all.filter((product) => targets.some((pattern) => matches(product, pattern)));
 }
@@ -143,10 +140,10 @@ export function attachAdapters(model: Model, lora: Lora): WithAdapters {
   const adapterOf = (product: Product): Adapter => {
     const known = adapters.get(product.weight.name);
     if (known && known.transposed !== product.transposed)
-      throw new AutodiffError(
+      throw badRequest(
         `Cannot add a LoRA adapter to ${product.weight.name}: ` +
           'the weight is used both as [in, out] and as [out, in]. Remove it from the targets.',
-        { code: 'bad-request', weight: product.weight.name },
+        { weight: product.weight.name },
       );
     if (known) return known;
     const [from, to] = lastDimensions(product);
@@ -154,12 +151,9 @@ export function attachAdapters(model: Model, lora: Lora): WithAdapters {
     const declare = (suffix: string, shape: readonly number[], limit: number): string => {
       const parameter = `lora.${name}.${suffix}`;
       if (names.has(parameter))
-        throw new AutodiffError(
+        throw badRequest(
           `Cannot add LoRA adapters: the model already has a value named ${parameter}. Rename that value.`,
-          {
-            code: 'bad-request',
-            name: parameter,
-          },
+          { name: parameter },
         );
       const initial =
         limit === 0 ? ({ kind: 'constant', value: 0 } as const) : ({ kind: 'uniform', limit } as const);

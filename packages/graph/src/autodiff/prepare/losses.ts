@@ -115,30 +115,24 @@ function crossEntropy(context: LossContext, loss: NamedLoss & { readonly kind: '
   return graph.node('Neg', [weightedMean(graph, mixed, weights)]);
 }
 
-function meanSquaredError(context: LossContext, loss: NamedLoss): string {
-  const { graph, output, shape } = context;
-  const difference = graph.node('Sub', [output, graph.input('targets', 'float32', shape)]);
-  const squares = graph.node('Mul', [difference, difference]);
-  return weightedMean(graph, squares, maskInput(context, loss, shape));
+function squaredErrors({ graph, output }: LossContext, targets: string): string {
+  const difference = graph.node('Sub', [output, targets]);
+  return graph.node('Mul', [difference, difference]);
 }
 
 /** −t·log σ(x) − (1 − t)·log(1 − σ(x)) = softplus(x) − t·x. */
-function binaryCrossEntropy(context: LossContext, loss: NamedLoss): string {
-  const { graph, output, shape } = context;
-  const product = graph.node('Mul', [output, graph.input('targets', 'float32', shape)]);
-  const values = graph.node('Sub', [graph.node('Softplus', [output]), product]);
-  return weightedMean(graph, values, maskInput(context, loss, shape));
+function binaryCrossEntropies({ graph, output }: LossContext, targets: string): string {
+  const product = graph.node('Mul', [output, targets]);
+  return graph.node('Sub', [graph.node('Softplus', [output]), product]);
 }
 
 function build(context: LossContext, loss: NamedLoss): string {
-  switch (loss.kind) {
-    case 'cross-entropy':
-      return crossEntropy(context, loss);
-    case 'mse':
-      return meanSquaredError(context, loss);
-    case 'bce':
-      return binaryCrossEntropy(context, loss);
-  }
+  if (loss.kind === 'cross-entropy') return crossEntropy(context, loss);
+  const { graph, shape } = context;
+  const targets = graph.input('targets', 'float32', shape);
+  const values =
+    loss.kind === 'mse' ? squaredErrors(context, targets) : binaryCrossEntropies(context, targets);
+  return weightedMean(graph, values, maskInput(context, loss, shape));
 }
 
 const targetClasses = (

@@ -1,7 +1,7 @@
 /** Adapters become part of the weights that they adapt. */
 import type { Model, Node, Tensor } from '../../onnx/model.ts';
 import { renameValues } from '../../onnx/subgraphs.ts';
-import { AutodiffError } from '../errors.ts';
+import { badRequest } from '../errors.ts';
 import { type Adapter, adaptersKey, adaptersOf, insertedPrefix, swaps } from './lora.ts';
 
 /** Throws unless three float32 matrices have the sizes of a weight and its adapter. */
@@ -13,10 +13,10 @@ function checkShapes(weight: Tensor, a: Tensor, b: Tensor, transposed: boolean):
     b.shape[0] === rank &&
     weight.shape.join() === (transposed ? [to, from] : [from, to]).join();
   if (!fits)
-    throw new AutodiffError(
+    throw badRequest(
       `lora: expected float32 matrices [in, rank] and [rank, out] beside ${weight.name} [${weight.shape}], ` +
         `got [${a.shape}] and [${b.shape}]`,
-      { code: 'bad-request', weight: weight.name },
+      { weight: weight.name },
     );
 }
 
@@ -97,10 +97,7 @@ export function mergeAdapters(model: Model): Model {
   const tensor = (name: string): Tensor => {
     const found = tensors.get(name);
     if (found) return found;
-    throw new AutodiffError(`lora: expected the weight ${name} inside the model, got none`, {
-      code: 'bad-request',
-      name,
-    });
+    throw badRequest(`lora: expected the weight ${name} inside the model, got none`, { name });
   };
   let { nodes } = model.graph;
   for (const adapter of adapters) {

@@ -12,7 +12,7 @@ const absentLogit = -100;
 /** For a model from `prepareTraining` with a cross-entropy, binary or not. Throws `AutodiffError` `bad-request`. */
 export function withOnlyClasses(model: Model, isPresent: readonly boolean[]): Model {
   const found = beforeLoss(model, 'LogSoftmax') ?? beforeLoss(model, 'Softplus');
-  if (!found) throw badRequest('Cannot restrict classes: the loss must be a cross-entropy.', {});
+  if (!found) throw badRequest('Cannot restrict classes: the loss must be a cross-entropy.');
   const constant = (name: string, present: number, absent: number): Tensor => ({
     name: `murmuration.class_${name}`,
     type: 'float32',

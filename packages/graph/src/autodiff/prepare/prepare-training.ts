@@ -10,8 +10,8 @@ import { createGraphBuilder } from '../../onnx/graph-builder.ts';
 import type { Model, Node, Tensor } from '../../onnx/model.ts';
 import { pruneModel } from '../../onnx/prune.ts';
 import { simplifyModel } from '../../onnx/simplify/simplify-model.ts';
-import { renameGraph } from '../../onnx/subgraphs.ts';
-import { AutodiffError } from '../errors.ts';
+import { givenNames, renameGraph } from '../../onnx/subgraphs.ts';
+import { badRequest } from '../errors.ts';
 import { type FrozenBits, withWidth } from '../frozen/choose-width.ts';
 import type { FrozenWeight } from '../frozen/frozen-weights.ts';
 import { checkOperators } from '../operator-support.ts';
@@ -69,10 +69,9 @@ const mapNodes = (model: Model, change: (node: Node) => Node): Model => ({
 /** Exporters in evaluation mode leave dropout out, and fold batch normalization into the weights around it. */
 function checkHasModes({ graph }: Model): void {
   if (graph.nodes.some(({ operator }) => operator === 'Dropout' || operator === 'BatchNormalization')) return;
-  throw new AutodiffError(
+  throw badRequest(
     'Cannot use training mode: the model has no Dropout or BatchNormalization node. ' +
       'The exporter may have removed them or folded them into the weights. Export the model in training mode.',
-    { code: 'bad-request' },
   );
 }
 
@@ -92,19 +91,12 @@ function inMode(model: Model, { mode, trains }: TrainingRequest): Model {
 
 /** Renames values that the run's conventions name; each new name must be free. */
 function renamed(model: Model, names: ReadonlyMap<string, string>): Model {
-  const taken = new Set([
-    ...model.graph.inputs.map(({ name }) => name),
-    ...model.graph.initializers.map(({ name }) => name),
-    ...model.graph.nodes.flatMap(({ outputs }) => outputs),
-  ]);
+  const taken = new Set(givenNames(model.graph));
   const clash = [...names].find(([from, to]) => from !== to && taken.has(to))?.[1];
   if (clash !== undefined)
-    throw new AutodiffError(
+    throw badRequest(
       `Cannot prepare the model for training: it uses the reserved name ${clash}. Rename that value.`,
-      {
-        code: 'bad-request',
-        name: clash,
-      },
+      { name: clash },
     );
   return { ...model, graph: renameGraph(model.graph, (name) => names.get(name) ?? name) };
 }
@@ -158,9 +150,8 @@ export function prepareTraining(given: Model, request: TrainingRequest): Prepare
   const chosen = trains.kind === 'all' ? candidates.weights : chooseWeights(candidates, trains.patterns);
   const declarations = declareWeights(model, chosen, outputs.length > 0 ? outputs : ['loss']);
   if (declarations.length === 0)
-    throw new AutodiffError(
+    throw badRequest(
       'Nothing to train: the loss depends on no trainable weight. Choose another loss or other weights.',
-      { code: 'bad-request' },
     );
   const constants = [...candidates.constants]
     .filter(([tensor]) => !chosen.includes(tensor))

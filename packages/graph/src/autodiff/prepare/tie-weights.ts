@@ -1,6 +1,7 @@
-import { intOf, ints, intsOf, type Model, type Node, plainNode, type Tensor } from '../../onnx/model.ts';
+import { intOf, ints, type Model, type Node, plainNode, type Tensor } from '../../onnx/model.ts';
 import { renameGraph, usedValues } from '../../onnx/subgraphs.ts';
 import { tensorPieces } from '../../onnx/tensor-pieces.ts';
+import { isProduct, swaps } from './lora.ts';
 
 /** An output head that became one with an embedding. */
 export interface Tie {
@@ -104,9 +105,9 @@ function headsOf(model: Model, weights: ReadonlyMap<string, Tensor>): readonly T
   return lastProducts(model).flatMap((node) => {
     const [, factor = ''] = node.inputs;
     const maker = makers.get(factor);
-    const isTurned = maker?.operator === 'Transpose' && (intsOf(maker, 'perm') ?? [1, 0]).join() === '1,0';
+    const isTurned = swaps(maker);
     const name = (isTurned ? maker.inputs[0] : factor) ?? '';
-    if (seen.has(name) || (node.operator !== 'MatMul' && node.operator !== 'Gemm')) return [];
+    if (seen.has(name) || !isProduct(node)) return [];
     seen.add(name);
     const classesAreRows = isTurned !== (intOf(node, 'transB', 0) === 1);
     return tableOf(weights.get(name), !classesAreRows) ?? [];

@@ -1,9 +1,9 @@
 /** Which of a graph's weights train. */
 
-import { intOf, type Model, type Node, type Tensor } from '../../onnx/model.ts';
+import type { Model, Node, Tensor } from '../../onnx/model.ts';
 import { usedValues } from '../../onnx/subgraphs.ts';
 import { countOf } from '../../onnx/tensor-data.ts';
-import { AutodiffError } from '../errors.ts';
+import { badRequest } from '../errors.ts';
 import { withoutGradient } from '../rules/table.ts';
 import { type ConstantKind, constantsAmong } from './constants.ts';
 import { firstNames, matchesPattern, matchesWeight } from './patterns.ts';
@@ -139,31 +139,11 @@ export function chooseWeights(
   };
   const idle = [...including, ...excluding].find((pattern) => matching(pattern).length === 0);
   if (idle !== undefined || patterns.length === 0)
-    throw new AutodiffError(
+    throw badRequest(
       `${idle === undefined ? 'No weight pattern was given' : `The pattern ${JSON.stringify(idle)} matches no weight`}. ` +
         `Choose from: ${firstNames(new Set(weights.map(({ name }) => name)))}`,
-      { code: 'bad-request', patterns },
+      { patterns },
     );
   const chosen = including.length === 0 ? weights : [...new Set(including.flatMap(matching))];
   return chosen.filter((tensor) => !matchesWeight(tensor, excluding));
-}
-
-/** A running statistic of a batch normalization in training mode. */
-export interface Statistic {
-  readonly name: string;
-  /** How much of the old value a step keeps. */
-  readonly momentum: number;
-}
-
-/** The running means and variances that training moves: those of nodes that normalize by the batch. */
-export function statisticsOf(model: Model): readonly Statistic[] {
-  const initializers = new Set(model.graph.initializers.map(({ name }) => name));
-  const found = new Map<string, Statistic>();
-  for (const node of model.graph.nodes) {
-    if (node.operator !== 'BatchNormalization' || intOf(node, 'training_mode', 0) === 0) continue;
-    const momentum = node.attributes.momentum?.kind === 'float' ? node.attributes.momentum.value : 0.9;
-    for (const name of node.inputs.slice(3, 5))
-      if (initializers.has(name)) found.set(name, { name, momentum });
-  }
-  return [...found.values()];
 }

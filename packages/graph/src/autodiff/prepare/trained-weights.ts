@@ -1,7 +1,7 @@
 import { createLayout, tensorView } from '@murmuration/base';
 import type { Model, Tensor } from '../../onnx/model.ts';
 import { parametersOf } from '../../onnx/parameters.ts';
-import { AutodiffError } from '../errors.ts';
+import { badRequest } from '../errors.ts';
 import { type FrozenValues, frozenOf } from '../frozen/frozen-weights.ts';
 import { adaptersOf } from './lora.ts';
 import { mergedName, mergedWeight } from './merge-adapters.ts';
@@ -57,10 +57,7 @@ export function trainedWeights(model: Model, { parameters, frozen }: WeightValue
   const find = (name: string): ReadableWeight => {
     const weight = all.get(name);
     if (weight) return weight;
-    throw new AutodiffError(`lora: expected the weight ${name} in the model, got none`, {
-      code: 'bad-request',
-      name,
-    });
+    throw badRequest(`lora: expected the weight ${name} in the model, got none`, { name });
   };
   const tensor = (name: string): Tensor => {
     const { shape, read } = find(name);

@@ -1,7 +1,6 @@
-import { createGraphBuilder } from '../../onnx/graph-builder.ts';
 import { intOf, type Model, type Node, tensorOf } from '../../onnx/model.ts';
+import { constantsFor, rewrittenModel } from '../passes/pass.ts';
 import { expressionsOf } from '../passes/pattern.ts';
-import { rewrittenModel } from '../passes/rewritten-model.ts';
 
 /**
  * Where element `index` of a sequence that was split along an axis begins and ends: all parts but the last have the
@@ -27,7 +26,7 @@ export function unpackSequences(model: Model): Model {
     const node = producerOf(value);
     return node?.operator === 'Constant' ? tensorOf(node, 'value') : initializerOf(value);
   };
-  const builder = createGraphBuilder(graph.name, { ...model, graph: { ...graph, nodes: [] } });
+  const builder = constantsFor(model);
   const sliced = (node: Node): Node => {
     const [sequence = '', position = ''] = node.inputs;
     const split = node.operator === 'SequenceAt' ? producerOf(sequence) : undefined;
@@ -40,6 +39,5 @@ export function unpackSequences(model: Model): Model {
     return { ...node, operator: 'Slice', inputs: [x, ...lists] };
   };
   const nodes = graph.nodes.map(sliced);
-  const { initializers } = builder.model().graph;
-  return rewrittenModel(model, { nodes, initializers });
+  return rewrittenModel(model, nodes, builder);
 }

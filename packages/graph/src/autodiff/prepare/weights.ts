@@ -5,7 +5,7 @@ import { type ParameterDeclaration, parametersKey } from '../../onnx/parameters.
 import { countOf } from '../../onnx/tensor-data.ts';
 import { tensorPieces } from '../../onnx/tensor-pieces.ts';
 import { inlineWeightsMax } from '../defaults.ts';
-import { AutodiffError } from '../errors.ts';
+import { type AutodiffError, badRequest } from '../errors.ts';
 import { type FrozenValues, type FrozenWeight, frozenKey, frozenValues } from '../frozen/frozen-weights.ts';
 import { largestMagnitude } from '../frozen/largest-magnitude.ts';
 
@@ -40,10 +40,10 @@ function wrongValue(name: string, value: number, index: number, trains: boolean)
   const remedy = trains
     ? ` If it is a constant table, exclude it from training with the pattern !${name}`
     : '';
-  return new AutodiffError(
+  return badRequest(
     `The weight ${name} contains ${value} at index ${index}, but must contain only ` +
       `${trains ? 'finite values' : 'numbers'}.${remedy}`,
-    { code: 'bad-request', name, index },
+    { name, index },
   );
 }
 

@@ -79,12 +79,21 @@ const quickGeluSlope: Slope = (context, x, y) => {
 };
 
 /** γ where x > 0, else y + γ·α: what ELU and SELU have in common. */
-const exponentialSlope =
-  (alpha: (context: RuleContext) => number, gamma: (context: RuleContext) => number): Slope =>
-  (context, x, y) => {
-    const below = context.op('Add', [y, context.number(alpha(context) * gamma(context))]);
-    return context.op('Where', [positive(context, x), context.number(gamma(context)), below]);
-  };
+const exponentialSlope = (
+  context: RuleContext,
+  x: string,
+  y: string,
+  alpha: number,
+  gamma: number,
+): string => {
+  const below = context.op('Add', [y, context.number(alpha * gamma)]);
+  return context.op('Where', [positive(context, x), context.number(gamma), below]);
+};
+
+const seluSlope: Slope = (context, x, y) => {
+  const alpha = floatOf(context.node, 'alpha', 1.6732632423543772);
+  return exponentialSlope(context, x, y, alpha, floatOf(context.node, 'gamma', 1.0507009873554805));
+};
 
 /** CELU is x above 0 and α·(exp(x/α) − 1) below: min(y/α, 0) + 1. */
 const celuSlope: Slope = (context, _, y) => {
@@ -135,18 +144,8 @@ export const activationRules: GradientRules = {
       context.op('Greater', [context.op('Abs', [x]), context.number(floatOf(context.node, 'lambd', 0.5))]),
     ),
   ),
-  Elu: unary(
-    exponentialSlope(
-      ({ node }) => floatOf(node, 'alpha', 1),
-      () => 1,
-    ),
-  ),
-  Selu: unary(
-    exponentialSlope(
-      ({ node }) => floatOf(node, 'alpha', 1.6732632423543772),
-      ({ node }) => floatOf(node, 'gamma', 1.0507009873554805),
-    ),
-  ),
+  Elu: unary((context, x, y) => exponentialSlope(context, x, y, floatOf(context.node, 'alpha', 1), 1)),
+  Selu: unary(seluSlope),
   Celu: unary(celuSlope),
   Gelu: unary(gelu),
   HardSigmoid: unary((context, _, y) =>

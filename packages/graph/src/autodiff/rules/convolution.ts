@@ -1,4 +1,6 @@
+import { areNumbers } from '../../onnx/dimension.ts';
 import { type Dimension, int, ints, intsOf, type Node, textOf } from '../../onnx/model.ts';
+import { withAttributes } from '../../onnx/upgrade/change.ts';
 import type { Backward } from '../backward.ts';
 import { sumPerChannel } from './batch-normalization.ts';
 import { type GradientRule, type GradientRules, type RuleContext, unsupported } from './rule.ts';
@@ -8,10 +10,8 @@ import { inputGradient, isSmall, kernelGradient, rowWindow } from './window-rows
 /** The spatial sizes of a kernel given as a node's second input. Throws `AutodiffError` `unsupported`. */
 export function kernelOf(node: Node, backward: Backward): readonly number[] {
   const sizes = backward.shapeOf(node.inputs[1] ?? '');
-  const constant = sizes.filter((size): size is number => typeof size === 'number');
-  if (constant.length < sizes.length)
-    throw unsupported(node, `expected a kernel of constant shape, got [${sizes}]`);
-  return constant.slice(spatialFrom);
+  if (!areNumbers(sizes)) throw unsupported(node, `expected a kernel of constant shape, got [${sizes}]`);
+  return sizes.slice(spatialFrom);
 }
 
 const convolution: GradientRule = (context) => {
@@ -39,7 +39,7 @@ function transposedPads(
   node: Node,
   window: Window,
   sizes: readonly Dimension[],
-  outputs: readonly (number | undefined)[],
+  outputs: readonly number[],
   more: readonly number[],
 ): Pick<Window, 'begin' | 'end'> {
   const span = spanOf(window);
@@ -68,26 +68,10 @@ function transposedWindow(context: RuleContext): Window {
   const automatic = textOf(node, 'auto_pad', 'NOTSET');
   const outputShape = intsOf(node, 'output_shape')?.slice(-kernel.length);
   const more = intsOf(node, 'output_padding') ?? kernel.map(() => 0);
-  const plain = windowOf({ ...node, attributes: withoutPadding(node) }, kernel, sizes);
-  if (outputShape) return { ...plain, ...transposedPads(node, plain, sizes, outputShape, more) };
-  if (automatic.startsWith('SAME'))
-    return {
-      ...plain,
-      ...transposedPads(
-        node,
-        plain,
-        sizes,
-        kernel.map(() => undefined),
-        more,
-      ),
-    };
-  return windowOf(node, kernel, sizes);
+  if (!outputShape && !automatic.startsWith('SAME')) return windowOf(node, kernel, sizes);
+  const plain = windowOf(withAttributes(node, ['pads', 'auto_pad']), kernel, sizes);
+  return { ...plain, ...transposedPads(node, plain, sizes, outputShape ?? [], more) };
 }
-
-const withoutPadding = (node: Node): Node['attributes'] =>
-  Object.fromEntries(
-    Object.entries(node.attributes).filter(([name]) => name !== 'pads' && name !== 'auto_pad'),
-  );
 
 const transposedConvolution: GradientRule = (context) => {
   const { node, backward, gradient, op } = context;

@@ -81,17 +81,12 @@ const extremum: GradientRule = (context) => {
   );
 };
 
-const each: GradientRule = (context) =>
-  context.node.inputs.map((_, index) =>
-    context.needs(index) ? context.undo(context.gradient, index) : undefined,
-  );
+/** All inputs get the same gradient. */
+const toEach = (context: RuleContext, gradient: string): ReturnType<GradientRule> =>
+  context.node.inputs.map((_, index) => (context.needs(index) ? context.undo(gradient, index) : undefined));
 
-const mean: GradientRule = (context) => {
-  const share = context.op('Div', [context.gradient, context.number(context.node.inputs.length)]);
-  return context.node.inputs.map((_, index) =>
-    context.needs(index) ? context.undo(share, index) : undefined,
-  );
-};
+const mean: GradientRule = (context) =>
+  toEach(context, context.op('Div', [context.gradient, context.number(context.node.inputs.length)]));
 
 /** The gradient passes where the value lies inside the bounds or on them; outside it goes to the bound. */
 const clip: GradientRule = (context) => {
@@ -183,7 +178,7 @@ export const elementwiseRules: GradientRules = {
   ),
   Mod: remainder,
   Pow: power,
-  Sum: each,
+  Sum: (context) => toEach(context, context.gradient),
   Mean: mean,
   Max: extremum,
   Min: extremum,

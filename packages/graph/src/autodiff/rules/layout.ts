@@ -1,4 +1,5 @@
-import { type Dimension, int, intOf, ints, intsOf, text } from '../../onnx/model.ts';
+import { areNumbers } from '../../onnx/dimension.ts';
+import { int, intOf, ints, intsOf, text } from '../../onnx/model.ts';
 import { fromFront, type GradientRule, type GradientRules, type RuleContext } from './rule.ts';
 import { slice } from './slice.ts';
 
@@ -104,10 +105,8 @@ const tile: GradientRule = (context) => {
     );
     return op('Reshape', [op('Concat', pairs, { axis: int(1) }), graph.int64s([-1])]);
   };
-  const isStatic = (sizes: readonly Dimension[]): sizes is readonly number[] =>
-    sizes.every((size) => typeof size === 'number');
   const wide =
-    repeats && isStatic(shape)
+    repeats && areNumbers(shape)
       ? graph.int64s(shape.flatMap((size, axis) => [repeats[axis] ?? 1, size]))
       : interleaved();
   const axes = graph.int64s(shape.map((_, axis) => 2 * axis));

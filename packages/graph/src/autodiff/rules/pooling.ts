@@ -1,13 +1,15 @@
-import { type Dimension, int, intOf, ints, intsOf, text } from '../../onnx/model.ts';
+import { int, intOf, ints, intsOf, text } from '../../onnx/model.ts';
 import type { Backward } from '../backward.ts';
 import { type GradientRule, type GradientRules, type RuleContext, unsupported } from './rule.ts';
 import { fittingEnd, spatialFrom, spreadBack, type Window, windowOf } from './window.ts';
 
 /** The window of a pooling and, under `ceil_mode`, how far its last position reaches beyond the padding. */
-function poolingWindow(context: RuleContext): {
+interface Pooling {
   readonly window: Window;
   readonly beyond: readonly number[];
-} {
+}
+
+function poolingWindow(context: RuleContext): Pooling {
   const { node, backward } = context;
   const kernel = intsOf(node, 'kernel_shape');
   if (!kernel) throw unsupported(node, 'kernel_shape is missing');
@@ -26,30 +28,22 @@ function poolingWindow(context: RuleContext): {
 }
 
 /** [batch, channels, …] as [batch · channels, 1, …], so that one kernel serves every channel. */
-function singleChannel(backward: Backward, value: string, like: string): string {
-  const { graph, op } = backward;
-  const sizes: readonly Dimension[] = backward.shapeOf(like).slice(spatialFrom);
-  const shape = sizes.every((size) => typeof size === 'number')
-    ? graph.int64s([-1, 1, ...sizes])
-    : op('Concat', [graph.int64s([-1, 1]), op('Shape', [like], { start: int(spatialFrom) })], {
-        axis: int(0),
-      });
-  return op('Reshape', [value, shape]);
-}
+const singleChannel = (backward: Backward, value: string, like: string): string =>
+  backward.reshapeBehind(value, [-1, 1], like, spatialFrom);
 
 /** A kernel of ones for a single channel, of the type of `like`. */
 const onesKernel = (backward: Backward, { kernel }: Window, like: string): string =>
   backward.op('Expand', [backward.number(1, like), backward.graph.int64s([1, 1, ...kernel])]);
 
 /** Adds each output's value to all inputs that its window covers. */
-function spreadEvenly(context: RuleContext, value: string, window: Window): string {
+function spreadEvenly(context: RuleContext, value: string, { window, beyond }: Pooling): string {
   const { backward } = context;
   const x = context.input(0);
   const single = singleChannel(backward, x, x);
   const spread = spreadBack(backward, {
     outputs: singleChannel(backward, value, context.output(0)),
     kernel: onesKernel(backward, window, x),
-    window,
+    window: { ...window, end: window.end.map((end, axis) => end + (beyond[axis] as number)) },
     group: 1,
     like: single,
   });
@@ -57,10 +51,7 @@ function spreadEvenly(context: RuleContext, value: string, window: Window): stri
 }
 
 /** How many positions each window of an average counts, as [1, 1, …]. */
-function windowCounts(
-  context: RuleContext,
-  { window, beyond }: { readonly window: Window; readonly beyond: readonly number[] },
-): string {
+function windowCounts(context: RuleContext, { window, beyond }: Pooling): string {
   const { backward, op } = context;
   const { graph } = backward;
   const x = context.input(0);
@@ -81,15 +72,10 @@ function windowCounts(
   });
 }
 
-const withBeyond = (window: Window, beyond: readonly number[]): Window => ({
-  ...window,
-  end: window.end.map((end, axis) => end + (beyond[axis] as number)),
-});
-
 const average: GradientRule = (context) => {
   const pooling = poolingWindow(context);
   const share = context.op('Div', [context.gradient, windowCounts(context, pooling)]);
-  return [spreadEvenly(context, share, withBeyond(pooling.window, pooling.beyond))];
+  return [spreadEvenly(context, share, pooling)];
 };
 
 /** x · |x|^(p − 2), the slope of |x|^p / p. */
@@ -113,9 +99,9 @@ function shareOfNorm(context: RuleContext, gradient: string, y: string, p: numbe
 /** y = (Σ |x|^p)^(1/p) over a window: dx = x·|x|^(p−2) · Σ dy / y^(p−1). */
 const norm: GradientRule = (context) => {
   const p = intOf(context.node, 'p', 2);
-  const { window, beyond } = poolingWindow(context);
+  const pooling = poolingWindow(context);
   const share = shareOfNorm(context, context.gradient, context.output(0), p);
-  const spread = spreadEvenly(context, share, withBeyond(window, beyond));
+  const spread = spreadEvenly(context, share, pooling);
   return [context.op('Mul', [spread, powerSlope(context, context.input(0), p)])];
 };
 

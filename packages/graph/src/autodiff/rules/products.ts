@@ -12,11 +12,10 @@ interface Factor {
 
 const plain = (name: string): Factor => ({ name, transposed: false });
 const turned = ({ name, transposed }: Factor): Factor => ({ name, transposed: !transposed });
-const flag = (value: boolean) => int(value ? 1 : 0);
 
 const productAttributes = (a: Factor, b: Factor, alpha: number): Attributes => ({
-  ...(a.transposed ? { transA: flag(true) } : {}),
-  ...(b.transposed ? { transB: flag(true) } : {}),
+  ...(a.transposed ? { transA: int(1) } : {}),
+  ...(b.transposed ? { transB: int(1) } : {}),
   ...(alpha === 1 ? {} : { alpha: float(alpha) }),
 });
 
@@ -59,15 +58,8 @@ const wideShape = (output: readonly Dimension[], factor: readonly Dimension[]): 
 ];
 
 /** All rows of a value as one matrix, as wide as `like`. */
-function allRows({ op, backward }: RuleContext, value: string, like: string): string {
-  const { graph } = backward;
-  const last = backward.shapeOf(like).at(-1);
-  const shape =
-    typeof last === 'number'
-      ? graph.int64s([-1, last])
-      : op('Concat', [graph.int64s([-1]), op('Shape', [like], { start: int(-1) })], { axis: int(0) });
-  return op('Reshape', [value, shape]);
-}
+const allRows = ({ backward }: RuleContext, value: string, like: string): string =>
+  backward.reshapeBehind(value, [-1], like, -1);
 
 /**
  * A matrix that meets a batch of matrices: its gradient is ONE product over all rows, not a batched product with a

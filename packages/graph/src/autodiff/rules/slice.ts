@@ -4,6 +4,7 @@
  * per sliced axis; where sizes are known the lists are constants.
  */
 
+import { areNumbers } from '../../onnx/dimension.ts';
 import { type Dimension, int } from '../../onnx/model.ts';
 import { castTo } from '../../onnx/tensor-data.ts';
 import { padAxes } from '../pad-axes.ts';
@@ -91,11 +92,9 @@ export function slice(context: RuleContext): string | undefined {
   const spreadShape = backward.shapeOf(spread);
   const spreadSizes = axes.map((axis) => spreadShape[axis] ?? '?');
   const first = firstPositions(context, sliced, sizes);
-  const isConstant = (list: readonly Dimension[]): list is readonly number[] =>
-    list.every((size) => typeof size === 'number');
   const firstKnown = backward.numbersOf(first);
   const constantSteps = steps.map((step) => Math.max(0, -step));
-  if (firstKnown && isConstant(sizes) && isConstant(spreadSizes)) {
+  if (firstKnown && areNumbers(sizes) && areNumbers(spreadSizes)) {
     const before = firstKnown.map((start, index) => {
       const step = constantSteps[index] ?? 0;
       return step === 0 ? start : start - ((spreadSizes[index] as number) / step - 1) * step;

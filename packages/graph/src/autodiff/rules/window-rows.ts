@@ -6,7 +6,10 @@
  *
  * The rule and the lowering of a convolution both ask for its rows; what both make is equal and merged afterwards.
  */
+
+import { areNumbers } from '../../onnx/dimension.ts';
 import { type Dimension, int, ints } from '../../onnx/model.ts';
+import { countOf } from '../../onnx/tensor-data.ts';
 import type { Backward } from '../backward.ts';
 import { gatheredElementsMax, nominalBatch, productOutputsMax } from '../defaults.ts';
 import { spatialFrom, type Window } from './window.ts';
@@ -21,12 +24,7 @@ export interface RowWindow {
   readonly outputChannels: number;
 }
 
-const product = (sizes: readonly number[]): number => sizes.reduce((total, size) => total * size, 1);
-
-const productAtLeast1 = (sizes: readonly number[]): number => product(sizes.map((size) => Math.max(1, size)));
-
-const isKnown = (sizes: readonly (Dimension | undefined)[]): sizes is readonly number[] =>
-  sizes.every((size) => typeof size === 'number');
+const productAtLeast1 = (sizes: readonly number[]): number => countOf(sizes.map((size) => Math.max(1, size)));
 
 /** The window with all its sizes, if they are known and its channels are not in groups. */
 export function rowWindow(
@@ -37,31 +35,31 @@ export function rowWindow(
 ): RowWindow | undefined {
   const [inputChannels, ...inputs] = input.slice(1);
   const [outputChannels, ...outputs] = output.slice(1);
-  if (group !== 1 || !isKnown(inputs) || !isKnown(outputs)) return undefined;
+  if (group !== 1 || !areNumbers(inputs) || !areNumbers(outputs)) return undefined;
   if (typeof inputChannels !== 'number' || typeof outputChannels !== 'number') return undefined;
   const batch = typeof input[0] === 'number' ? input[0] : nominalBatch;
   const rows = { batch, window, inputs, outputs, inputChannels, outputChannels };
   const places = Math.max(productAtLeast1(inputs), productAtLeast1(outputs));
-  const gathered = places * product(window.kernel) * Math.max(1, inputChannels);
+  const gathered = places * countOf(window.kernel) * Math.max(1, inputChannels);
   return gathered <= gatheredElementsMax ? rows : undefined;
 }
 
 /** Whether images are so small that the convolution itself is better one product over all of them. */
-export const isSmall = ({ outputs }: RowWindow): boolean => product(outputs) <= productOutputsMax;
+export const isSmall = ({ outputs }: RowWindow): boolean => countOf(outputs) <= productOutputsMax;
 
 /**
  * Whether taps stand inside channels in the gathered matrix, as they do in a kernel. Then the matrix is transposed
  * and not the kernel, which is right where the kernel is the larger of the two.
  */
 const tapsInside = ({ batch, outputs, outputChannels }: RowWindow): boolean =>
-  batch * product(outputs) <= outputChannels;
+  batch * countOf(outputs) <= outputChannels;
 
 /** [batch, channels, …] as [batch, positions, channels]. */
 function toRows(backward: Backward, value: string): string {
   const [, channels, ...sizes] = backward.shapeOf(value) as readonly number[];
   const axes = sizes.map((_, axis) => axis + spatialFrom);
   const last = backward.op('Transpose', [value], { perm: ints([0, ...axes, 1]) });
-  return backward.op('Reshape', [last, backward.graph.int64s([-1, product(sizes), channels as number])]);
+  return backward.op('Reshape', [last, backward.graph.int64s([-1, countOf(sizes), channels as number])]);
 }
 
 /** Rows [batch · positions, channels] as [batch, channels, …]. */
@@ -102,8 +100,8 @@ const readPositions = (rows: RowWindow): readonly number[] => {
 
 /** For each input position and tap the output position that reads it by this tap, or −1. */
 function readerPositions(rows: RowWindow): readonly number[] {
-  const taps = product(rows.window.kernel);
-  const readers = Array.from({ length: product(rows.inputs) * taps }, () => -1);
+  const taps = countOf(rows.window.kernel);
+  const readers = Array.from({ length: countOf(rows.inputs) * taps }, () => -1);
   for (const [index, position] of readPositions(rows).entries())
     if (position >= 0) readers[position * taps + (index % taps)] = Math.floor(index / taps);
   return readers;
@@ -111,7 +109,7 @@ function readerPositions(rows: RowWindow): readonly number[] {
 
 /** For each input position the pairs of output position and tap that read it, filled up with −1 to equally many. */
 function readingPairs(rows: RowWindow): { readonly pairs: readonly number[]; readonly most: number } {
-  const readers: number[][] = Array.from({ length: product(rows.inputs) }, () => []);
+  const readers: number[][] = Array.from({ length: countOf(rows.inputs) }, () => []);
   for (const [index, position] of readPositions(rows).entries()) readers[position]?.push(index);
   const most = Math.max(...readers.map(({ length }) => length));
   const pairs = readers.flatMap((list) => [...list, ...Array.from({ length: most - list.length }, () => -1)]);
@@ -152,16 +150,16 @@ function swapInside(backward: Backward, matrix: string, a: number, b: number): s
  * What each window covers, one row per output position: [batch · outputs, taps · channels], or taps inside channels.
  */
 function gatheredInputs(backward: Backward, x: string, rows: RowWindow): string {
-  const taps = product(rows.window.kernel);
+  const taps = countOf(rows.window.kernel);
   const name = `window:${describe(rows)}`;
-  const gathered = gatherRows(backward, toRows(backward, x), product(rows.inputs), readPositions(rows), name);
+  const gathered = gatherRows(backward, toRows(backward, x), countOf(rows.inputs), readPositions(rows), name);
   const matrix = backward.op('Reshape', [gathered, backward.graph.int64s([-1, taps * rows.inputChannels])]);
   return tapsInside(rows) ? swapInside(backward, matrix, taps, rows.inputChannels) : matrix;
 }
 
 /** The kernel as a matrix [M, taps · channels], in the order of the gathered inputs. */
 function kernelMatrix(backward: Backward, kernel: string, rows: RowWindow): string {
-  const taps = product(rows.window.kernel);
+  const taps = countOf(rows.window.kernel);
   const shape = backward.graph.int64s([rows.outputChannels, rows.inputChannels * taps]);
   const matrix = backward.op('Reshape', [kernel, shape]);
   return tapsInside(rows) ? matrix : swapInside(backward, matrix, rows.inputChannels, taps);
@@ -210,8 +208,8 @@ export function inputGradient(
   const { gradient, kernel, rows } = init;
   const { graph, op } = backward;
   const { inputChannels, outputChannels } = rows;
-  const taps = product(rows.window.kernel);
-  const outputs = product(rows.outputs);
+  const taps = countOf(rows.window.kernel);
+  const outputs = countOf(rows.outputs);
   const isDense = rows.window.strides.every((stride) => stride === 1) && !tapsInside(rows);
   if (isDense) {
     const name = `readers:${describe(rows)}`;

@@ -103,9 +103,9 @@ function cutLike(
   value: string,
   like: string,
   begin: readonly number[],
-  inexact: readonly boolean[],
+  fitting: readonly (number | undefined)[],
 ): string {
-  const cut = inexact.flatMap((is, axis) => (is ? [axis] : []));
+  const cut = fitting.flatMap((end, axis) => (end === undefined ? [axis] : []));
   if (cut.length === 0) return value;
   const { graph } = backward;
   const starts = graph.int64s(cut.map((axis) => begin[axis] as number));
@@ -176,35 +176,21 @@ export function spreadBack(
     dilations,
     group: int(group),
   });
-  return cutLike(
-    backward,
-    spread,
-    like,
-    window.begin,
-    fitting.map((pad) => pad === undefined),
-  );
+  return cutLike(backward, spread, like, window.begin, fitting);
 }
 
 /**
  * [batch, group · c, …] as [c, group · batch, …]: channels in the place of the batch, for one convolution per group.
  */
 function channelsFirst(backward: Backward, value: string, group: number): string {
-  const { op, graph } = backward;
+  const { op, reshapeBehind } = backward;
   const [, channels, ...sizes] = backward.shapeOf(value);
   const axes = sizes.map((_, axis) => axis + spatialFrom);
   if (group === 1) return op('Transpose', [value], { perm: ints([1, 0, ...axes]) });
   const perGroup = (channels as number) / group;
-  const shaped = (source: string, lead: readonly number[]): string => {
-    const shape = sizes.every(isNumber)
-      ? graph.int64s([...lead, ...sizes])
-      : op('Concat', [graph.int64s(lead), op('Shape', [value], { start: int(spatialFrom) })], {
-          axis: int(0),
-        });
-    return op('Reshape', [source, shape]);
-  };
-  const grouped = shaped(value, [-1, group, perGroup]);
+  const grouped = reshapeBehind(value, [-1, group, perGroup], value, spatialFrom);
   const moved = op('Transpose', [grouped], { perm: ints([2, 1, 0, ...axes.map((axis) => axis + 1)]) });
-  return shaped(moved, [perGroup, -1]);
+  return reshapeBehind(moved, [perGroup, -1], value, spatialFrom);
 }
 
 /**

@@ -1,7 +1,12 @@
 import { int, intOf } from '../../../onnx/model.ts';
 import { fromFront } from '../../rules/rule.ts';
-import { type StackingContext, type StackingRule, type StackingRules, tableOf } from './rule.ts';
-import { indicesOf, onlyFirstIsStacked } from './selection.ts';
+import {
+  onlyFirstIsStacked,
+  type StackingContext,
+  type StackingRule,
+  type StackingRules,
+  tableOf,
+} from './rule.ts';
 
 /** With an attribute `axis`: the first one is no longer the first where the units are apart. */
 export const alongAxis =
@@ -9,7 +14,7 @@ export const alongAxis =
   (context) => {
     if (!onlyFirstIsStacked(context)) return undefined;
     const axis = fromFront(intOf(context.node, 'axis', otherwise), context.shape(0).length);
-    const others = indicesOf(context).slice(1).map(context.input);
+    const others = context.indices.slice(1).map(context.input);
     return axis > 0
       ? context.again([context.input(0), ...others])
       : context.again([context.apart(0), ...others], { axis: int(1) });

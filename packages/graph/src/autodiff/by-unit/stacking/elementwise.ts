@@ -1,23 +1,22 @@
-import { type StackingRule, type StackingRules, tableOf } from './rule.ts';
-import { indicesOf, onlyFirstIsStacked } from './selection.ts';
+import { onlyFirstIsStacked, type StackingRule, type StackingRules, tableOf } from './rule.ts';
 
 /** With broadcasting: as it is where stacked inputs are as long as the output, else with the units apart. */
 const broadcast: StackingRule = (context) => {
   const output = context.outputShape(0);
-  const fits = indicesOf(context).every((index) => {
+  const fits = context.indices.every((index) => {
     const shape = context.shape(index);
     if (!context.has(index) || output.length === 0) return true;
     const isLong = shape.length === output.length && shape[0] === output[0];
     return context.isStacked(index) ? isLong : shape.length < output.length || shape[0] === 1;
   });
   return context.again(
-    indicesOf(context).map((index) => (fits ? context.input(index) : context.apart(index, output.length))),
+    context.indices.map((index) => (fits ? context.input(index) : context.apart(index, output.length))),
   );
 };
 
 /** Element by element of the first input, for which all others are settings. */
 export const settled: StackingRule = (context) =>
-  onlyFirstIsStacked(context) ? context.again(indicesOf(context).map(context.input)) : undefined;
+  onlyFirstIsStacked(context) ? context.again(context.indices.map(context.input)) : undefined;
 
 /** Takes no more than a type from its second input. */
 const castLike: StackingRule = (context) =>

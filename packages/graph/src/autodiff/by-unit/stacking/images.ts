@@ -1,16 +1,21 @@
 import { int, intOf } from '../../../onnx/model.ts';
 import { settled } from './elementwise.ts';
-import { type StackingContext, type StackingRule, type StackingRules, tableOf } from './rule.ts';
-import { indicesOf, onlyFirstIsStacked } from './selection.ts';
+import {
+  onlyFirstIsStacked,
+  type StackingContext,
+  type StackingRule,
+  type StackingRules,
+  tableOf,
+} from './rule.ts';
 
 /** Kernels that differ from unit to unit are groups: the units' images are the channels of a single one. */
 const convolution: StackingRule = (context) => {
-  if (onlyFirstIsStacked(context)) return context.again(indicesOf(context).map(context.input));
+  if (onlyFirstIsStacked(context)) return context.again(context.indices.map(context.input));
   const [images = 1, channels = 1, ...positions] = context.shape(0);
   if (images !== 1) return undefined;
   const { op, backward, batch, node } = context;
   const one = op('Reshape', [context.stacked(0), backward.graph.int64s([1, batch * channels, ...positions])]);
-  const kernels = indicesOf(context).slice(1).map(context.stacked);
+  const kernels = context.indices.slice(1).map(context.stacked);
   return context.again([one, ...kernels], { group: int(batch * intOf(node, 'group', 1)) });
 };
 
@@ -19,7 +24,7 @@ const resize: StackingRule = (context: StackingContext) => {
   const { backward, batch } = context;
   const sizes = context.has(3) ? backward.numbersOf(context.input(3)) : undefined;
   if (!onlyFirstIsStacked(context) || context.node.attributes.axes) return undefined;
-  if (!context.has(3)) return context.again(indicesOf(context).map(context.input));
+  if (!context.has(3)) return context.again(context.indices.map(context.input));
   if (!sizes) return undefined;
   const [first = 1, ...rest] = sizes;
   const all = backward.graph.int64s([batch * first, ...rest]);

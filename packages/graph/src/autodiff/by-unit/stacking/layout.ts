@@ -2,8 +2,7 @@ import { int, intOf, ints, intsOf } from '../../../onnx/model.ts';
 import { fromFront } from '../../rules/rule.ts';
 import { listedAxes } from './axes.ts';
 import { settled } from './elementwise.ts';
-import { type StackingRule, type StackingRules, tableOf } from './rule.ts';
-import { indicesOf, onlyFirstIsStacked } from './selection.ts';
+import { onlyFirstIsStacked, type StackingRule, type StackingRules, tableOf } from './rule.ts';
 
 /** The elements stay in their order: whoever stacks gives them their shape. */
 const reshaped: StackingRule = (context) => (onlyFirstIsStacked(context) ? [context.input(0)] : undefined);
@@ -18,9 +17,9 @@ const transpose: StackingRule = (context) => {
 const concat: StackingRule = (context) => {
   const axis = fromFront(intOf(context.node, 'axis', 0), context.shape(0).length);
   return axis > 0
-    ? context.again(indicesOf(context).map(context.stacked))
+    ? context.again(context.indices.map(context.stacked))
     : context.again(
-        indicesOf(context).map((index) => context.repeated(index)),
+        context.indices.map((index) => context.repeated(index)),
         { axis: int(1) },
       );
 };
@@ -66,7 +65,7 @@ const tile: StackingRule = (context) => {
 const triangle: StackingRule = (context) =>
   context.shape(0).length > 2
     ? settled(context)
-    : context.again([context.apart(0), ...indicesOf(context).slice(1).map(context.input)]);
+    : context.again([context.apart(0), ...context.indices.slice(1).map(context.input)]);
 
 /** Operators that move, join, repeat or border elements. */
 export const layoutStacking: StackingRules = {

@@ -1,8 +1,7 @@
 import { int, intOf } from '../../../onnx/model.ts';
 import { trainsOnBatch } from '../../rules/batch-normalization.ts';
 import { fromFront } from '../../rules/rule.ts';
-import type { StackingContext, StackingRule, StackingRules } from './rule.ts';
-import { indicesOf, onlyFirstIsStacked } from './selection.ts';
+import { onlyFirstIsStacked, type StackingContext, type StackingRule, type StackingRules } from './rule.ts';
 
 const [x, gain, bias] = [0, 1, 2] as const;
 
@@ -29,7 +28,7 @@ function appliedBehind(
 const layer: StackingRule = (context) => {
   const rank = context.shape(x).length;
   const axis = fromFront(intOf(context.node, 'axis', -1), rank);
-  const others = indicesOf(context).slice(1).map(context.input);
+  const others = context.indices.slice(1).map(context.input);
   if (onlyFirstIsStacked(context) && axis > 0) return context.again([context.input(x), ...others]);
   if (onlyFirstIsStacked(context)) return context.again([context.apart(x), ...others], { axis: int(1) });
   const [normal = ''] = context.again([context.repeated(x), filled(context, 1, gain)], {
@@ -41,9 +40,9 @@ const layer: StackingRule = (context) => {
 /** Of each channel, which is the second axis; what else the operator reads is the same for all units. */
 const channels: StackingRule = (context) => {
   if (trainsOnBatch(context.node)) return undefined;
-  const others = indicesOf(context).slice(3);
+  const others = context.indices.slice(3);
   if (others.some(context.isStacked)) return undefined;
-  if (onlyFirstIsStacked(context)) return context.again(indicesOf(context).map(context.input));
+  if (onlyFirstIsStacked(context)) return context.again(context.indices.map(context.input));
   const { op, backward, batch } = context;
   const [normal = ''] = context.again([
     context.stacked(x),

@@ -74,7 +74,7 @@ const rotation =
   (perUnit: readonly number[]): StackingRule =>
   (context) =>
     context.again(
-      Array.from({ length: context.inputs }, (_, index) =>
+      context.indices.map((index) =>
         index === 0 || (perUnit.includes(index) && context.has(index) && context.shape(index).length > 1)
           ? context.stacked(index)
           : context.input(index),

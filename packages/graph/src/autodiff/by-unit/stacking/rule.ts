@@ -16,8 +16,8 @@ export interface StackingContext {
   op(operator: string, inputs: readonly string[], attributes?: Attributes, domain?: string): string;
   /** Adds the node itself, with other inputs and perhaps other attributes, and gives its outputs. */
   again(inputs: readonly string[], attributes?: Attributes): readonly string[];
-  /** How many inputs the node has. */
-  readonly inputs: number;
+  /** The positions of the node's inputs. */
+  readonly indices: readonly number[];
   has(index: number): boolean;
   isStacked(index: number): boolean;
   shape(index: number): readonly number[];
@@ -44,3 +44,7 @@ export type StackingRules = Readonly<Record<string, StackingRule>>;
 /** One rule for operators that are listed with spaces between them. */
 export const tableOf = (rule: StackingRule, operators: string): StackingRules =>
   Object.fromEntries(operators.split(' ').map((operator) => [operator, rule]));
+
+/** Whether nothing but the first input differs from unit to unit. */
+export const onlyFirstIsStacked = ({ indices, isStacked }: StackingContext): boolean =>
+  indices.every((index) => isStacked(index) === (index === 0));
