@@ -156,8 +156,8 @@ export const evaluationFailuresMax = 3;
 /** Samples that a trainer is given with one order: it gets more orders instead. */
 export const givenBytesMax: number = 256 * MiB;
 
-/** Replayed rows are padded to a multiple of this, since a trainer traces or compiles its model for each width. */
-export const replayColumnsMultiple = 32;
+/** Rows of KL regularization are padded to a multiple of this, since a trainer traces or compiles its model for each width. */
+export const klColumnsMultiple = 32;
 
 /** Samples of a lot in one order to a trainer: the engine serves no calls while it reads them. */
 export const clippedSamplesMax = 256;

@@ -19,8 +19,8 @@ import type { DeviceChoice } from './runtime/devices.ts';
 import type { TrainerParts, TrainingState } from './served/trainer-parts.ts';
 import { createCommonMoments } from './steps/common-moments.ts';
 import { createLearner, type LearnerInit } from './steps/create-learner.ts';
+import { createKl } from './steps/kl.ts';
 import { createHostLearner } from './steps/learner.ts';
-import { createReplay } from './steps/replay.ts';
 import { partedRun, type StepParts, waysToStep } from './steps/step-parts.ts';
 import { SummedSteps } from './steps/summed-steps.ts';
 import { openJobFolder } from './trainer/attached-training.ts';
@@ -36,7 +36,7 @@ export interface PreparedTrainer
     | 'recipe'
     | 'learner'
     | 'summed'
-    | 'replay'
+    | 'kl'
     | 'trainer'
     | 'stepParts'
     | 'lots'
@@ -54,7 +54,7 @@ export interface PreparedTrainer
 const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
 
 /** Without data there is none of it. */
-interface MadeLearner extends Partial<LearnerWithLots>, Pick<TrainerParts, 'replay' | 'summed'> {
+interface MadeLearner extends Partial<LearnerWithLots>, Pick<TrainerParts, 'kl' | 'summed'> {
   readonly optimizer?: OptimizerMemory;
   readonly stepParts?: StepParts;
 }
@@ -62,7 +62,7 @@ interface MadeLearner extends Partial<LearnerWithLots>, Pick<TrainerParts, 'repl
 /**
  * Parameters, gradient, two moments, θ and the residual, and what a delta and a measurement take for a while: measured
  * with 13 million parameters. Private steps take one more, in which the parameters stay as they were at a lot's start.
- * Replay takes two more: θ₀ and its gradient.
+ * KL regularization takes two more: θ₀ and its gradient.
  */
 const vectorsTouched = 9;
 /** What a runtime takes for the smallest step. */
@@ -222,10 +222,9 @@ export async function prepareTrainer(
           sampleShapes,
         })
       : await createLearner({ ...parts, packed, sizes, isTimed, recipe });
-    const replay =
-      packed && createReplay(init, { ...parts, packed, sizes, tokenizer, onDevice }, recipe.replay);
+    const kl = packed && createKl(init, { ...parts, packed, sizes, tokenizer, onDevice }, recipe.replay);
     const summed = run.sites && new SummedSteps(run, placed.learner, optimizer);
-    return { ...placed, learner: summed?.learner ?? placed.learner, summed, replay, optimizer, stepParts };
+    return { ...placed, learner: summed?.learner ?? placed.learner, summed, kl, optimizer, stepParts };
   };
   const recomputes = init.checkpointActivations || frozen.isLarge;
   const ways = sampleShapes ? waysToStep(runModel, run, recomputes, protection !== undefined) : [];

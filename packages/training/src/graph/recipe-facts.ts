@@ -16,7 +16,7 @@ export const withPrivateTuning = (model: Model): Model => ({
   metadata: { ...model.metadata, [key]: mark },
 });
 
-/** LoRA's A stays a parameter, which DP-SGD and replay do not move. Steps without privacy are too small to matter for it. */
+/** LoRA's A stays a parameter, which DP-SGD and KL regularization do not move. Steps without privacy are too small to matter for it. */
 const frozenAKey = 'murmuration.frozen-a';
 
 export const withFrozenA = (model: Model): Model => ({
@@ -26,7 +26,7 @@ export const withFrozenA = (model: Model): Model => ({
 
 export const hasFrozenA = ({ metadata }: Model): boolean => metadata[frozenAKey] === 'true';
 
-/** The coordinates that DP-SGD and replay move. */
+/** The coordinates that DP-SGD and KL regularization move. */
 export function movedRangesOf({ model, declarations, layout }: RunModel): readonly CoordinateRange[] {
   if (!hasFrozenA(model)) return parameterRanges(declarations, layout).trained;
   const frozen = new Set(adaptersOf(model).map(({ a }) => a));

@@ -232,7 +232,7 @@ export class ServedTrainer {
       ignored,
       divisor,
       mayStep,
-      replay: this.parts.replay,
+      kl: this.parts.kl,
     });
     return trainer ? trainer.waits.around(training, () => learner.discard()) : training;
   }

@@ -11,8 +11,8 @@ import type { RecordReader } from '../probe/records.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { CommonMoments } from '../steps/common-moments.ts';
 import type { Withholding } from '../steps/interpolation.ts';
+import type { AddKl } from '../steps/kl.ts';
 import type { Learner } from '../steps/learner.ts';
-import type { Replay } from '../steps/replay.ts';
 import type { StepParts } from '../steps/step-parts.ts';
 import type { SummedSteps } from '../steps/summed-steps.ts';
 import type { TrainingCounters } from '../steps/training-context.ts';
@@ -29,7 +29,7 @@ export interface TrainerParts {
   readonly learner?: Learner | undefined;
   /** At a site of secure aggregation. */
   readonly summed?: SummedSteps | undefined;
-  readonly replay?: Replay | undefined;
+  readonly kl?: AddKl | undefined;
   /** The program that makes the steps in its place, or computes the gradients of its private steps. */
   readonly trainer?: OpenedTrainer | undefined;
   /** Where attached jobs make them. */

@@ -84,17 +84,17 @@ async function createRemote(init: LearnerInit): Promise<Learner> {
   });
 }
 
-/** Without shared buffers, replay's two sessions hold copies of their own: it moves only if all are smaller than float32. */
+/** Without shared buffers, the KL term's two sessions hold copies of their own: it moves only if all are smaller than float32. */
 function weightsOn(
   name: AcceleratorName,
   { runModel, packed, recipe }: LearnerInit,
-): { readonly bytes: number; readonly takesReplay: boolean } {
+): { readonly bytes: number; readonly takesKl: boolean } {
   const floatBytes = Float32Array.BYTES_PER_ELEMENT * runModel.frozen.length;
-  if (!keepsStoredWeights(name)) return { bytes: floatBytes, takesReplay: false };
+  if (!keepsStoredWeights(name)) return { bytes: floatBytes, takesKl: false };
   const storedBytes = storedLayout(frozenOf(runModel.model)).bytes;
   const copies = name !== 'webgpu' && packed && recipe?.replay.weight ? 3 : 1;
-  const takesReplay = copies * storedBytes <= floatBytes;
-  return { bytes: Math.min(floatBytes, copies * deviceWeightsFactor * storedBytes), takesReplay };
+  const takesKl = copies * storedBytes <= floatBytes;
+  return { bytes: Math.min(floatBytes, copies * deviceWeightsFactor * storedBytes), takesKl };
 }
 
 /** A GPU's memory is small and of unknown size, so a language model with frozen weights recomputes its activations there. */
@@ -142,7 +142,7 @@ export async function createLearner(init: LearnerInit): Promise<PlacedLearner> {
   await compareLearners(watched, exact, init);
   const placed = {
     learner: deadlines.afterTrial(learner),
-    ...(weightsOn(name, init).takesReplay && { onDevice: deadlines.callInTraining }),
+    ...(weightsOn(name, init).takesKl && { onDevice: deadlines.callInTraining }),
   };
   if (!needsTiming) return { ...placed, device };
   const [cpuStepMs, stepMs] = [await timeSteps(usual, init), await timeSteps(watched, init)];

@@ -13,10 +13,10 @@ import { type Blend, plainSum } from '../optimizers/optimizer.ts';
 import type { Lots } from '../private/lots.ts';
 import type { Job } from '../schedule/schedule.ts';
 import { giveUp } from './give-up.ts';
+import type { AddKl } from './kl.ts';
 import type { Learner } from './learner.ts';
 import { type LossDivisor, weightOf } from './loss-divisor.ts';
 import { createLossWatch } from './loss-watch.ts';
-import type { Replay } from './replay.ts';
 import type { TrainingContext, TrainingCounters } from './training-context.ts';
 
 /** Inner steps to come. */
@@ -37,7 +37,7 @@ interface TrainingInit extends TrainingContext {
   readonly source: SampleSource;
   /** The source of private steps. */
   readonly lots?: Pick<Lots, 'tokens' | 'stepShare'> | undefined;
-  readonly replay?: Replay | undefined;
+  readonly kl?: AddKl | undefined;
   /** The target of padding, in a run on text that has one. */
   readonly ignored?: number | undefined;
   /** Absent where all micro-batches count alike. */
@@ -99,7 +99,7 @@ async function advance(init: TrainingInit, settings: StepSettings): Promise<Outc
   const isWhole = source.isStepWhole ?? learner.collected >= run.inner.accumulate;
   if (!isWhole && Number.isFinite(counters.stepLossSum)) return 'collecting';
   const mean = counters.stepLossSum / learner.collected;
-  await init.replay?.(learner, counters.step);
+  await init.kl?.(learner, counters.step);
   const norm = await learner.gradientNorm();
   if (!Number.isFinite(mean) || !Number.isFinite(norm)) return skip(init);
   if (counters.skippedInRow > 0)

@@ -36,9 +36,9 @@ import { KeptTrainer } from './kept-trainer.ts';
 import { LocalFile } from './local-file.ts';
 import { trainerFolder } from './trainer-folder.ts';
 import { frozenForTrainer } from './trainer-frozen.ts';
+import { klForTrainer, type TrainerKl } from './trainer-kl.ts';
 import { TrainerMoments } from './trainer-moments.ts';
 import { TrainerPasses } from './trainer-passes.ts';
-import { replayForTrainer, type TrainerReplay } from './trainer-replay.ts';
 import { TrainerVectors, type VectorFiles } from './trainer-vectors.ts';
 import { Waits } from './waiting-training.ts';
 
@@ -61,7 +61,7 @@ export interface OpenedTrainer {
   readonly moments: TrainerMoments | undefined;
   readonly vectors: TrainerVectors;
   readonly samples: GivenSamples;
-  readonly replay: TrainerReplay | undefined;
+  readonly kl: TrainerKl | undefined;
   readonly files: VectorFiles;
   readonly samplesFile: string;
   /** For private steps, which the engine makes of the trainer's gradients. */
@@ -203,7 +203,7 @@ async function openIn(
   const model = writeModel(directory, given);
   const recipe = recipeIn(init, given);
   const weighted = given.packed && needsTokenLosses(recipe) ? { recipe } : undefined;
-  const replay = replayForTrainer({ ...given, folder, directory }, recipe.replay);
+  const kl = klForTrainer({ ...given, folder, directory }, recipe.replay);
   const labelSmoothing = labelSmoothingOf(runModel.model);
   const message: RunMessage = {
     ...model,
@@ -218,7 +218,7 @@ async function openIn(
     ...dataOf(given),
     ...paddingOf(given),
     ...(labelSmoothing > 0 && { labelSmoothing }),
-    ...(replay && { replay: replay.settings }),
+    ...(kl && { replay: kl.settings }),
     warmupSteps: recipe.schedule.warmupSteps,
     ...(weighted && { tokenWeights: true }),
   };
@@ -233,7 +233,7 @@ async function openIn(
     throw new TrainerError(problem, { code: 'refused', ...(message.private && { lacks: 'clip' }) });
   };
   const first = await start();
-  if (replay && !first.replays) tell({ kind: 'trainer-lacks-replay', count: 1, trainer: first.name });
+  if (kl && !first.replays) tell({ kind: 'trainer-lacks-replay', count: 1, trainer: first.name });
   const keys = ignoredBy(first, message, recipe);
   if (keys.length > 0) tell({ kind: 'trainer-lacks-recipe', count: 1, trainer: first.name, keys });
   const kept = new KeptTrainer({ first, start, tell });
@@ -258,7 +258,7 @@ async function openIn(
     vectors,
     ...(evaluates && { createPasses }),
     samples: createGivenSamples({ file: samplesFile, inputs, accumulate, ignored, ...weighted }),
-    replay,
+    kl,
     files,
     samplesFile,
     waits: new Waits(),

@@ -19,7 +19,7 @@ import type { OpenedTrainer } from './open-trainer.ts';
 import type { Changes } from './trainer-vectors.ts';
 
 interface OrderedTrainingInit extends TrainingContext {
-  readonly trainer: Pick<OpenedTrainer, 'kept' | 'vectors' | 'samples' | 'replay'>;
+  readonly trainer: Pick<OpenedTrainer, 'kept' | 'vectors' | 'samples' | 'kl'>;
   readonly source: SampleSource;
   readonly moments: Pick<CommonMoments, 'areDue'> | undefined;
 }
@@ -119,14 +119,14 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
         let told: Changes = { changed: true, fresh: false, moments: false };
         try {
           const isGiven = trainer.samples === 'given';
-          const replay = trainer.replays ? init.trainer.replay : undefined;
+          const kl = trainer.replays ? init.trainer.kl : undefined;
           const scores = isGiven && trainer.weighs && samples.scores;
           // A step's scores decide the samples of the next one.
           const left = scores ? 1 : steps - done.steps;
-          const wanted = isGiven || replay ? Math.min(left, samples.stepsMax) : left;
+          const wanted = isGiven || kl ? Math.min(left, samples.stepsMax) : left;
           const given = {
             ...(isGiven && { samples: await samples.give(source, wanted) }),
-            ...replay?.give(counters.step, wanted),
+            ...kl?.give(counters.step, wanted),
             ...(scores && { scores }),
           };
           // The next delta may start from the block after this round's.

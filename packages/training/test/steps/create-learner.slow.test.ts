@@ -127,7 +127,7 @@ for (const [name, bits, provider, types] of [
     assert.deepEqual(loaded, [provider, types]);
   });
 
-test('createLearner leaves replay on the CPU where it would copy float32 weights', async (t) => {
+test('createLearner leaves KL regularization on the CPU where it would copy float32 weights', async (t) => {
   const { InferenceSession } = runtime();
   const { create } = InferenceSession;
   t.mock.method(InferenceSession, 'create', (model: Uint8Array, options: object) =>

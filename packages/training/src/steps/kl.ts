@@ -1,7 +1,7 @@
 /**
- * Replay against catastrophic forgetting: a step adds the gradient of KL(base model ‖ model) on a few general samples
+ * KL regularization against catastrophic forgetting: a step adds the gradient of KL(base model ‖ model) on a few general samples
  * (Li and Hoiem 2016, "Learning without Forgetting"). It is computed on the learner's GPU, if there is `onDevice`.
- * With DP-SGD it is added after the noise, and reads no private data.
+ * With DP-SGD it is added after the noise, and reads no private data. Flags, the recipe and the trainer protocol call it `replay`.
  */
 
 import { peerSeedsOf } from '@murmuration/base';
@@ -29,14 +29,14 @@ import {
 } from './create-learner.ts';
 import type { Learner } from './learner.ts';
 
-interface ReplayParts extends LearnerInit {
+interface KlParts extends LearnerInit {
   readonly onDevice?: PlacedLearner['onDevice'];
   readonly packed: PackedModel;
   readonly tokenizer: Tokenizer;
 }
 
 /** The general samples of a peer's step. */
-export const replayedAt = (
+export const klSamplesAt = (
   init: Pick<TrainingInit, 'run' | 'runId' | 'self'>,
   encoding: Parameters<typeof encoderOf>[0],
   step: number,
@@ -46,19 +46,15 @@ export const replayedAt = (
     replaySample(encoderOf(encoding), `${peerSeedsOf(init).steps}/replay`, step * samples + row),
   );
 
-/** The middle step replays for its period: the first one would not see what the round's own steps have changed. */
-export const replayWeightAt = (step: number, { every, weight }: Recipe['replay']): number =>
+/** The middle step has the KL term of its period: the first one would not see what the round's own steps have changed. */
+export const klWeightAt = (step: number, { every, weight }: Recipe['replay']): number =>
   step % every === every >> 1 ? every * weight : 0;
 
-/** Where a step replays, adds the gradient of a period to what a learner has collected for that step. */
-export type Replay = (learner: Learner, step: number) => Promise<void>;
+/** Where a step has the KL term, adds the gradient of a period to what a learner has collected for that step. */
+export type AddKl = (learner: Learner, step: number) => Promise<void>;
 
 /** The KL divergence has no gradient while the model is the base model, so a run's first step needs no graph for it. */
-export function createReplay(
-  init: TrainingInit,
-  parts: ReplayParts,
-  recipe: Recipe['replay'],
-): Replay | undefined {
+export function createKl(init: TrainingInit, parts: KlParts, recipe: Recipe['replay']): AddKl | undefined {
   const { weight, samples, clipShare } = recipe;
   if (weight * samples === 0) return undefined;
   const { packed, optimizer, runModel, tokenizer, stepBytesMax, onDevice } = parts;
@@ -93,10 +89,10 @@ export function createReplay(
     await distill({ ...pass.inputs, teacher }, gradient);
   }
   return async (learner, step) => {
-    if (replayWeightAt(step, recipe) === 0) return;
-    const sequences = sequencesIn(inputsOfSamples(replayedAt(init, encoding, step, samples), -1), -1);
+    if (klWeightAt(step, recipe) === 0) return;
+    const sequences = sequencesIn(inputsOfSamples(klSamplesAt(init, encoding, step, samples), -1), -1);
     const sum = optimizer.sum ?? optimizer.gradient;
-    const scale = (replayWeightAt(step, recipe) * learner.collected) / countedIn(sequences);
+    const scale = (klWeightAt(step, recipe) * learner.collected) / countedIn(sequences);
     await learner.pull('all');
     if (parameters.every((value, at) => value === base[at])) return;
     for (const pass of passesOf(sequences, -1, packed.tokensMax)) {
