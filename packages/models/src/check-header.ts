@@ -13,24 +13,14 @@ import { buildImageClassifier, imageClassifierOf } from './vision/image-classifi
 /** Throws the `CheckpointError` that `graphOf`, or for an encoder `classifierOf`, would throw for this config. */
 export function checkArchitecture(
   config: ModelHeader['config'],
-  kind: 'decoder' | 'encoder' | 'image' | 'speech' = 'decoder',
+  use: Partial<Record<'isEncoder' | 'isImageModel' | 'isSpeechModel', boolean>> = {},
 ): void {
-  if (kind === 'image') imageFamilyOf(config);
-  else if (kind === 'speech') whisperOf(config);
-  else if (kind === 'decoder') decoderIn({ config });
-  else {
+  if (use.isImageModel) imageFamilyOf(config);
+  else if (use.isSpeechModel) whisperOf(config);
+  else if (use.isEncoder) {
     checkReadsText(config);
     encoderOf(config);
-  }
-}
-
-/** The kind of `checkArchitecture` that a use of a model asks for. */
-export function architectureKindOf(
-  use: Partial<Record<'isEncoder' | 'isImageModel' | 'isSpeechModel', boolean>>,
-): Parameters<typeof checkArchitecture>[1] {
-  if (use.isImageModel) return 'image';
-  if (use.isSpeechModel) return 'speech';
-  return use.isEncoder ? 'encoder' : 'decoder';
+  } else decoderIn({ config });
 }
 
 /** No weight's shape depends on the preprocessing. */
@@ -51,13 +41,12 @@ export function weightShapes({ config, tensors }: ModelHeader): readonly (readon
       return [name, { ...tensor, read }];
     }),
   );
-  const options = { texts: 'whole', lastOnly: false, bits: 32 } as const;
   const checkpoint = { config, tensors: empty, tokenizer: undefined };
   if (isEncoder(config)) buildClassifier(classifierOf(checkpoint, [''], ''));
   else if (isSpeechModel(config)) speechGraphOf(checkpoint);
   else if (isSupportedImageModel(config))
     buildImageClassifier(imageClassifierOf(checkpoint, [''], ''), anyInput);
-  else buildDecoder(checkpoint, decoderIn({ config }), options);
+  else buildDecoder(checkpoint, decoderIn({ config }), { texts: 'whole' });
   return [...shapes.values()];
 }
 

@@ -9,8 +9,7 @@ import { architectures } from './graphs/architectures.ts';
 import { buildDecoder, type DecoderUse } from './graphs/build-decoder.ts';
 import { type Decoder, decoderOf } from './graphs/decoder.ts';
 import { type Config, createSettings, ofDecoder } from './graphs/settings.ts';
-import { hasPart } from './part-names.ts';
-import { rememberedIn, rememberSettings } from './remembered.ts';
+import { rememberedIn, remembering } from './remembered.ts';
 import { isSpeechModel } from './speech/whisper.ts';
 import { checkReadsText, isImageModel } from './vision/families.ts';
 import { buildImageClassifier } from './vision/image-classifier.ts';
@@ -41,8 +40,6 @@ export function architectureOf(config: Config): Architecture {
     { code: 'unknown-architecture', type, known: Object.keys(architectures), isUnknownType: true },
   );
 }
-
-export { ofDecoder };
 
 export function decoderIn({ config }: Pick<Checkpoint, 'config'>): Decoder {
   const architecture = architectureOf(config);
@@ -80,40 +77,18 @@ export const fixedRotaryLength = (checkpoint: Pick<Checkpoint, 'config'>): numbe
  * @example
  * const training = prepareTraining(graphOf(checkpoint), { loss: { kind: 'cross-entropy' }, trains, text: {} });
  */
-export function graphOf(checkpoint: Checkpoint): Model {
-  const model = buildDecoder(checkpoint, decoderIn(checkpoint), {
-    texts: 'whole',
-    lastOnly: false,
-    bits: 32,
-  });
-  return { ...model, metadata: { ...model.metadata, ...rememberSettings(checkpoint) } };
-}
+export const graphOf = (checkpoint: Checkpoint): Model =>
+  remembering(buildDecoder(checkpoint, decoderIn(checkpoint), { texts: 'whole' }), checkpoint);
 
 /**
  * The same for a checkpoint from `classifierOf`: inputs `input_ids` and `attention_mask` (int64 [batch, tokens]), output
  * `logits` (float32 [batch, classes]). That of an image model has the input `images`.
  */
-export function classifierGraphOf(checkpoint: Checkpoint): Model {
-  const model = (checkpoint.preprocessor ? buildImageClassifier : buildClassifier)(checkpoint);
-  return { ...model, metadata: { ...model.metadata, ...rememberSettings(checkpoint) } };
-}
+export const classifierGraphOf = (checkpoint: Checkpoint): Model =>
+  remembering((checkpoint.preprocessor ? buildImageClassifier : buildClassifier)(checkpoint), checkpoint);
 
 /** Whether `classifierGraphOf` made the graph of a text encoder. */
 export const isEncoderGraph = (model: Model): boolean => isEncoder(rememberedIn(model)?.config ?? {});
-
-export interface ContinuingOptions {
-  /** Logits are those of each text's last token. */
-  readonly lastOnly?: boolean;
-  /**
-   * `keepingGraphOf` adds the input `predictions` (int64 [1]), the number of last tokens that get logits. Unless given,
-   * for a model with a part.
-   */
-  readonly countsPredictions?: boolean;
-  /** 8 bits for each value in matrices: less memory and time. With 4, matrices that are stored so keep them. 32 unless given. */
-  readonly bits?: 4 | 8 | 32;
-  /** Gets each weight as soon as it is made, and returns the initializer that stands for it. */
-  readonly put?: DecoderUse['put'];
-}
 
 /**
  * The same for texts that go on: what was read once is remembered as keys and values. Inputs and outputs are those that
@@ -121,22 +96,13 @@ export interface ContinuingOptions {
  * `.value` → `logits`, `present.N.key` and `.value`. Adapters are inputs, too (`adapterInputs`). Throws as `graphOf`,
  * and `unfit` for a model with convolution layers, or with head sizes by layer.
  */
-export const continuingGraphOf = (
-  checkpoint: Checkpoint,
-  { lastOnly = false, bits = 32, put }: ContinuingOptions = {},
-): Model => buildDecoder(checkpoint, decoderIn(checkpoint), { texts: 'continued', lastOnly, bits, put });
+export const continuingGraphOf = (checkpoint: Checkpoint): Model =>
+  buildDecoder(checkpoint, decoderIn(checkpoint), { texts: 'continued' });
 
 /**
  * The same for a caller that keeps keys and values in buffers with room for more (`graphs/kept-texts.ts` has inputs and
- * outputs); logits are those of each text's last token. A part's weights are inputs. Throws as `graphOf`.
+ * outputs). The input `predictions` (int64 [1]) is the number of last tokens that get logits. A part's weights are inputs.
+ * Throws as `graphOf`.
  */
-export const keepingGraphOf = (
-  checkpoint: Checkpoint,
-  { bits = 32, put, countsPredictions = hasPart(checkpoint) }: ContinuingOptions = {},
-): Model =>
-  buildDecoder(checkpoint, decoderIn(checkpoint), {
-    texts: 'kept',
-    lastOnly: countsPredictions ? 'counted' : true,
-    bits,
-    put,
-  });
+export const keepingGraphOf = (checkpoint: Checkpoint, use: Omit<DecoderUse, 'texts'> = {}): Model =>
+  buildDecoder(checkpoint, decoderIn(checkpoint), { ...use, texts: 'kept' });

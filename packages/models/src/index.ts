@@ -6,7 +6,7 @@
  * const checkpoint = openCheckpoint('smollm2');
  * const model = graphOf(checkpoint);
  */
-export { architectureKindOf, checkArchitecture, mlpNames, weightShapes } from './check-header.ts';
+export { checkArchitecture, mlpNames, weightShapes } from './check-header.ts';
 export type {
   ByteMatrix,
   Checkpoint,
@@ -23,9 +23,10 @@ export { classifierTokenizerFiles } from './encoders/tokenizer-files.ts';
 export { entriesBelow } from './files/entries-below.ts';
 export { carriedFilesOf, openGraphless } from './files/folder/graphless.ts';
 export { openFolderWeights } from './files/folder/open-folder.ts';
+export { safetensorsIn } from './files/folder/read-safetensors.ts';
 export { isGguf } from './files/gguf/read-gguf.ts';
 export { languageModelSizeAt } from './files/language-model-size.ts';
-export { ggufDescriptionOf, readConfig, readModelHeader, safetensorsIn } from './files/model-header.ts';
+export { ggufDescriptionOf, readConfig, readModelHeader } from './files/model-header.ts';
 export { modelNameOf } from './files/model-name.ts';
 export { ollamaModelsIn } from './files/ollama-models.ts';
 export { isCheckpoint, openCheckpoint } from './files/open-checkpoint.ts';

@@ -3,12 +3,20 @@ import type { CheckpointAdapter } from './checkpoint.ts';
 import { CheckpointError } from './errors.ts';
 import { decoderIn } from './graph-of.ts';
 import { buildDecoder } from './graphs/build-decoder.ts';
-import { checkpointIn, isFromCheckpoint } from './remembered.ts';
+import { checkpointIn, rememberedIn } from './remembered.ts';
 
 /** A LoRA adapter in a training model; `a` and `b` name its inputs. */
 export interface AdapterNames extends Pick<CheckpointAdapter, 'weight' | 'scale'> {
   readonly a: string;
   readonly b: string;
+}
+
+interface PackedUse {
+  readonly context: number;
+  readonly adapters: readonly AdapterNames[];
+  readonly isSingle?: boolean;
+  /** As `prefixedText` has it. There is no such graph unless all layers attend. */
+  readonly hasPrefix?: boolean;
 }
 
 /**
@@ -17,26 +25,11 @@ export interface AdapterNames extends Pick<CheckpointAdapter, 'weight' | 'scale'
  * model; adapters are the inputs that `adapterInputs` names. Returns nothing for any other model, and for one
  * with linear attention unless `isSingle` promises one sequence at a time.
  */
-export const packedGraphOf = (
-  model: Model,
-  options: {
-    readonly context: number;
-    readonly adapters: readonly AdapterNames[];
-    readonly isSingle?: boolean;
-  },
-): Model | undefined => decoderGraphOf(model, options);
-
-/** With `hasPrefix`, as `prefixedText` has it. That returns nothing unless all layers attend. */
 export function decoderGraphOf(
   model: Model,
-  {
-    context,
-    adapters,
-    isSingle,
-    hasPrefix,
-  }: Parameters<typeof packedGraphOf>[1] & { readonly hasPrefix?: boolean },
+  { context, adapters, isSingle, hasPrefix }: PackedUse,
 ): Model | undefined {
-  if (!isFromCheckpoint(model)) return undefined;
+  if (!rememberedIn(model)) return undefined;
   const { inputs, initializers } = model.graph;
   const weights = new Map(
     [...inputs, ...initializers].map(({ name, shape = [] }) => [
@@ -52,11 +45,10 @@ export function decoderGraphOf(
   if (!checkpoint) return undefined;
   try {
     const source = { ...checkpoint, tokenizer: undefined };
-    const use = { texts: { packed: context, hasPrefix }, lastOnly: false, bits: 32 } as const;
     const decoder = decoderIn(source);
     if (!isSingle && decoder.layers.some(({ linear }) => linear)) return undefined;
     if (hasPrefix && decoder.layers.some(({ linear, taps }) => linear || taps)) return undefined;
-    const { graph, ...rest } = buildDecoder(source, decoder, use);
+    const { graph, ...rest } = buildDecoder(source, decoder, { texts: { packed: context, hasPrefix } });
     const used = new Set(graph.initializers.map(({ name }) => name));
     const isWeight = ({ name }: { readonly name: string }): boolean =>
       used.has(name) && checkpoint.tensors.has(name);

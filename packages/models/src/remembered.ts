@@ -2,7 +2,7 @@
  * A graph that was made of a checkpoint remembers its settings and the names of its weights, as metadata: so that after
  * training it is a checkpoint again.
  */
-import { type Model, OnnxError, parametersOf } from '@murmuration/graph';
+import { countOf, type Model, OnnxError, parametersOf } from '@murmuration/graph';
 import type { Checkpoint, CheckpointAdapter, CheckpointTensor, Origin, Values } from './checkpoint.ts';
 import { asGpt2 } from './fresh-transformer.ts';
 import { isConfig, withTiedHead } from './graphs/settings.ts';
@@ -19,20 +19,16 @@ interface Remembered {
   readonly preprocessor?: Checkpoint['config'];
 }
 
-/** Metadata for the graph of a checkpoint. */
-export const rememberSettings = ({
-  config,
-  tensors,
-  origin,
-  preprocessor,
-}: Checkpoint): Readonly<Record<string, string>> => ({
-  [checkpointKey]: JSON.stringify({
+/** The graph of a checkpoint, with that in its metadata. */
+export function remembering(model: Model, { config, tensors, origin, preprocessor }: Checkpoint): Model {
+  const remembered: Remembered = {
     config,
     tensors: [...tensors.keys()],
     ...(origin && { origin }),
     ...(preprocessor && { preprocessor }),
-  } satisfies Remembered),
-});
+  };
+  return { ...model, metadata: { ...model.metadata, [checkpointKey]: JSON.stringify(remembered) } };
+}
 
 /** An output head, by the names that architectures have for it. */
 const isHead = (name: string): boolean => /(^|\.)(lm_head|embed_out)\.weight$/.test(name);
@@ -64,9 +60,6 @@ export function rememberedIn({ metadata }: Model): Remembered | undefined {
   });
 }
 
-/** Whether `graphOf` made the graph. Throws like `checkpointIn`. */
-export const isFromCheckpoint = (model: Model): boolean => rememberedIn(model) !== undefined;
-
 /** Where the checkpoint that a graph was made of came from. Throws like `checkpointIn`. */
 export const originIn = (model: Model): Origin | undefined => rememberedIn(model)?.origin;
 
@@ -75,7 +68,7 @@ export function constantWeightsIn(model: Model): number {
   const known = new Set(rememberedIn(model)?.tensors);
   return model.graph.initializers
     .filter(({ name }) => known.has(name))
-    .reduce((sum, { shape }) => sum + shape.reduce((count, size) => count * size, 1), 0);
+    .reduce((sum, { shape }) => sum + countOf(shape), 0);
 }
 
 /** The licence of the checkpoint that a graph was made of, as its card has it. Throws like `checkpointIn`. */

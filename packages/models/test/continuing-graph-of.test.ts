@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
+import { decoderIn } from '../src/graph-of.ts';
+import { buildDecoder } from '../src/graphs/build-decoder.ts';
 import { continuingGraphOf } from '../src/index.ts';
 import { createReader } from './graphs/continuing.ts';
 
@@ -63,11 +65,11 @@ for (const name of ['llama', 'gpt2', 'gemma3'])
     const { checkpoint, tokens, logits } = readFixture(name);
     const text = tokens[0] ?? [];
     const vocabulary = logits.length / tokens.length / text.length;
-    const reader = await createReader(continuingGraphOf(checkpoint, { lastOnly: true }));
+    const reader = await createReader(continuingGraphOf(checkpoint));
     const given = await reader.read([text, [0, 0, ...text.slice(0, -2)]], [0, 2]);
     const end = text.length * vocabulary;
-    assertNear(given.subarray(0, vocabulary), logits.subarray(end - vocabulary, end));
-    assertNear(given.subarray(vocabulary), logits.subarray(end - 3 * vocabulary, end - 2 * vocabulary));
+    assertNear(given.subarray(0, end), logits.subarray(0, end));
+    assertNear(given.subarray(end + 2 * vocabulary), logits.subarray(0, end - 2 * vocabulary));
   });
 
 /** How far apart two lists are, as a share of the second one's size. */
@@ -79,7 +81,10 @@ function distance(actual: Float32Array, expected: Float32Array): number {
 for (const name of ['llama', 'gpt2', 'gpt_neox', 'phi3-short'])
   test(`matrices on 8 bits give nearly the same logits: ${name}`, async () => {
     const { checkpoint, tokens, logits } = readFixture(name);
-    const reader = await createReader(continuingGraphOf(checkpoint, { bits: 8 }));
+    // With 4 bits, matrices that are not stored so get 8-bit blocks.
+    const reader = await createReader(
+      buildDecoder(checkpoint, decoderIn(checkpoint), { texts: 'continued', bits: 4 }),
+    );
     const given = distance(await reader.read(tokens), logits);
     assert.ok(given > 0 && given < 0.05, `expected a distance below 5 %, got ${given}`);
   });

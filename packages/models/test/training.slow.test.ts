@@ -17,7 +17,7 @@ import {
 import { Tensor } from 'onnxruntime-node';
 import { readFixture } from '../../../test/tiny-checkpoints.ts';
 import { graphOf } from '../src/index.ts';
-import { packedGraphOf } from '../src/packed-graph-of.ts';
+import { decoderGraphOf } from '../src/packed-graph-of.ts';
 import { runGraph, tokensTensor } from './graphs/run-graph.ts';
 
 interface Named {
@@ -126,9 +126,9 @@ for (const fixture of ['lfm2', 'qwen3_5', 'gemma4', 'gemma4-k-eq-v'])
       assert.equal(isAlive(outputs[gradientName(name)]), !buffers.test(name), name);
   });
 
-test('packedGraphOf returns nothing for linear attention, whose state would cross sequences', () => {
+test('decoderGraphOf returns nothing for linear attention, whose state would cross sequences', () => {
   const packed = (name: string) =>
-    packedGraphOf(graphOf(readFixture(name).checkpoint), { context: 16, adapters: [] });
+    decoderGraphOf(graphOf(readFixture(name).checkpoint), { context: 16, adapters: [] });
   assert.ok(packed('lfm2'));
   assert.equal(packed('qwen3_5'), undefined);
 });

@@ -1,15 +1,11 @@
 import { statSync } from 'node:fs';
-import type { CheckpointTensor, ModelHeader } from '../checkpoint.ts';
+import type { ModelHeader } from '../checkpoint.ts';
 import { checkNotQuantized, folderHeader } from './folder/open-folder.ts';
-import { storedTensorsIn } from './folder/read-safetensors.ts';
 import { ggufHeader } from './gguf/open-gguf.ts';
 import { ggufIn, isGguf, readGguf } from './gguf/read-gguf.ts';
 import { openCheckpoint } from './open-checkpoint.ts';
 import { type FileBytes, withFile } from './storage/file-bytes.ts';
 import { readJsonObject } from './storage/read-json.ts';
-
-/** The weights of a safetensors file, of which only the header is read. Throws `CheckpointError`. */
-export const safetensorsIn: (file: FileBytes) => ReadonlyMap<string, CheckpointTensor> = storedTensorsIn;
 
 /** The header of a GGUF file, of which only the beginning is read. Throws `CheckpointError`. */
 export const ggufHeaderIn = (file: FileBytes): ModelHeader => ggufHeader(ggufIn(file));

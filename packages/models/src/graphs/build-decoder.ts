@@ -3,7 +3,6 @@ import type { Checkpoint } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
 import type { Layer } from './architecture.ts';
 import { attention, capped } from './attention.ts';
-import { byteMatrices } from './byte-matrices.ts';
 import { continuedTexts } from './continued-texts.ts';
 import { gatedConvolution } from './convolution.ts';
 import type { Decoder } from './decoder.ts';
@@ -114,28 +113,21 @@ const spans: Readonly<
 export interface DecoderUse {
   /**
    * `whole`: texts of one length. The others go on, and what was read of them before is not read again: `continued` as
-   * programs around `transformers` know it, `kept` in buffers of the caller. `packed`: sequences of up to so many
-   * tokens in one row.
+   * programs around `transformers` know it, `kept` in buffers of the caller, with logits for as many last tokens as the
+   * input `predictions` says. `packed`: sequences of up to so many tokens in one row.
    */
   readonly texts:
     | 'whole'
     | 'continued'
     | 'kept'
     | { readonly packed: number; readonly hasPrefix?: boolean | undefined };
-  /** Logits of the last token of each text alone; `counted`: of as many last ones as the input `predictions` says. */
-  readonly lastOnly: boolean | 'counted';
-  /** Bits of each value in matrices. With 4, those that are not stored so have 8. */
-  readonly bits: 4 | 8 | 32;
+  /** Bits of each value in matrices; 32 unless given. With 4, those that are not stored so have 8. */
+  readonly bits?: 4 | 8 | 32;
   /** Gets each weight as soon as it is made, and returns the initializer that stands for it. */
   readonly put?: ((weight: Tensor) => Tensor) | undefined;
 }
 
-const matricesOf = { 4: nibbleMatrices, 8: byteMatrices, 32: plainMatrices } as const;
-
-/** The last token's row of each text: [batch·tokens, width] → [batch, width]. */
-function lastRows({ graph, byText, decoder }: DecoderGraph, x: string): string {
-  return graph.node('Gather', [byText(x, [decoder.width]), graph.int64(-1)], { axis: int(1) }, 'last');
-}
+const matricesOf = { 4: nibbleMatrices, 8: rotatedMatrices, 32: plainMatrices } as const;
 
 /** The last rows of each text, by the input `predictions` (int64 [1]): [batch·tokens, width] → [batch·predictions, width]. */
 function countedRows({ graph, byText, decoder, span }: DecoderGraph, x: string): string {
@@ -147,13 +139,11 @@ function countedRows({ graph, byText, decoder, span }: DecoderGraph, x: string):
 /** The rows that get logits, the way back to [batch, rows, vocabulary], and how many rows a text has then. */
 function predictionOf(
   building: DecoderGraph,
-  lastOnly: DecoderUse['lastOnly'],
+  texts: DecoderUse['texts'],
   vocabulary: number,
-): { rows(x: string): string; byText(scores: string): string; readonly count?: number | string } {
+): { rows(x: string): string; byText(scores: string): string; readonly count?: string } {
   const { graph, span } = building;
-  const unsqueezed = (axis: number) => (scores: string) =>
-    graph.node('Unsqueeze', [scores, graph.int64s([axis])]);
-  if (lastOnly === 'counted') {
+  if (texts === 'kept') {
     const shape = (): string =>
       graph.node('Concat', [span.batch, graph.int64s([-1, vocabulary])], { axis: int(0) });
     return {
@@ -162,8 +152,8 @@ function predictionOf(
       count: 'predictions',
     };
   }
-  if (lastOnly) return { rows: (x) => lastRows(building, x), byText: unsqueezed(1), count: 1 };
-  if (span.predicting) return { rows: (x) => x, byText: unsqueezed(0), count: 'predictions' };
+  const unsqueezed = (scores: string): string => graph.node('Unsqueeze', [scores, graph.int64s([0])]);
+  if (span.predicting) return { rows: (x) => x, byText: unsqueezed, count: 'predictions' };
   return { rows: (x) => x, byText: (scores) => building.byText(scores, [vocabulary]) };
 }
 
@@ -174,15 +164,14 @@ function predictionOf(
 export function buildDecoder(
   checkpoint: Checkpoint,
   decoder: Decoder,
-  { texts, lastOnly, bits, put = (weight) => weight }: DecoderUse,
+  { texts, bits = 32, put = (weight) => weight }: DecoderUse,
 ): Model {
   const graph = createGraphBuilder('decoder');
   const storing = { ...graph, initializer: (weight: Tensor) => graph.initializer(put(weight)) };
   const weights = createWeights(checkpoint, storing);
   const { width, architecture, layers, logitMax } = decoder;
   const { positions, layers: layersName, norm } = architecture.weights;
-  const store = texts === 'kept' && bits === 8 ? rotatedMatrices : matricesOf[bits];
-  const stored = store({ graph: storing, weights });
+  const stored = matricesOf[bits]({ graph: storing, weights });
   const own = texts === 'kept' ? withPartAsInputs(stored, { graph, weights }) : stored;
   const matrices = withAdapters(own, graph, checkpoint.adapters, texts === 'kept');
   const building = createDecoderGraph({
@@ -204,7 +193,7 @@ export function buildDecoder(
       withLayer(building, stream, `${root}${layersName}.${index}.`, index, embeddings[index]),
     first,
   );
-  const prediction = predictionOf(building, lastOnly, vocabulary);
+  const prediction = predictionOf(building, texts, vocabulary);
   const read = prediction.rows(last);
   const normed = building.times(building.norm(read, `${root}${norm}`, width), decoder.multipliers?.logits);
   const scores = matrices.product(normed, head, { from: width, to: vocabulary, inputsFirst: false }, {});

@@ -46,7 +46,7 @@ export function nibbleMatrices(init: MatricesInit): Matrices {
     rows: others.rows,
     product(x, name, shape, more) {
       const { from, to, inputsFirst } = shape;
-      const matrix = inputsFirst ? undefined : weights.readNibbles(name, [to, from]);
+      const matrix = inputsFirst ? undefined : weights.claim(name, [to, from]).readNibbles?.();
       if (!matrix) return others.product(x, name, shape, more);
       const blocks = from / block;
       const scales = fromHalves(matrix.scales);

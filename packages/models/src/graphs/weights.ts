@@ -1,5 +1,5 @@
 import type { GraphBuilder } from '@murmuration/graph';
-import type { Checkpoint, CheckpointTensor, NibbleMatrix } from '../checkpoint.ts';
+import type { Checkpoint, CheckpointTensor } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
 
 /** A checkpoint's weights on their way into a graph. */
@@ -12,10 +12,6 @@ export interface Weights {
    * `CheckpointError` `bad-checkpoint` for a weight that is not there or has another shape.
    */
   take(name: string, shape: readonly number[]): string;
-  /** The values themselves, for whoever stores them in another way. Throws as `take`. */
-  read(name: string, shape: readonly number[]): Float32Array;
-  /** The same as 4 bits, if it is stored so. */
-  readNibbles(name: string, shape: readonly number[]): NibbleMatrix | undefined;
   /** Checks a weight and counts it as taken, without reading it. Throws as `take`. */
   claim(name: string, shape: readonly number[]): CheckpointTensor;
   /** Names of the weights that nobody took. */
@@ -48,15 +44,13 @@ export function createWeights({ tensors }: Checkpoint, graph: GraphBuilder): Wei
     taken.add(name);
     return tensor;
   };
-  const read = (name: string, shape: readonly number[]): Float32Array => claim(name, shape).read();
   return {
     has: (name) => tensors.has(name),
     shapeOf: (name) => find(name).shape,
     claim,
-    read,
-    readNibbles: (name, shape) => claim(name, shape).readNibbles?.(),
     take(name, shape) {
-      if (!stored.has(name)) graph.initializer({ name, type: 'float32', shape, data: read(name, shape) });
+      if (!stored.has(name))
+        graph.initializer({ name, type: 'float32', shape, data: claim(name, shape).read() });
       stored.add(name);
       return name;
     },

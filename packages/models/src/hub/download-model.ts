@@ -6,11 +6,12 @@
 import { existsSync, statfsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { REGEX_COMMIT_HASH } from '@huggingface/hub';
-import { architectureKindOf, checkArchitecture, weightShapes } from '../check-header.ts';
+import { checkArchitecture, weightShapes } from '../check-header.ts';
 import type { ModelHeader } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
+import { safetensorsIn } from '../files/folder/read-safetensors.ts';
 import { shardNames } from '../files/folder/read-shards.ts';
-import { ggufHeaderIn, readConfig, safetensorsIn } from '../files/model-header.ts';
+import { ggufHeaderIn, readConfig } from '../files/model-header.ts';
 import { preprocessorName } from '../vision/preprocessing.ts';
 import { RepositoryCache } from './cache.ts';
 import { cachedTimeoutMs, parallelFiles } from './defaults.ts';
@@ -182,7 +183,7 @@ async function download(job: Job, commit: string): Promise<string> {
   ) {
     await fetchFiles(job, [find(configName)]);
     config = readConfig(cache.pathOf(find(configName)), name.repository);
-    checkArchitecture(config, architectureKindOf(job));
+    checkArchitecture(config, job);
   }
   if (main === undefined) throw noModelError(names, name, isTokenizer, isImageModel);
   const weights = isTokenizer && !isFile ? [] : await checkedWeights(job, find(main), config, find);

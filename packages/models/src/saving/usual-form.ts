@@ -1,5 +1,6 @@
 import type { Checkpoint, CheckpointAdapter, CheckpointTensor } from '../checkpoint.ts';
-import { architectureOf, ofDecoder } from '../graph-of.ts';
+import { architectureOf } from '../graph-of.ts';
+import { ofDecoder } from '../graphs/settings.ts';
 
 /** What is written to files: a decoder alone. */
 export interface PlainDecoder {

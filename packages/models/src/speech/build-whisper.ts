@@ -21,7 +21,7 @@ import { finishedModel, linear, reshaped } from '../encoders/build-classifier.ts
 import type { WeightedGraph } from '../graphs/activations.ts';
 import { float32Code, hidden, sizeOf } from '../graphs/span.ts';
 import { createWeights } from '../graphs/weights.ts';
-import { rememberedIn, rememberSettings } from '../remembered.ts';
+import { rememberedIn, remembering } from '../remembered.ts';
 import { logMel } from './log-mel.ts';
 import { isSpeechModel, type Stack, type Whisper, whisperOf } from './whisper.ts';
 
@@ -213,8 +213,7 @@ export function speechGraphOf(given: Checkpoint): Model {
   };
   const building = begin(checkpoint);
   decode(building, encode(building));
-  const model = finishedModel(building.graph, building.weights);
-  return { ...model, metadata: { ...model.metadata, ...rememberSettings(checkpoint) } };
+  return remembering(finishedModel(building.graph, building.weights), checkpoint);
 }
 
 export const isSpeechGraph = (model: Model): boolean => isSpeechModel(rememberedIn(model)?.config ?? {});

@@ -31,6 +31,7 @@ export async function readPieces(
       tokens: integers(piece),
       positions: integers(positions),
       last: new Tensor('int32', Int32Array.of(length - 1), [1]),
+      predictions: new Tensor('int64', BigInt64Array.of(1n), [1]),
       total: new Tensor('int32', Int32Array.of(length), []),
       ...Object.fromEntries(kept.map(([name, tensor]) => [`past.${name}`, tensor])),
     };

@@ -3,7 +3,7 @@
 import { type Role, type RunSizes, roleNeeds } from '@murmuration/base';
 import type { FrozenBits, Trainable } from '@murmuration/graph';
 import { countOf } from '@murmuration/graph';
-import { architectureKindOf, checkArchitecture, type ModelHeader, weightShapes } from '@murmuration/models';
+import { checkArchitecture, type ModelHeader, weightShapes } from '@murmuration/models';
 import type { Alternative, MachineRoom } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
 
@@ -93,7 +93,7 @@ export async function checkModelSize(
   memoryBytes?: number,
 ): Promise<void> {
   const { machineMemory } = await import('@murmuration/system');
-  checkArchitecture(header.config, architectureKindOf(use.kind === 'training' ? use : {}));
+  checkArchitecture(header.config, use.kind === 'training' ? use : {});
   const shapes = weightShapes(header);
   const count = shapes.reduce((sum, shape) => sum + countOf(shape), 0);
   const { gigabytes, machineRoom, misfitInWords } = await import('@murmuration/peer');

@@ -97,8 +97,7 @@ async function load(
   checkpoint: Checkpoint,
   { threads, bits, usesFiles, cache }: RememberingModelInit,
 ): Promise<{ readonly model: Model; readonly session: InPlaceSession }> {
-  const build = (put?: (weight: Weight) => Weight): Model =>
-    keepingGraphOf(checkpoint, { bits, put, countsPredictions: true });
+  const build = (put?: (weight: Weight) => Weight): Model => keepingGraphOf(checkpoint, { bits, put });
   const files = usesFiles ? createWeightFiles() : undefined;
   try {
     const { model, folder } = cache

@@ -8,7 +8,7 @@ import { type Model, parametersKey } from '@murmuration/graph';
 import type { Checkpoint } from '../../checkpoint.ts';
 import { carriedBytesMax } from '../../defaults.ts';
 import { CheckpointError } from '../../errors.ts';
-import { rememberSettings } from '../../remembered.ts';
+import { remembering } from '../../remembered.ts';
 import { readJsonObject } from '../storage/read-json.ts';
 import { missingError } from './missing-error.ts';
 import { checkNotQuantized } from './open-folder.ts';
@@ -75,13 +75,13 @@ export function openGraphless(folder: string): {
     initial: { kind: 'given' },
     decays: false,
   }));
-  const metadata = {
-    ...rememberSettings({ config: {}, tensors, tokenizer: undefined, ...readOrigin(folder) }),
-    [parametersKey]: JSON.stringify(declarations),
-  };
   const graph = { name: 'weights', nodes: [], inputs, outputs: [], initializers };
+  const model = remembering(
+    { irVersion: 10, producer: 'murmuration', opsets: { '': 20 }, metadata: {}, graph },
+    { config: {}, tensors, tokenizer: undefined, ...readOrigin(folder) },
+  );
   return {
-    graph: { irVersion: 10, producer: 'murmuration', opsets: { '': 20 }, metadata, graph },
+    graph: { ...model, metadata: { ...model.metadata, [parametersKey]: JSON.stringify(declarations) } },
     parameters: () => valuesOf(folder, tensors),
   };
 }

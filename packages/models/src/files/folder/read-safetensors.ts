@@ -20,10 +20,10 @@ const lengthBytes = 8;
  * @throws CheckpointError `bad-checkpoint`, `unknown-architecture`
  */
 export const readSafetensors = (path: string): ReadonlyMap<string, StoredTensor> =>
-  withFile(path, storedTensorsIn);
+  withFile(path, safetensorsIn);
 
 /** The same from a file's header; no other bytes are read. */
-export function storedTensorsIn(file: FileBytes): ReadonlyMap<string, StoredTensor> {
+export function safetensorsIn(file: FileBytes): ReadonlyMap<string, StoredTensor> {
   const { path } = file;
   checkPointer(file);
   const start = new Uint8Array(lengthBytes);

@@ -1,7 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Checkpoint, CheckpointTensor } from '../../checkpoint.ts';
-import { continuingGraphOf, decoderIn, ofDecoder } from '../../graph-of.ts';
+import { continuingGraphOf, decoderIn } from '../../graph-of.ts';
+import { ofDecoder } from '../../graphs/settings.ts';
 import { marksOf, writeJson, writeSettings } from '../settings-files.ts';
 import { usualForm } from '../usual-form.ts';
 import { writeOnnx } from './write-onnx.ts';
