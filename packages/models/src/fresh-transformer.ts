@@ -4,25 +4,11 @@
  */
 import type { Model } from '@murmuration/graph';
 import type { Checkpoint, CheckpointTensor, Values } from './checkpoint.ts';
+import { computed, turned } from './computed-tensors.ts';
 
 type Weights = ReadonlyMap<string, Values>;
 
-const computed = (shape: readonly number[], read: () => Float32Array): CheckpointTensor => ({
-  shape,
-  storage: 'float32',
-  read,
-});
-
 const asItIs = ({ shape, read }: Values): CheckpointTensor => computed(shape, read);
-
-const transposed = ({ shape: [rows = 0, columns = 0], read }: Values): CheckpointTensor =>
-  computed([columns, rows], () => {
-    const values = read();
-    return Float32Array.from(
-      values,
-      (_, index) => values[(index % rows) * columns + Math.floor(index / rows)] as number,
-    );
-  });
 
 /** Matrices [width, …] beside each other, or lists one after another. */
 function beside(parts: readonly Values[], width: number): CheckpointTensor {
@@ -111,7 +97,7 @@ export function asGpt2(model: Model, weights: Weights): Pick<Checkpoint, 'config
       ...Array.from({ length: layers }, (_, layer) => layerOf(weights, layer, width)).flat(),
       ['transformer.ln_f.weight', asItIs(gain)],
       ['transformer.ln_f.bias', asItIs(bias)],
-      ['lm_head.weight', transposed(head)],
+      ['lm_head.weight', turned(head)],
     ]),
   };
 }

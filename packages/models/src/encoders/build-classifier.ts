@@ -4,19 +4,17 @@
  */
 import {
   createGraphBuilder,
-  float,
-  float32Tensor,
   type GraphBuilder,
   int,
   ints,
   type Model,
-  tensorAttribute,
   withRunnableOpset,
 } from '@murmuration/graph';
 import type { Checkpoint } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
 import type { WeightedGraph } from '../graphs/activations.ts';
-import { float32Code, hidden, sizeOf } from '../graphs/span.ts';
+import { cast, constantNode, layerNorm, linear, reshaped } from '../graphs/nodes.ts';
+import { hidden, sizeOf } from '../graphs/span.ts';
 import { createWeights, type Weights } from '../graphs/weights.ts';
 import { type Encoder, encoderOf } from './encoder.ts';
 
@@ -27,36 +25,10 @@ interface EncoderGraph extends WeightedGraph {
   readonly length: string;
 }
 
-/** The code of int64 in ONNX files. */
-const int64Code = 7;
-
-export function linear(
-  { graph, weights }: WeightedGraph,
-  x: string,
-  name: string,
-  from: number,
-  to: number,
-): string {
-  const inputs = [x, weights.take(`${name}.weight`, [to, from]), weights.take(`${name}.bias`, [to])];
-  return graph.node('Gemm', inputs, { transB: int(1) }, name);
-}
-
-function norm(
-  { graph, weights, encoder: { width, epsilon } }: EncoderGraph,
-  x: string,
-  name: string,
-): string {
-  const inputs = [x, weights.take(`${name}.weight`, [width]), weights.take(`${name}.bias`, [width])];
-  return graph.node('LayerNormalization', inputs, { axis: int(-1), epsilon: float(epsilon) });
-}
-
-export const reshaped = (graph: GraphBuilder, x: string, sizes: readonly string[]): string =>
-  graph.node('Reshape', [x, graph.node('Concat', sizes, { axis: int(0) })]);
-
 /** Reference: `create_position_ids_from_input_ids` of `transformers`. */
 function positionsAfterPadding({ graph, encoder: { padding } }: EncoderGraph, ids: string): string {
   const isToken = graph.node('Not', [graph.node('Equal', [ids, graph.int64(padding)])]);
-  const ones = graph.node('Cast', [isToken], { to: int(int64Code) });
+  const ones = cast(graph, isToken, 'int64');
   const counts = graph.node('Mul', [graph.node('CumSum', [ones, graph.int64(1)]), ones]);
   return graph.node('Add', [counts, graph.int64(padding)]);
 }
@@ -77,12 +49,12 @@ function embedded(building: EncoderGraph, ids: string): string {
     ? graph.node('Gather', [positionTable, positionsAfterPadding(building, ids)])
     : graph.node('Slice', [positionTable, graph.int64s([0]), length, graph.int64s([0])]);
   const rows = graph.node('Reshape', [graph.node('Add', [typed, positions]), graph.int64s([-1, width])]);
-  return norm(building, rows, `${name}.LayerNorm`);
+  return layerNorm(building, rows, `${name}.LayerNorm`, encoder);
 }
 
 /** What is added to attention scores, [batch, 1, 1, tokens]. */
 function scoreBias({ graph, constant }: EncoderGraph, mask: string): string {
-  const isPadding = graph.node('Sub', [constant(1), graph.node('Cast', [mask], { to: int(float32Code) })]);
+  const isPadding = graph.node('Sub', [constant(1), cast(graph, mask)]);
   return graph.node('Unsqueeze', [graph.node('Mul', [isPadding, constant(hidden)]), graph.int64s([1, 2])]);
 }
 
@@ -114,7 +86,7 @@ function layer(building: EncoderGraph, x: string, bias: string, index: number): 
   const together = graph.node('Transpose', [mixed], { perm: ints([0, 2, 1, 3]) });
   const flat = graph.node('Reshape', [together, graph.int64s([-1, width])]);
   const attended = graph.node('Add', [linear(building, flat, prefix + names.mixed, width, width), own]);
-  const middle = norm(building, attended, prefix + names.attentionNorm);
+  const middle = layerNorm(building, attended, prefix + names.attentionNorm, encoder);
   const up = linear(building, middle, prefix + names.up, width, innerWidth);
   const down = linear(
     building,
@@ -123,7 +95,7 @@ function layer(building: EncoderGraph, x: string, bias: string, index: number): 
     innerWidth,
     width,
   );
-  return norm(building, graph.node('Add', [down, middle]), prefix + names.outputNorm);
+  return layerNorm(building, graph.node('Add', [down, middle]), prefix + names.outputNorm, encoder);
 }
 
 /**
@@ -143,10 +115,7 @@ export function buildClassifier(checkpoint: Checkpoint): Model {
     encoder,
     batch: sizeOf(graph, ids, 0, 'batch'),
     length: sizeOf(graph, ids, 1, 'length'),
-    constant(values) {
-      const tensor = typeof values === 'number' ? float32Tensor('', [values], []) : float32Tensor('', values);
-      return graph.node('Constant', [], { value: tensorAttribute(tensor) });
-    },
+    constant: (values) => constantNode(graph, values),
   };
   const bias = scoreBias(building, mask);
   let x = embedded(building, ids);

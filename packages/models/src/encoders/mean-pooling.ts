@@ -3,6 +3,7 @@
  * no such head, so this appends a layer whose attention is uniform: its queries are 0, and its values drown the residual.
  */
 import type { CheckpointTensor } from '../checkpoint.ts';
+import { computed } from '../computed-tensors.ts';
 import type { Classifier } from './classifier-of.ts';
 import { encoderOf } from './encoder.ts';
 
@@ -21,18 +22,15 @@ export interface PooledClassifier extends Classifier {
 
 type Weights = readonly (readonly [string, CheckpointTensor])[];
 
-const vector = (length: number, value: number): CheckpointTensor => ({
-  shape: [length],
-  storage: 'float32',
-  read: () => new Float32Array(length).fill(value),
-});
+const vector = (length: number, value: number): CheckpointTensor =>
+  computed([length], () => new Float32Array(length).fill(value));
 
 /** y = `factor` · x + `offset`. */
 function scaling(name: string, [to, from]: readonly [number, number], factor: number, offset = 0): Weights {
   const read = (): Float32Array =>
     new Float32Array(to * from).map((_, at) => (at % (from + 1) === 0 ? factor : 0));
   return [
-    [`${name}.weight`, { shape: [to, from], storage: 'float32', read }],
+    [`${name}.weight`, computed([to, from], read)],
     [`${name}.bias`, vector(to, offset)],
   ];
 }

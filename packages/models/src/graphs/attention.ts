@@ -1,8 +1,9 @@
 import { int, ints } from '@murmuration/graph';
 import type { AttentionWeights, Layer } from './architecture.ts';
 import type { DecoderGraph } from './decoder-graph.ts';
+import { cast, split } from './nodes.ts';
 import { rotated } from './rotation.ts';
-import { float32Code, type Sight, type WholeAttention } from './span.ts';
+import type { Sight, WholeAttention } from './span.ts';
 
 /**
  * Queries, keys and values, each [batch, context, heads, width of a head], and then gates if there are any. Queries alone
@@ -24,18 +25,12 @@ function inputsOf(
   const shaped = (byHead: string): string => (isFlat ? byText(byHead, [-1]) : byHead);
   if ('joined' in inputs && inputs.order === 'by-head') {
     const joined = byText(linear(x, `${layer}${inputs.joined}`, [width, total]), [heads, 3 * headWidth]);
-    const parts = graph.int64s([headWidth, headWidth, headWidth]);
-    return graph.nodes('Split', [joined, parts], ['query', 'key', 'value'], { axis: int(-1) }).map(shaped);
+    return split(graph, joined, [headWidth, headWidth, headWidth], ['query', 'key', 'value']).map(shaped);
   }
   const matrices = keysFrom !== undefined ? 1 : keysAreValues ? 2 : 3;
   const projected =
     'joined' in inputs
-      ? graph.nodes(
-          'Split',
-          [linear(x, `${layer}${inputs.joined}`, [width, total]), graph.int64s(sizes)],
-          ['query', 'key', 'value'],
-          { axis: int(-1) },
-        )
+      ? split(graph, linear(x, `${layer}${inputs.joined}`, [width, total]), sizes, ['query', 'key', 'value'])
       : building.linears(
           x,
           width,
@@ -48,11 +43,11 @@ function inputsOf(
         );
   const flat = matrices === 2 ? [...projected, ...projected.slice(1)] : projected;
   const [query = '', ...gates] = gated
-    ? graph.nodes(
-        'Split',
-        [byText(flat[0] as string, [heads, 2 * headWidth]), graph.int64s([headWidth, headWidth])],
+    ? split(
+        graph,
+        byText(flat[0] as string, [heads, 2 * headWidth]),
+        [headWidth, headWidth],
         ['query', 'gate'],
-        { axis: int(-1) },
       )
     : flat.slice(0, 1);
   const normed = flat.with(0, query).map((value, index) => {
@@ -159,7 +154,7 @@ function grown({ graph, decoder, span, once, constant }: DecoderGraph, query: st
   const { beta, period } = decoder.queryGrowth;
   const factors = once('query growth', () => {
     const periods = graph.node('Div', [span.places(), graph.int64(period)]);
-    const count = graph.node('Add', [graph.node('Cast', [periods], { to: int(float32Code) }), constant(1)]);
+    const count = graph.node('Add', [cast(graph, periods), constant(1)]);
     const growth = graph.node('Mul', [graph.node('Log', [count]), constant(beta)]);
     const sizes = [graph.int64s([-1, 1]), span.length, graph.int64s([1])];
     const shape = graph.node('Concat', sizes, { axis: int(0) });

@@ -1,4 +1,4 @@
-import { createGraphBuilder, int, type Model, type Tensor, withRunnableOpset } from '@murmuration/graph';
+import { createGraphBuilder, type Model, type Tensor, withRunnableOpset } from '@murmuration/graph';
 import type { Checkpoint } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
 import type { Layer } from './architecture.ts';
@@ -12,6 +12,7 @@ import { layerEmbeddings, withLayerEmbedding } from './layer-embeddings.ts';
 import { linearAttention } from './linear-attention.ts';
 import { plainMatrices, withAdapters, withPartAsInputs } from './matrices.ts';
 import { nibbleMatrices } from './nibble-matrices.ts';
+import { listed } from './nodes.ts';
 import { packedTexts, prefixedText } from './packed-texts.ts';
 import { perceptron } from './perceptron.ts';
 import { rotatedMatrices } from './rotated-matrices.ts';
@@ -144,8 +145,7 @@ function predictionOf(
 ): { rows(x: string): string; byText(scores: string): string; readonly count?: string } {
   const { graph, span } = building;
   if (texts === 'kept') {
-    const shape = (): string =>
-      graph.node('Concat', [span.batch, graph.int64s([-1, vocabulary])], { axis: int(0) });
+    const shape = (): string => listed(graph, [span.batch, graph.int64s([-1, vocabulary])]);
     return {
       rows: (x) => countedRows(building, x),
       byText: (scores) => graph.node('Reshape', [scores, shape()]),

@@ -7,14 +7,15 @@ import { type ByteQuantizer, createByteQuantizer, doubles, fromHalves } from '@m
 import { addDoubles, multiplyDoubles } from '@murmuration/base/wasm-code';
 import { type GraphBuilder, int, microsoft } from '@murmuration/graph';
 import type { ByteMatrix, CheckpointTensor } from '../checkpoint.ts';
+import { transposed } from '../computed-tensors.ts';
 import type { Matrices, MatricesInit, MatrixShape } from './matrices.ts';
+import { cast } from './nodes.ts';
 
 export const block = 32;
 const zero = 128;
 const most = 127;
 /** Products by integers: within 0.5 % of a scale's step. */
 const integerProducts = 4;
-const float32Code = 1;
 
 interface Quantized {
   /** uint8 [outputs, blocks, bytes of a block]. */
@@ -94,15 +95,6 @@ function bytesOf(
   return tensor.readRange ? quantizeRows(tensor.readRange, from, room) : toBytes(tensor.read(), from, room);
 }
 
-/** The same matrix the other way round. */
-export function transposed(values: Float32Array, rows: number, columns: number): Float32Array {
-  const result = new Float32Array(values.length);
-  for (let row = 0; row < rows; row++)
-    for (let column = 0; column < columns; column++)
-      result[column * rows + row] = values[row * columns + column] as number;
-  return result;
-}
-
 /** Names of a stored matrix. */
 interface Stored {
   readonly values: string;
@@ -149,7 +141,7 @@ export function byteMatrices({ graph, weights }: MatricesInit): Matrices {
     },
     rows(name, [count, width], tokens) {
       const { values, scales } = store(name, { from: width, to: count, inputsFirst: false });
-      const bytes = graph.node('Cast', [graph.node('Gather', [values, tokens])], { to: int(float32Code) });
+      const bytes = cast(graph, graph.node('Gather', [values, tokens]));
       const centred = graph.node('Sub', [bytes, graph.float32(zero)]);
       const steps = graph.node('Unsqueeze', [graph.node('Gather', [scales, tokens]), graph.int64s([-1])]);
       const flat = graph.node('Reshape', [graph.node('Mul', [centred, steps]), graph.int64s([0, 0, -1])]);

@@ -1,6 +1,7 @@
 import { int } from '@murmuration/graph';
 import { CheckpointError } from '../errors.ts';
 import type { Decoder } from './decoder.ts';
+import { listed } from './nodes.ts';
 import { hidden, type Span, type SpanInit, sizeOf } from './span.ts';
 
 function refuseState(): never {
@@ -34,7 +35,7 @@ export function continuedTexts(
   const range = (from: string, to: string): string => graph.node('Range', [from, to, graph.int64(1)]);
   const placed = (): string => {
     const all = range(graph.int64(0), count(graph.node('Mul', [batch, length])));
-    const shape = graph.node('Concat', [batch, length], { axis: int(0) });
+    const shape = listed(graph, [batch, length]);
     return graph.node('Reshape', [all, shape], {}, 'placed');
   };
   /** How far back each column of scores lies from each row, [tokens, total]. */

@@ -1,6 +1,7 @@
-import { int, ints } from '@murmuration/graph';
+import { ints } from '@murmuration/graph';
 import type { ConvolutionWeights } from './architecture.ts';
 import type { DecoderGraph } from './decoder-graph.ts';
+import { split } from './nodes.ts';
 
 /**
  * A causal convolution of each channel by itself: [batch·tokens, width] → the same. It is a sum of shifted rows, since
@@ -36,11 +37,12 @@ export function gatedConvolution(building: DecoderGraph, x: string, layer: strin
   const { graph, decoder, linear } = building;
   const { width } = decoder;
   const { input, kernel, output } = decoder.architecture.weights.convolution as ConvolutionWeights;
-  const [before = '', after = '', value = ''] = graph.nodes(
-    'Split',
-    [linear(x, `${layer}${input}`, [width, 3 * width]), graph.int64s([width, width, width])],
+  const all = linear(x, `${layer}${input}`, [width, 3 * width]);
+  const [before = '', after = '', value = ''] = split(
+    graph,
+    all,
+    [width, width, width],
     ['before', 'after', 'value'],
-    { axis: int(-1) },
   );
   const mixed = convolved(building, graph.node('Mul', [before, value]), `${layer}${kernel}`, index, width);
   return linear(graph.node('Mul', [after, mixed]), `${layer}${output}`, [width, width]);

@@ -3,11 +3,11 @@
  * only attention needs [batch, heads, context, width of a head]. `DecoderGraph` is what all blocks share: the graph so
  * far, the weights, and the operations on them that several blocks use.
  */
-import { float, float32Tensor, type GraphBuilder, int, tensorAttribute } from '@murmuration/graph';
+import { float, type GraphBuilder, int } from '@murmuration/graph';
 import type { WeightedGraph } from './activations.ts';
-import type { Architecture } from './architecture.ts';
 import type { Decoder } from './decoder.ts';
 import type { Matrices } from './matrices.ts';
+import { constantNode, listed } from './nodes.ts';
 import type { Span, SpanInit } from './span.ts';
 import type { Weights } from './weights.ts';
 
@@ -45,14 +45,14 @@ interface DecoderGraphInit {
   span(init: SpanInit): Span;
 }
 
-const normalizations: Readonly<Record<Architecture['norm'], string>> = {
-  'mean-square': 'RMSNormalization',
-  'mean-square-plus-one': 'RMSNormalization',
-  'mean-and-variance': 'LayerNormalization',
-};
-
 /** Starts the graph of a decoder. */
-export function createDecoderGraph({ graph, weights, decoder, ...init }: DecoderGraphInit): DecoderGraph {
+export function createDecoderGraph({
+  graph,
+  weights,
+  matrices,
+  decoder,
+  ...init
+}: DecoderGraphInit): DecoderGraph {
   const known = new Map<string, string>();
   const once = (key: string, make: () => string): string => {
     const value = known.get(key) ?? make();
@@ -60,12 +60,8 @@ export function createDecoderGraph({ graph, weights, decoder, ...init }: Decoder
     return value;
   };
   const constant = (values: number | readonly number[]): string =>
-    once(`constant ${JSON.stringify(values)}`, () => {
-      const tensor = typeof values === 'number' ? float32Tensor('', [values], []) : float32Tensor('', values);
-      return graph.node('Constant', [], { value: tensorAttribute(tensor) });
-    });
+    once(`constant ${JSON.stringify(values)}`, () => constantNode(graph, values));
   const span = init.span({ graph, once });
-  const { matrices } = init;
   const { architecture, epsilon } = decoder;
   const inputsFirst = architecture.weights.inputsFirst === true;
   const linear: DecoderGraph['linear'] = (x, name, [from, to]) => {
@@ -83,7 +79,7 @@ export function createDecoderGraph({ graph, weights, decoder, ...init }: Decoder
     times: (x, factor) => (factor === undefined ? x : graph.node('Mul', [x, constant(factor)])),
     byText(x, sizes) {
       const shape = once(`shape ${sizes}`, () =>
-        graph.node('Concat', [span.batch, span.length, graph.int64s(sizes)], { axis: int(0) }),
+        listed(graph, [span.batch, span.length, graph.int64s(sizes)]),
       );
       return graph.node('Reshape', [x, shape]);
     },
@@ -107,7 +103,8 @@ export function createDecoderGraph({ graph, weights, decoder, ...init }: Decoder
       const stored = weights.take(`${name}.weight`, [size]);
       const gain = norm === 'mean-square-plus-one' ? graph.node('Add', [stored, constant(1)]) : stored;
       const bias = norm === 'mean-and-variance' ? [weights.take(`${name}.bias`, [size])] : [];
-      return graph.node(normalizations[norm], [x, gain, ...bias], { axis: int(-1), epsilon: float(epsilon) });
+      const operator = norm === 'mean-and-variance' ? 'LayerNormalization' : 'RMSNormalization';
+      return graph.node(operator, [x, gain, ...bias], { axis: int(-1), epsilon: float(epsilon) });
     },
   };
 }

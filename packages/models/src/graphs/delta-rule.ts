@@ -6,7 +6,7 @@
 import { graphAttribute, int, ints } from '@murmuration/graph';
 import type { Layer, LinearHeads } from './architecture.ts';
 import type { DecoderGraph } from './decoder-graph.ts';
-import { float32Code } from './span.ts';
+import { cast } from './nodes.ts';
 
 /** Sizes of the blocks that `inverted` joins in pairs; a chunk has twice the last, as in `transformers`. */
 const blockSizes = [1, 2, 4, 8, 16, 32] as const;
@@ -46,8 +46,7 @@ function chunksOf({ graph, span, once }: DecoderGraph) {
     const blocks = graph.node('Div', [places, graph.int64(block)]);
     return graph.node(operator, [graph.node('Unsqueeze', [blocks, graph.int64s([1])]), blocks]);
   };
-  const mask = (key: string, flags: () => string): string =>
-    once(key, () => graph.node('Cast', [flags()], { to: int(float32Code) }));
+  const mask = (key: string, flags: () => string): string => once(key, () => cast(graph, flags()));
   return {
     /** → [chunks, batch, heads, size, width], filled up with zeros, which leave the state as it is. */
     cut(x: string, heads: number, width: number): string {

@@ -5,10 +5,8 @@
  */
 import { float, int, microsoft } from '@murmuration/graph';
 import type { Decoder } from './decoder.ts';
-import { float32Code, type RecurrentState, type Span, type SpanInit, sizeOf } from './span.ts';
-
-/** The code of int64 in ONNX files. */
-const int64Code = 7;
+import { cast, listed } from './nodes.ts';
+import { type RecurrentState, type Span, type SpanInit, sizeOf } from './span.ts';
 
 /** The node takes heads of a multiple of so many channels. */
 const widthUnit = 8;
@@ -28,20 +26,13 @@ export function keptTexts({ graph, once }: SpanInit, { heads, scoreMax }: Decode
   const placed = (): string => {
     const count = graph.node('Squeeze', [graph.node('Mul', [batch, length]), graph.int64s([0])]);
     const all = graph.node('Range', [graph.int64(0), count, graph.int64(1)]);
-    return graph.node(
-      'Reshape',
-      [all, graph.node('Concat', [batch, length], { axis: int(0) })],
-      {},
-      'placed',
-    );
+    return graph.node('Reshape', [all, listed(graph, [batch, length])], {}, 'placed');
   };
   function stateOf(name: string, sizes: readonly number[]): RecurrentState {
     const past = graph.input(`past.${name}`, 'float32', ['texts', ...sizes]);
     const goesOn = once('goes on', () => {
       const first = graph.node('Gather', [positions, graph.int64(0)], { axis: int(1) });
-      const flags = graph.node('Cast', [graph.node('Greater', [first, graph.int64(0)])], {
-        to: int(float32Code),
-      });
+      const flags = cast(graph, graph.node('Greater', [first, graph.int64(0)]));
       return graph.node('Reshape', [flags, graph.int64s([-1, 1, 1, 1])]);
     });
     return {
@@ -55,16 +46,14 @@ export function keptTexts({ graph, once }: SpanInit, { heads, scoreMax }: Decode
     tokens,
     batch,
     length,
-    total: once('total', () =>
-      graph.node('Cast', [graph.node('Reshape', [total, graph.int64s([1])])], { to: int(int64Code) }),
-    ),
+    total: once('total', () => cast(graph, graph.node('Reshape', [total, graph.int64s([1])]), 'int64')),
     places: () => graph.node('Reshape', [positions, graph.int64s([-1])]),
     placed: placed(),
     positionsIn: (table) => graph.node('Gather', [table, positions]),
     lookBack(layer, x, [lagMax, width]) {
       const rows = Math.max(lagMax, 1);
       const { first, keep } = stateOf(`${layer}.conv`, [1, rows, width]);
-      const shape = graph.node('Concat', [batch, graph.int64s([1, -1, width])], { axis: int(0) });
+      const shape = listed(graph, [batch, graph.int64s([1, -1, width])]);
       const all = graph.node('Concat', [first, graph.node('Reshape', [x, shape])], { axis: int(2) });
       const part = (from: string, to: string): string =>
         graph.node('Slice', [all, from, to, graph.int64s([2])]);

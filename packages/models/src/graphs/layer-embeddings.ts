@@ -1,6 +1,6 @@
 /** Per-layer embeddings (Gemma 4): each token has a small vector for each layer, which that layer adds through a gate. */
-import { int } from '@murmuration/graph';
 import type { DecoderGraph } from './decoder-graph.ts';
+import { split } from './nodes.ts';
 
 /** One value [batch·tokens, size] for each layer, from a table of their own and from the tokens' usual vectors. */
 export function layerEmbeddings(
@@ -24,12 +24,8 @@ export function layerEmbeddings(
   );
   const normed = norm(rowsOf(projected, size), `${root}per_layer_projection_norm`, size);
   const all = rowsOf(times(graph.node('Add', [normed, own]), Math.SQRT1_2), total);
-  return graph.nodes(
-    'Split',
-    [all, graph.int64s(layers.map(() => size))],
-    layers.map((_, layer) => `layer_embedding.${layer}`),
-    { axis: int(-1) },
-  );
+  const names = layers.map((_, layer) => `layer_embedding.${layer}`);
+  return split(graph, all, Array(layers.length).fill(size), names);
 }
 
 /** The stream x [batch·tokens, width] with one layer's embedding added. */

@@ -3,6 +3,7 @@ import type { Layer, LinearHeads } from './architecture.ts';
 import { convolved } from './convolution.ts';
 import type { DecoderGraph } from './decoder-graph.ts';
 import { deltaRule } from './delta-rule.ts';
+import { split } from './nodes.ts';
 
 /** What `transformers` adds to the squared length of queries and keys. */
 const lengthEpsilon = 1e-6;
@@ -24,11 +25,12 @@ export function linearAttention(building: DecoderGraph, x: string, layer: string
     index,
     2 * keys + values,
   );
-  const [query = '', key = '', value = ''] = graph.nodes(
-    'Split',
-    [activation(building, mixed, layer), graph.int64s([keys, keys, values])],
+  const all = activation(building, mixed, layer);
+  const [query = '', key = '', value = ''] = split(
+    graph,
+    all,
+    [keys, keys, values],
     ['query', 'key', 'value'],
-    { axis: int(-1) },
   );
   /** Of length 1, and once for each head of values. */
   const directions = (flat: string): string => {

@@ -1,6 +1,7 @@
 import { float32Tensor, int, tensorAttribute } from '@murmuration/graph';
 import type { Decoder } from './decoder.ts';
-import { float32Code, hidden, type Span, type SpanInit, sizeOf } from './span.ts';
+import { cast } from './nodes.ts';
+import { hidden, type Span, type SpanInit, sizeOf } from './span.ts';
 
 /**
  * Sequences packed into one row, without padding: `tokens` [1, tokens], `positions` [tokens], `visible` [tokens, tokens],
@@ -19,16 +20,14 @@ export function packedTexts({ graph, once }: SpanInit, context: number): Span {
   /** The row of the token `lag` places earlier: sequences share the rows of a common beginning. */
   const rowBefore = (lag: number): string =>
     once(`row before ${lag}`, () => {
-      const marked = graph.node('Cast', [seenAt('Equal', lag)], { to: int(float32Code) });
+      const marked = cast(graph, seenAt('Equal', lag));
       return graph.node('ArgMax', [marked], { axis: int(1), keepdims: int(0) });
     });
   /** [tokens, 1]: 1 where there is such a token, else 0. */
   const hasBefore = (lag: number): string =>
     once(`has before ${lag}`, () => {
       const column = graph.node('Unsqueeze', [positions, graph.int64s([1])]);
-      return graph.node('Cast', [graph.node('GreaterOrEqual', [column, graph.int64(lag)])], {
-        to: int(float32Code),
-      });
+      return cast(graph, graph.node('GreaterOrEqual', [column, graph.int64(lag)]));
     });
   const longest = graph.node('Add', [graph.node('ReduceMax', [positions]), graph.int64(1)]);
   return {

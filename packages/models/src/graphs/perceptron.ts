@@ -1,6 +1,6 @@
-import { int } from '@murmuration/graph';
 import { partPrefix } from '../part-names.ts';
 import type { DecoderGraph } from './decoder-graph.ts';
+import { split } from './nodes.ts';
 
 /** The perceptron of one layer: down(activation(up(x))), or down(activation(gate(x))·up(x)). A part adds its own. */
 export function perceptron(building: DecoderGraph, x: string, layer: string): string {
@@ -11,10 +11,7 @@ export function perceptron(building: DecoderGraph, x: string, layer: string): st
   const inner = (prefix: string, neurons: number): string => {
     if (joinedGate) {
       const both = linear(x, `${prefix}${up}`, [width, 2 * neurons]);
-      const sizes = graph.int64s([neurons, neurons]);
-      const [first = '', second = ''] = graph.nodes('Split', [both, sizes], ['gate', 'up'], {
-        axis: int(-1),
-      });
+      const [first = '', second = ''] = split(graph, both, [neurons, neurons], ['gate', 'up']);
       return graph.node('Mul', [activated(first), second]);
     }
     if (gate === undefined) return activated(linear(x, `${prefix}${up}`, [width, neurons]));

@@ -7,8 +7,10 @@
 import { fromHalves } from '@murmuration/base';
 import { float32Tensor, int, ints, microsoft } from '@murmuration/graph';
 import type { CheckpointTensor } from '../checkpoint.ts';
-import { block, transposed } from './byte-matrices.ts';
+import { transposed } from '../computed-tensors.ts';
+import { block } from './byte-matrices.ts';
 import type { Matrices, MatricesInit, MatrixShape, NamedMatrix } from './matrices.ts';
+import { cast, split } from './nodes.ts';
 import {
   createRotatingQuantizer,
   most,
@@ -18,7 +20,6 @@ import {
   tileRows,
   zero,
 } from './rotating-quantizer.ts';
-import { float32Code } from './span.ts';
 
 /** Names of bytes and of their scales. */
 type Scaled = readonly [bytes: string, scales: string];
@@ -130,12 +131,8 @@ export function rotatedMatrices({ graph, weights }: MatricesInit): Matrices {
 
   return {
     fuse(x, named) {
-      const products = graph.nodes(
-        'Split',
-        [multiply(x, named), graph.int64s(named.map(([, { to }]) => to))],
-        named.map(([name]) => `${name}.product`),
-        { axis: int(-1) },
-      );
+      const [sizes, names] = [named.map(([, { to }]) => to), named.map(([name]) => `${name}.product`)];
+      const products = split(graph, multiply(x, named), sizes, names);
       for (const [index, [name]] of named.entries()) fused.set(name, products[index]);
     },
     product(x, name, shape, { bias, output }) {
@@ -144,9 +141,7 @@ export function rotatedMatrices({ graph, weights }: MatricesInit): Matrices {
     },
     rows(name, [to, from], tokens) {
       const [bytes, scales] = storedOnce([[name, { from, to, inputsFirst: false }]], from);
-      const columns = graph.node('Cast', [graph.node('Gather', [bytes, tokens], { axis: int(1) })], {
-        to: int(float32Code),
-      });
+      const columns = cast(graph, graph.node('Gather', [bytes, tokens], { axis: int(1) }));
       const steps = graph.node('Mul', [graph.node('Gather', [scales, tokens]), graph.float32(most)]);
       const values = graph.node('Mul', [graph.node('Sub', [columns, graph.float32(zero)]), steps]);
       const blocks = reshaped(graph.node('Transpose', [values], { perm: ints([1, 2, 0]) }), [

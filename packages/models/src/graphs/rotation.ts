@@ -1,7 +1,7 @@
 import { int, microsoft } from '@murmuration/graph';
 import type { DecoderGraph } from './decoder-graph.ts';
+import { cast, split } from './nodes.ts';
 import type { Rotary } from './rotary.ts';
-import { float32Code } from './span.ts';
 
 /** Radians per position as they are for the texts' length. */
 function frequenciesOf(building: DecoderGraph, { frequencies, long, stretch }: Rotary): string {
@@ -14,7 +14,7 @@ function frequenciesOf(building: DecoderGraph, { frequencies, long, stretch }: R
   if (!stretch) return plain;
   // theta·r^(n/(n−2)) takes the place of theta, with n channels, where r is above 1.
   const { beyond, factor } = stretch;
-  const count = graph.node('Cast', [span.total], { to: int(float32Code) });
+  const count = cast(graph, span.total);
   const grown = graph.node('Mul', [count, constant(factor / beyond)]);
   const ratio = graph.node('Max', [graph.node('Sub', [grown, constant(factor - 1)]), constant(1)]);
   const last = frequencies.length - 1;
@@ -27,7 +27,7 @@ function tablesOf(building: DecoderGraph, rotary: Rotary): readonly [string, str
   const { graph, span, once, constant } = building;
   const key = JSON.stringify(rotary);
   const angles = (): string => {
-    const positions = graph.node('Cast', [span.places()], { to: int(float32Code) });
+    const positions = cast(graph, span.places());
     const column = graph.node('Unsqueeze', [positions, graph.int64s([1])]);
     return graph.node('Mul', [column, frequenciesOf(building, rotary)], {}, 'angles');
   };
@@ -56,11 +56,6 @@ export function rotated(building: DecoderGraph, x: string, rotary: Rotary): stri
   const turning = 2 * rotary.frequencies.length;
   const fixed = decoder.headWidth - turning;
   if (fixed === 0) return turn(x);
-  const [first = '', rest = ''] = graph.nodes(
-    'Split',
-    [x, graph.int64s([turning, fixed])],
-    ['turning', 'fixed'],
-    { axis: int(-1) },
-  );
+  const [first = '', rest = ''] = split(graph, x, [turning, fixed], ['turning', 'fixed']);
   return graph.node('Concat', [turn(first), rest], { axis: int(-1) });
 }

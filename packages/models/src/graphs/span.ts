@@ -79,9 +79,6 @@ export interface SpanInit {
   once(key: string, make: () => string): string;
 }
 
-/** The code of float32 in ONNX files. */
-export const float32Code = 1;
-
 /** One size of a value, a list of one integer. */
 export const sizeOf = (graph: GraphBuilder, value: string, axis: number, name: string): string =>
   graph.node('Shape', [value], { start: int(axis), end: int(axis + 1) }, name);

@@ -1,4 +1,5 @@
 import { float32Tensor, int, tensorAttribute } from '@murmuration/graph';
+import { listed } from './nodes.ts';
 import { hidden, type Span, type SpanInit, sizeOf } from './span.ts';
 
 /** Whole texts of one length: input `tokens`. */
@@ -7,7 +8,7 @@ export function wholeTexts({ graph, once }: SpanInit): Span {
   const batch = sizeOf(graph, tokens, 0, 'batch');
   const length = sizeOf(graph, tokens, 1, 'length');
   const all = (): string => {
-    const square = graph.node('Concat', [length, length], { axis: int(0) });
+    const square = listed(graph, [length, length]);
     return graph.node('ConstantOfShape', [square], {
       value: tensorAttribute(float32Tensor('', [hidden])),
     });
@@ -29,7 +30,7 @@ export function wholeTexts({ graph, once }: SpanInit): Span {
     lookBack:
       (_, x, [, width]) =>
       (lag) => {
-        const shape = graph.node('Concat', [batch, length, graph.int64s([width])], { axis: int(0) });
+        const shape = listed(graph, [batch, length, graph.int64s([width])]);
         const moved = graph.node('Pad', [
           graph.node('Reshape', [x, shape]),
           graph.int64s([0, lag, 0, 0, 0, 0]),
@@ -38,13 +39,9 @@ export function wholeTexts({ graph, once }: SpanInit): Span {
         return graph.node('Reshape', [cut, graph.int64s([-1, width])]);
       },
     stateOf: (_, sizes) => ({
-      first: graph.node(
-        'ConstantOfShape',
-        [graph.node('Concat', [batch, graph.int64s(sizes)], { axis: int(0) })],
-        {
-          value: tensorAttribute(float32Tensor('', [0])),
-        },
-      ),
+      first: graph.node('ConstantOfShape', [listed(graph, [batch, graph.int64s(sizes)])], {
+        value: tensorAttribute(float32Tensor('', [0])),
+      }),
       keep: () => undefined,
     }),
     sight: {

@@ -1,6 +1,7 @@
 import { createRandom } from '@murmuration/base';
 import { countOf } from '@murmuration/graph';
 import type { Checkpoint, CheckpointTensor, ModelHeader } from '../checkpoint.ts';
+import { computed } from '../computed-tensors.ts';
 import { partPrefix } from '../part-names.ts';
 import { type FeedForwardWeight, feedForwardWeights, widerConfig } from './feed-forward.ts';
 
@@ -11,17 +12,13 @@ function newWeight(weight: FeedForwardWeight, neurons: number): CheckpointTensor
   const { name, tensor, axis, halves, role } = weight;
   const shape = tensor.shape.with(axis, halves * neurons);
   let limit: number | undefined;
-  return {
-    shape,
-    storage: 'float32',
-    read() {
-      const values = new Float32Array(countOf(shape));
-      if (role !== 'input') return values;
-      limit ??= Math.sqrt(3) * rootMeanSquare(tensor.read());
-      const [random, bound] = [createRandom(name), limit];
-      return values.map(() => bound * (2 * random.unit() - 1));
-    },
-  };
+  return computed(shape, () => {
+    const values = new Float32Array(countOf(shape));
+    if (role !== 'input') return values;
+    limit ??= Math.sqrt(3) * rootMeanSquare(tensor.read());
+    const [random, bound] = [createRandom(name), limit];
+    return values.map(() => bound * (2 * random.unit() - 1));
+  });
 }
 
 /**

@@ -1,5 +1,6 @@
 import { countOf } from '@murmuration/graph';
 import type { CheckpointTensor, ModelHeader, Values } from '../checkpoint.ts';
+import { computed } from '../computed-tensors.ts';
 import { hasPart, isPartWeight, partPrefix } from '../part-names.ts';
 import { type FeedForwardWeight, feedForwardWeights, widerConfig } from './feed-forward.ts';
 
@@ -7,21 +8,17 @@ import { type FeedForwardWeight, feedForwardWeights, widerConfig } from './feed-
 function joined({ tensor, axis, halves }: FeedForwardWeight, part: Values): CheckpointTensor {
   const shape = tensor.shape.with(axis, (tensor.shape[axis] ?? 0) + (part.shape[axis] ?? 0));
   const runs = halves * countOf(shape.slice(0, axis));
-  return {
-    shape,
-    storage: 'float32',
-    read() {
-      const sources = [tensor.read(), part.read()];
-      const all = new Float32Array(countOf(shape));
-      for (let run = 0, at = 0; run < runs; run++)
-        for (const source of sources) {
-          const length = source.length / runs;
-          all.set(source.subarray(run * length, (run + 1) * length), at);
-          at += length;
-        }
-      return all;
-    },
-  };
+  return computed(shape, () => {
+    const sources = [tensor.read(), part.read()];
+    const all = new Float32Array(countOf(shape));
+    for (let run = 0, at = 0; run < runs; run++)
+      for (const source of sources) {
+        const length = source.length / runs;
+        all.set(source.subarray(run * length, (run + 1) * length), at);
+        at += length;
+      }
+    return all;
+  });
 }
 
 /** A trunk with its part as an ordinary dense model with wider feed-forward layers. Any other model stays as it is. */

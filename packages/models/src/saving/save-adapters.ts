@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import type { Checkpoint, CheckpointAdapter, CheckpointTensor, Values } from '../checkpoint.ts';
+import type { Checkpoint, CheckpointAdapter } from '../checkpoint.ts';
+import { turned } from '../computed-tensors.ts';
 import { CheckpointError } from '../errors.ts';
 import { architectureOf } from '../graph-of.ts';
-import { transposed } from '../graphs/byte-matrices.ts';
 import { isSpeechModel } from '../speech/whisper.ts';
 import { encodings } from './encodings.ts';
 import { writeJson, writeTokenizer } from './settings-files.ts';
@@ -19,13 +19,6 @@ export interface SaveAdaptersOptions {
 /** The part of a network that has a weight. */
 const moduleOf = ({ weight }: CheckpointAdapter): string => weight.replace(/\.weight$/, '');
 export const rankOf = ({ a }: CheckpointAdapter): number => a.shape[1] ?? 0;
-
-/** [rows, columns] → [columns, rows]. */
-export const turned = ({ shape: [rows = 0, columns = 0], read }: Values): CheckpointTensor => ({
-  shape: [columns, rows],
-  storage: 'float32',
-  read: () => transposed(read(), rows, columns),
-});
 
 /** Short names, as people write them, where these mean the same modules; else each module by its whole name. */
 function targetsOf(adapted: readonly string[], weights: Iterable<string>): readonly string[] {

@@ -6,20 +6,12 @@
  * has the last position of its span, and attention weighs it by the span. A span of 0 is padding.
  */
 import { windowPositions, windowTokens } from '@murmuration/base';
-import {
-  createGraphBuilder,
-  float,
-  float32Tensor,
-  int,
-  ints,
-  type Model,
-  tensorAttribute,
-  withRunnableOpset,
-} from '@murmuration/graph';
+import { createGraphBuilder, int, ints, type Model, withRunnableOpset } from '@murmuration/graph';
 import type { Checkpoint } from '../checkpoint.ts';
-import { finishedModel, linear, reshaped } from '../encoders/build-classifier.ts';
+import { finishedModel } from '../encoders/build-classifier.ts';
 import type { WeightedGraph } from '../graphs/activations.ts';
-import { float32Code, hidden, sizeOf } from '../graphs/span.ts';
+import { cast, constantNode, layerNorm, linear, reshaped } from '../graphs/nodes.ts';
+import { hidden, sizeOf } from '../graphs/span.ts';
 import { createWeights } from '../graphs/weights.ts';
 import { rememberedIn, remembering } from '../remembered.ts';
 import { logMel } from './log-mel.ts';
@@ -48,15 +40,12 @@ function begin(checkpoint: Checkpoint): WhisperGraph {
     ...whisperOf(checkpoint.config),
     graph,
     weights: createWeights(checkpoint, graph),
-    constant: (value) =>
-      graph.node('Constant', [], { value: tensorAttribute(float32Tensor('', [value].flat(), [])) }),
+    constant: (value) => constantNode(graph, value),
   };
 }
 
-function norm({ graph, weights, width }: WhisperGraph, x: string, name: string): string {
-  const inputs = [x, weights.take(`${name}.weight`, [width]), weights.take(`${name}.bias`, [width])];
-  return graph.node('LayerNormalization', inputs, { axis: int(-1), epsilon: float(1e-5) });
-}
+const norm = (building: WhisperGraph, x: string, name: string): string =>
+  layerNorm(building, x, name, { width: building.width, epsilon: 1e-5 });
 
 function byHead({ graph, width }: WhisperGraph, rows: Rows, { heads }: Stack, perm = [0, 2, 1, 3]): string {
   const split = reshaped(graph, rows.x, [rows.batch, rows.length, graph.int64s([heads, width / heads])]);
@@ -133,7 +122,7 @@ function encode(building: WhisperGraph): readonly Memory[] {
     graph.node('Transpose', [stem], { perm: ints([0, 2, 1]) }),
     graph.node('Gather', [table, positions]),
   ]);
-  const counts = graph.node('Max', [graph.node('Cast', [spans], { to: int(float32Code) }), constant(1e-20)]);
+  const counts = graph.node('Max', [cast(graph, spans), constant(1e-20)]);
   const bias = graph.node('Unsqueeze', [graph.node('Log', [counts]), graph.int64s([1, 2])]);
   let rows: Rows = {
     x: graph.node('Reshape', [placed, graph.int64s([-1, width])]),

@@ -1,6 +1,7 @@
 /** Whisper's log-mel spectrogram as nodes, so that a run's graph defines it for all peers and trainers. */
 import { speechRate } from '@murmuration/base';
-import { float32Tensor, type GraphBuilder, int, ints, tensorAttribute, text } from '@murmuration/graph';
+import { type GraphBuilder, int, ints, text } from '@murmuration/graph';
+import { constantNode } from '../graphs/nodes.ts';
 
 export const frameSamples = 400;
 export const hopSamples = 160;
@@ -32,20 +33,19 @@ const fourierKernels = (): Float32Array =>
 
 /** From `audio` [batch, samples] to [batch, bins, samples ÷ 160]. */
 export function logMel(graph: GraphBuilder, audio: string, bins: number): string {
-  const constant = (values: ArrayLike<number>, shape: readonly number[] = []): string =>
-    graph.node('Constant', [], { value: tensorAttribute(float32Tensor('', Array.from(values), shape)) });
+  const constant = (value: number): string => constantNode(graph, value);
   // Frames are centered, and the last one is dropped.
   const pads = graph.int64s([0, 0, frameSamples / 2, 0, 0, frameSamples / 2 - hopSamples]);
   const channel = graph.node('Unsqueeze', [audio, graph.int64s([1])]);
   const padded = graph.node('Pad', [channel, pads], { mode: text('reflect') });
-  const kernels = constant(fourierKernels(), [2 * frequencyBins, 1, frameSamples]);
+  const kernels = constantNode(graph, fourierKernels(), [2 * frequencyBins, 1, frameSamples]);
   const parts = graph.node('Conv', [padded, kernels], { strides: ints([hopSamples]) });
   const filters = [...melFilters(bins)].flatMap((weight) => [weight, weight]);
   const squares = graph.node('Mul', [parts, parts]);
-  const power = graph.node('Conv', [squares, constant(filters, [bins, 2 * frequencyBins, 1])]);
-  const logarithm = graph.node('Log', [graph.node('Max', [power, constant([1e-10])])]);
-  const decades = graph.node('Mul', [logarithm, constant([Math.LOG10E])]);
+  const power = graph.node('Conv', [squares, constantNode(graph, filters, [bins, 2 * frequencyBins, 1])]);
+  const logarithm = graph.node('Log', [graph.node('Max', [power, constant(1e-10)])]);
+  const decades = graph.node('Mul', [logarithm, constant(Math.LOG10E)]);
   const loudest = graph.node('ReduceMax', [decades, graph.int64s([1, 2])], { keepdims: int(1) });
-  const clipped = graph.node('Max', [decades, graph.node('Sub', [loudest, constant([8])])]);
-  return graph.node('Add', [graph.node('Mul', [clipped, constant([0.25])]), constant([1])]);
+  const clipped = graph.node('Max', [decades, graph.node('Sub', [loudest, constant(8)])]);
+  return graph.node('Add', [graph.node('Mul', [clipped, constant(0.25)]), constant(1)]);
 }

@@ -1,8 +1,9 @@
 /** From any checkpoint of an image model to what `AutoModelForImageClassification` computes, and back to its files. */
-import { createGraphBuilder, float32Tensor, int, type Model, tensorAttribute } from '@murmuration/graph';
+import { createGraphBuilder, int, type Model } from '@murmuration/graph';
 import type { Checkpoint, CheckpointTensor } from '../checkpoint.ts';
 import { finishedModel } from '../encoders/build-classifier.ts';
 import { type Classifier, configFor, outputLayerOf } from '../encoders/classifier-of.ts';
+import { constantNode } from '../graphs/nodes.ts';
 import { createSettings } from '../graphs/settings.ts';
 import { createWeights } from '../graphs/weights.ts';
 import { imageFamilyOf } from './families.ts';
@@ -69,14 +70,8 @@ export function buildImageClassifier(
   const graph = createGraphBuilder(String(checkpoint.config.model_type));
   const weights = createWeights(checkpoint, graph);
   /** A list has one number for each channel. */
-  const constant = (values: number | readonly number[]): string => {
-    const tensor = float32Tensor(
-      '',
-      [values].flat(),
-      typeof values === 'number' ? [] : [values.length, 1, 1],
-    );
-    return graph.node('Constant', [], { value: tensorAttribute(tensor) });
-  };
+  const constant = (values: number | readonly number[]): string =>
+    constantNode(graph, values, [[values].flat().length, 1, 1]);
   const images = graph.input('images', 'float32', ['batch', 3, height, width]);
   const pixels = graph.node('Div', [graph.node('Sub', [images, constant(mean)]), constant(deviation)]);
   const features = family.features({ graph, weights, settings, constant, height, width }, pixels);

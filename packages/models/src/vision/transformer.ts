@@ -1,7 +1,7 @@
 /** ViT and DINOv2 as nodes, without dropout. Activations are [batch·tokens, width], as in a text encoder's graph. */
-import { float, float32Tensor, int, ints, tensorAttribute } from '@murmuration/graph';
-import { linear } from '../encoders/build-classifier.ts';
+import { int, ints } from '@murmuration/graph';
 import { activationOf } from '../graphs/activations.ts';
+import { constantNode, layerNorm, linear } from '../graphs/nodes.ts';
 import { sizeOf } from '../graphs/span.ts';
 import type { ImageFamily, ImageGraph } from './family.ts';
 
@@ -14,11 +14,9 @@ interface Names {
   readonly down: string;
 }
 
-function norm({ graph, weights, settings }: ImageGraph, x: string, name: string): string {
-  const shape = [settings.count('hidden_size')];
-  const inputs = [x, weights.take(`${name}.weight`, shape), weights.take(`${name}.bias`, shape)];
-  const epsilon = float(settings.number('layer_norm_eps'));
-  return graph.node('LayerNormalization', inputs, { axis: int(-1), epsilon });
+function norm(building: ImageGraph, x: string, name: string): string {
+  const { count, number } = building.settings;
+  return layerNorm(building, x, name, { width: count('hidden_size'), epsilon: number('layer_norm_eps') });
 }
 
 /** For each of `to` places, four [source, weight]: PyTorch's bicubic interpolation without `align_corners`. */
@@ -56,8 +54,7 @@ function positions(
           const at = (1 + row * columns + column) * from + 1 + y * side + x;
           shares[at] = (shares[at] as number) + first * second;
         }
-  const value = tensorAttribute(float32Tensor('', shares, [1, to, from]));
-  return graph.node('MatMul', [graph.node('Constant', [], { value }), table]);
+  return graph.node('MatMul', [constantNode(graph, shares, [1, to, from]), table]);
 }
 
 function embedded(building: ImageGraph, pixels: string, prefix: string): { x: string; tokens: number } {

@@ -1,8 +1,9 @@
 /** LoRA adapters as llama.cpp's `convert_lora_to_gguf.py` writes them, and as its `--lora` reads them. */
 import type { Checkpoint, CheckpointAdapter, CheckpointTensor } from '../../checkpoint.ts';
+import { turned } from '../../computed-tensors.ts';
 import { CheckpointError } from '../../errors.ts';
 import { architectureOf } from '../../graph-of.ts';
-import { checkAdapters, rankOf, turned } from '../save-adapters.ts';
+import { checkAdapters, rankOf } from '../save-adapters.ts';
 import { usualForm } from '../usual-form.ts';
 import { formOf, generalValues, type SaveGgufOptions } from './save-gguf.ts';
 import { converted, placeOf, unfit } from './tensors.ts';

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import type { Model, Tensor } from '@murmuration/graph';
 import { removeTree, whenFree } from '@murmuration/system';
 import type { CheckpointTensor } from '../../checkpoint.ts';
+import { computed } from '../../computed-tensors.ts';
 import { stretchBytes } from '../../defaults.ts';
 import { writeOnnx } from './write-onnx.ts';
 
@@ -16,10 +17,7 @@ export async function saveLargeOnnx(path: string, model: Model): Promise<void> {
     type === 'float32' && data.byteLength >= stretchBytes && (data as Float32Array).every(Number.isFinite);
   const large = new Set(graph.initializers.filter(isLarge));
   const tensors = new Map<string, CheckpointTensor>(
-    [...large].map(({ name, shape, data }) => [
-      name,
-      { shape, storage: 'float32', read: () => data as Float32Array },
-    ]),
+    [...large].map(({ name, shape, data }) => [name, computed(shape, () => data as Float32Array)]),
   );
   const initializers = graph.initializers.filter((tensor) => !large.has(tensor));
   const folder = `${path}.murmur-unfinished`;
