@@ -1,3 +1,4 @@
+import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import type { CheckpointTensor } from '../../checkpoint.ts';
 import type { MetadataValue } from '../../files/gguf/metadata.ts';
 import { type Encoding, encodings } from '../encodings.ts';
@@ -31,48 +32,6 @@ export class Decimal {
 
 export type GgufValue = MetadataValue | Decimal | readonly Decimal[];
 
-/** Collects a header; files have the lower byte first. */
-class Header {
-  private bytes = new Uint8Array(1 << 16);
-  private view = new DataView(this.bytes.buffer);
-  length = 0;
-
-  put(size: number, write: (view: DataView, at: number) => void): void {
-    this.grow(size);
-    write(this.view, this.length);
-    this.length += size;
-  }
-
-  uint32(value: number): void {
-    this.put(4, (view, at) => view.setUint32(at, value, true));
-  }
-
-  uint64(value: number): void {
-    this.put(8, (view, at) => view.setBigUint64(at, BigInt(value), true));
-  }
-
-  string(text: string): void {
-    const encoded = new TextEncoder().encode(text);
-    this.uint64(encoded.length);
-    this.grow(encoded.length);
-    this.bytes.set(encoded, this.length);
-    this.length += encoded.length;
-  }
-
-  finished(): Uint8Array {
-    this.grow(alignment);
-    return this.bytes.subarray(0, aligned(this.length));
-  }
-
-  private grow(size: number): void {
-    if (this.length + size <= this.bytes.length) return;
-    const larger = new Uint8Array(2 * (this.length + size));
-    larger.set(this.bytes);
-    this.bytes = larger;
-    this.view = new DataView(larger.buffer);
-  }
-}
-
 const aligned = (size: number): number => Math.ceil(size / alignment) * alignment;
 
 function codeOf(value: string | number | boolean | Decimal): number {
@@ -82,27 +41,32 @@ function codeOf(value: string | number | boolean | Decimal): number {
   return value < 0 ? valueCodes.int32 : valueCodes.uint32;
 }
 
-function putValue(header: Header, code: number, value: string | number | boolean | Decimal): void {
-  const number = value instanceof Decimal ? value.value : Number(value);
-  if (code === valueCodes.string) header.string(String(value));
-  else if (code === valueCodes.boolean) header.put(1, (view, at) => view.setUint8(at, number));
-  else if (code === valueCodes.float32) header.put(4, (view, at) => view.setFloat32(at, number, true));
-  else header.put(4, (view, at) => view.setInt32(at, number, true));
+function putText(header: BinaryWriter, text: string): void {
+  const bytes = Buffer.from(text);
+  header.fixed64(bytes.length).raw(bytes);
 }
 
-function put(header: Header, value: GgufValue): void {
+function putValue(header: BinaryWriter, code: number, value: string | number | boolean | Decimal): void {
+  const number = value instanceof Decimal ? value.value : Number(value);
+  if (code === valueCodes.string) putText(header, String(value));
+  else if (code === valueCodes.boolean) header.bool(number !== 0);
+  else if (code === valueCodes.float32) header.float(Math.fround(number));
+  else header.fixed32(number >>> 0);
+}
+
+function put(header: BinaryWriter, value: GgufValue): void {
   if (!Array.isArray(value)) {
     const single = value as string | number | boolean | Decimal;
-    header.uint32(codeOf(single));
+    header.fixed32(codeOf(single));
     putValue(header, codeOf(single), single);
     return;
   }
   // Whole numbers in lists are kinds of tokens, which llama.cpp reads as int32.
   const first = value[0] ?? '';
   const code = typeof first === 'number' ? valueCodes.int32 : codeOf(first);
-  header.uint32(valueCodes.list);
-  header.uint32(code);
-  header.uint64(value.length);
+  header.fixed32(valueCodes.list);
+  header.fixed32(code);
+  header.fixed64(value.length);
   for (const element of value) putValue(header, code, element);
 }
 
@@ -116,29 +80,32 @@ export async function writeGguf(
   const values = Object.entries(metadata).filter(
     (entry): entry is [string, GgufValue] => entry[1] !== undefined,
   );
-  const header = new Header();
-  header.uint32(magic);
-  header.uint32(version);
-  header.uint64(tensors.size);
-  header.uint64(values.length);
+  // Protobuf's fixed-size numbers have the lower byte first, as those of GGUF do.
+  const header = new BinaryWriter();
+  header.fixed32(magic);
+  header.fixed32(version);
+  header.fixed64(tensors.size);
+  header.fixed64(values.length);
   for (const [key, value] of values) {
-    header.string(key);
+    putText(header, key);
     put(header, value);
   }
   let offset = 0;
   for (const [name, tensor] of tensors) {
-    header.string(name);
-    header.uint32(tensor.shape.length);
-    for (const size of tensor.shape.toReversed()) header.uint64(size);
-    header.uint32(encodingCodes.get(tensor.encoding) as number);
-    header.uint64(offset);
+    putText(header, name);
+    header.fixed32(tensor.shape.length);
+    for (const size of tensor.shape.toReversed()) header.fixed64(size);
+    header.fixed32(encodingCodes.get(tensor.encoding) as number);
+    header.fixed64(offset);
     offset += aligned(encodedBytes(tensor, tensor.encoding));
   }
   await writeOutput(path, signal, async (output) => {
-    await output.write(header.finished());
+    const pad = (): Promise<void> => output.write(new Uint8Array(aligned(output.size) - output.size));
+    await output.write(header.finish());
+    await pad();
     for (const [name, tensor] of tensors) {
       await output.writeTensor(name, tensor, tensor.encoding);
-      await output.write(new Uint8Array(aligned(output.size) - output.size));
+      await pad();
     }
   });
 }

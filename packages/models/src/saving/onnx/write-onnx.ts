@@ -4,50 +4,48 @@
  * another one beside it.
  */
 import { basename } from 'node:path';
-import { type Model, writeModel } from '@murmuration/graph';
+import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
+import { type Model, typeCodes, writeModel } from '@murmuration/graph';
 import type { CheckpointTensor } from '../../checkpoint.ts';
 import { onnxBytesMax } from '../../defaults.ts';
 import { encodings } from '../encodings.ts';
 import { encodedBytes, type Output, writeOutput } from '../output.ts';
-import { bytesField, joined, numberField, splitField, startOfBytes } from './protobuf.ts';
 
 /** Numbers of fields in onnx.proto. */
 const graphField = 7;
 const initializerField = 5;
 const tensorFields = { dims: 1, type: 2, name: 8, rawData: 9, externalData: 13, location: 14 };
-const float32Code = 1;
 const externalLocation = 1;
 
 const { float32 } = encodings;
-const text = new TextEncoder();
+const { LengthDelimited, Varint } = WireType;
 
 interface Weight {
   readonly name: string;
   readonly tensor: CheckpointTensor;
 }
 
+/** Where a field begins that has so many bytes. */
+const startOfBytes = (field: number, length: number, writer = new BinaryWriter()): Uint8Array =>
+  writer.tag(field, LengthDelimited).uint64(length).finish();
+
 /** A tensor up to its values. */
-function headOf({ name, tensor: { shape } }: Weight): Uint8Array {
-  return joined([
-    ...shape.map((size) => numberField(tensorFields.dims, size)),
-    numberField(tensorFields.type, float32Code),
-    bytesField(tensorFields.name, text.encode(name)),
-  ]);
+function headOf({ name, tensor: { shape } }: Weight): BinaryWriter {
+  const writer = new BinaryWriter();
+  for (const size of shape) writer.tag(tensorFields.dims, Varint).uint64(size);
+  writer.tag(tensorFields.type, Varint).uint32(typeCodes.float32);
+  return writer.tag(tensorFields.name, LengthDelimited).string(name);
 }
 
 /** A tensor whose values are in another file. */
 function pointerTo(weight: Weight, file: string, offset: number): Uint8Array {
   const facts = { location: file, offset, length: encodedBytes(weight.tensor, float32) };
-  return joined([
-    headOf(weight),
-    ...Object.entries(facts).map(([key, value]) =>
-      bytesField(
-        tensorFields.externalData,
-        joined([bytesField(1, text.encode(key)), bytesField(2, text.encode(String(value)))]),
-      ),
-    ),
-    numberField(tensorFields.location, externalLocation),
-  ]);
+  const writer = headOf(weight);
+  for (const [key, value] of Object.entries(facts)) {
+    writer.tag(tensorFields.externalData, LengthDelimited).fork();
+    writer.tag(1, LengthDelimited).string(key).tag(2, LengthDelimited).string(String(value)).join();
+  }
+  return writer.tag(tensorFields.location, Varint).uint32(externalLocation).finish();
 }
 
 /** Writes a model up to its weights, `write` for these as fields of the graph, and what follows. */
@@ -57,10 +55,18 @@ async function writeAround(
   bytesOfWeights: number,
   write: () => Promise<void>,
 ): Promise<void> {
-  const { before, value, after } = splitField(writeModel(model), graphField);
-  await output.write(joined([before, startOfBytes(graphField, value.length + bytesOfWeights), value]));
+  const message = writeModel(model);
+  const reader = new BinaryReader(message);
+  let start = 0;
+  for (let [field, type] = reader.tag(); field !== graphField; [field, type] = reader.tag()) {
+    reader.skip(type);
+    start = reader.pos;
+  }
+  const graph = reader.bytes();
+  const length = graph.length + bytesOfWeights;
+  await output.write(Buffer.concat([message.subarray(0, start), startOfBytes(graphField, length), graph]));
   await write();
-  await output.write(after);
+  await output.write(message.subarray(reader.pos));
 }
 
 /**
@@ -83,8 +89,8 @@ export async function writeOnnx(
   const weights = [...tensors].map(([name, tensor]): Weight => ({ name, tensor }));
   const bytesOf = ({ tensor }: Weight): number => encodedBytes(tensor, float32);
   const starts = weights.map((weight) => {
-    const start = joined([headOf(weight), startOfBytes(tensorFields.rawData, bytesOf(weight))]);
-    return joined([startOfBytes(initializerField, start.length + bytesOf(weight)), start]);
+    const start = startOfBytes(tensorFields.rawData, bytesOf(weight), headOf(weight));
+    return Buffer.concat([startOfBytes(initializerField, start.length + bytesOf(weight)), start]);
   });
   const inside = weights.reduce((sum, weight, at) => sum + (starts[at]?.length ?? 0) + bytesOf(weight), 0);
   if (inside <= bytesMax) {
@@ -99,14 +105,14 @@ export async function writeOnnx(
     return undefined;
   }
   const other = `${basename(path)}_data`;
-  const pointers: Uint8Array[] = [];
+  const pointers = new BinaryWriter();
   await writeOutput(`${path}_data`, signal, async (output) => {
     for (const weight of weights) {
-      pointers.push(bytesField(initializerField, pointerTo(weight, other, output.size)));
+      pointers.tag(initializerField, LengthDelimited).bytes(pointerTo(weight, other, output.size));
       await output.writeTensor(weight.name, weight.tensor, float32);
     }
   });
-  const all = joined(pointers);
+  const all = pointers.finish();
   await writeOutput(path, signal, (output) =>
     writeAround(output, model, all.length, () => output.write(all)),
   );
