@@ -3,15 +3,14 @@ import type { Model } from '@murmuration/graph';
 import { type SpecialTokens, specialTokensKey, type TokenizerSource } from '@murmuration/tokenizer';
 import { isConfig } from './graphs/settings.ts';
 import { parse, rememberedIn } from './remembered.ts';
+import { jsonOf } from './saving/gguf/tokenizer-values.ts';
 import { endsOf } from './saving/tokenizer-files.ts';
 
 /** Where the tokenizer's files name no token (GPT-2), or an earlier version founded the run: by the ids in `config.json`. */
 function specialTokensByConfig(model: Model, source: TokenizerSource): SpecialTokens {
   const config = rememberedIn(model)?.config;
   if (!config) return {};
-  const { added_tokens: added = [] } = JSON.parse(new TextDecoder().decode(source.file)) as {
-    readonly added_tokens?: readonly { readonly id: number; readonly content: string }[];
-  };
+  const { added_tokens: added = [] } = jsonOf(source);
   const ends = [config.eos_token_id].flat();
   const ids = {
     bos_token: config.bos_token_id,

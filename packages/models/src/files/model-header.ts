@@ -1,11 +1,10 @@
 import { statSync } from 'node:fs';
 import type { ModelHeader } from '../checkpoint.ts';
-import { checkNotQuantized, folderHeader } from './folder/open-folder.ts';
+import { folderHeader } from './folder/open-folder.ts';
 import { ggufHeader } from './gguf/open-gguf.ts';
 import { ggufIn, isGguf, readGguf } from './gguf/read-gguf.ts';
 import { openCheckpoint } from './open-checkpoint.ts';
 import { type FileBytes, withFile } from './storage/file-bytes.ts';
-import { readJsonObject } from './storage/read-json.ts';
 
 /** The header of a GGUF file, of which only the beginning is read. Throws `CheckpointError`. */
 export const ggufHeaderIn = (file: FileBytes): ModelHeader => ggufHeader(ggufIn(file));
@@ -13,13 +12,6 @@ export const ggufHeaderIn = (file: FileBytes): ModelHeader => ggufHeader(ggufIn(
 /** The `general.description` of a GGUF file. Throws `CheckpointError`. */
 export const ggufDescriptionOf = (path: string): string | undefined =>
   readGguf(path).metadata.optionalText('general.description');
-
-/** Reads the `config.json` of the model `name`. Throws `CheckpointError`, also for quantized weights. */
-export function readConfig(path: string, name: string): ModelHeader['config'] {
-  const config = readJsonObject(path);
-  checkNotQuantized(name, config);
-  return config;
-}
 
 /** As `openCheckpoint`, without the time that a tokenizer takes. */
 export function readModelHeader(path: string): ModelHeader {

@@ -1,8 +1,9 @@
 /** Ollama stores a model as `blobs/sha256-…`, and names it in `manifests/HOST/OWNER/MODEL/TAG`. */
 import { statSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
+import { type Config, isConfig } from '../graphs/settings.ts';
 import { entriesBelow } from './entries-below.ts';
-import { isObject, readJsonObject } from './storage/read-json.ts';
+import { readJsonObject } from './storage/read-json.ts';
 
 export interface OllamaModel {
   /** As `ollama list` prints it: `qwen3:0.6b`. */
@@ -11,12 +12,10 @@ export interface OllamaModel {
   readonly path: string;
 }
 
-type Layer = Readonly<Record<string, unknown>>;
-
-function layersIn(manifest: string): readonly Layer[] {
+function layersIn(manifest: string): readonly Config[] {
   try {
     const { layers } = statSync(manifest).isFile() ? readJsonObject(manifest) : {};
-    return Array.isArray(layers) ? layers.filter(isObject) : [];
+    return Array.isArray(layers) ? layers.filter(isConfig) : [];
   } catch {
     return [];
   }

@@ -9,9 +9,10 @@ import { REGEX_COMMIT_HASH } from '@huggingface/hub';
 import { checkArchitecture, weightShapes } from '../check-header.ts';
 import type { ModelHeader } from '../checkpoint.ts';
 import { CheckpointError } from '../errors.ts';
+import { configName, readConfig, shardsName } from '../files/folder/open-folder.ts';
 import { safetensorsIn } from '../files/folder/read-safetensors.ts';
 import { shardNames } from '../files/folder/read-shards.ts';
-import { ggufHeaderIn, readConfig } from '../files/model-header.ts';
+import { ggufHeaderIn } from '../files/model-header.ts';
 import { preprocessorName } from '../vision/preprocessing.ts';
 import { RepositoryCache } from './cache.ts';
 import { cachedTimeoutMs, parallelFiles } from './defaults.ts';
@@ -19,11 +20,9 @@ import { downloadBlob, presentBytes } from './download-blob.ts';
 import { HubError } from './errors.ts';
 import { type HubName, hubNameOf } from './hub-name.ts';
 import {
-  configName,
   isGguf,
   mainFileOf,
   noModelError,
-  shardsName,
   smallNames,
   tokenizerName,
   wordPiecesName,

@@ -1,15 +1,14 @@
 /** Which files of a repository are the model. */
+
+import { configName, shardsName, weightsName } from '../files/folder/open-folder.ts';
 import { preprocessorName } from '../vision/preprocessing.ts';
 import { quantizations } from './defaults.ts';
 import { HubError } from './errors.ts';
 import type { HubName } from './hub-name.ts';
 
-export const configName = 'config.json';
 export const tokenizerName = 'tokenizer.json';
 /** Many BERT models have it instead. */
 export const wordPiecesName = 'vocab.txt';
-export const weightsName = 'model.safetensors';
-export const shardsName = 'model.safetensors.index.json';
 
 /** Read beside the weights where they exist. The model card and the license are passed on to exports. */
 export const smallNames: readonly string[] = [

@@ -1,12 +1,8 @@
 /** How files that others read store values; the counterparts of `files/storage`. */
 import { halfMax, toHalf } from '@murmuration/base';
-import { halvesOf } from '../files/storage/storage.ts';
+import * as storages from '../files/storage/storage.ts';
 
-export interface Encoding {
-  readonly name: string;
-  /** Values are written in blocks of so many. */
-  readonly blockValues: number;
-  readonly blockBytes: number;
+export interface Encoding extends Omit<storages.Storage, 'decode'> {
   /** The largest value that it holds. */
   readonly largest: number;
   /** Writes whole blocks. */
@@ -14,9 +10,7 @@ export interface Encoding {
 }
 
 const float32: Encoding = {
-  name: 'float32',
-  blockValues: 1,
-  blockBytes: 4,
+  ...storages.float32,
   largest: Number.POSITIVE_INFINITY,
   encode(values, bytes) {
     new Float32Array(bytes.buffer, bytes.byteOffset, values.length).set(values);
@@ -24,24 +18,20 @@ const float32: Encoding = {
 };
 
 const float16: Encoding = {
-  name: 'float16',
-  blockValues: 1,
-  blockBytes: 2,
+  ...storages.float16,
   largest: halfMax,
   encode(values, bytes) {
-    const halves = halvesOf(bytes);
+    const halves = storages.halvesOf(bytes);
     for (let index = 0; index < values.length; index++) halves[index] = toHalf(values[index] as number);
   },
 };
 
 /** The upper half of a `float32`, the nearest one, ties to even. */
 const bfloat16: Encoding = {
-  name: 'bfloat16',
-  blockValues: 1,
-  blockBytes: 2,
+  ...storages.bfloat16,
   largest: Number.POSITIVE_INFINITY,
   encode(values, bytes) {
-    const halves = halvesOf(bytes);
+    const halves = storages.halvesOf(bytes);
     const words = new Uint32Array(values.buffer, values.byteOffset, values.length);
     for (let index = 0; index < words.length; index++) {
       const word = words[index] as number;

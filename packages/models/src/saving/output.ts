@@ -1,4 +1,5 @@
 import { type FileHandle, open } from 'node:fs/promises';
+import { countOf } from '@murmuration/graph';
 import type { CheckpointTensor } from '../checkpoint.ts';
 import { stretchBytes } from '../defaults.ts';
 import { CheckpointError } from '../errors.ts';
@@ -77,7 +78,7 @@ function checkRange(name: string, values: Float32Array, { name: encoding, larges
 export const encodedBytes = (
   { shape }: Pick<CheckpointTensor, 'shape'>,
   { blockValues, blockBytes }: Encoding,
-): number => (shape.reduce((product, size) => product * size, 1) / blockValues) * blockBytes;
+): number => (countOf(shape) / blockValues) * blockBytes;
 
 /** About what all these tensors take in a file. */
 export const encodedBytesOf = (

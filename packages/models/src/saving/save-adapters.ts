@@ -5,15 +5,14 @@ import { CheckpointError } from '../errors.ts';
 import { architectureOf } from '../graph-of.ts';
 import { isSpeechModel } from '../speech/whisper.ts';
 import { encodings } from './encodings.ts';
+import type { SaveFolderOptions } from './save-folder.ts';
 import { writeJson, writeTokenizer } from './settings-files.ts';
 import { lastPart, usualForm } from './usual-form.ts';
 import { writeSafetensors } from './write-safetensors.ts';
 
-export interface SaveAdaptersOptions {
-  readonly storage?: 'float32' | 'bfloat16' | 'float16' | undefined;
+export interface SaveAdaptersOptions extends Pick<SaveFolderOptions, 'storage' | 'signal'> {
   /** Where programs get the model that the adapters change: its name at Hugging Face, or a path. */
   readonly base?: string | undefined;
-  readonly signal?: AbortSignal | undefined;
 }
 
 /** The part of a network that has a weight. */

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { Checkpoint, CheckpointTensor } from '../checkpoint.ts';
 import { weightsBytesMax } from '../defaults.ts';
-import { classifierTokenizerFiles } from '../encoders/tokenizer-files.ts';
 import { savedImageClassifier } from '../vision/image-classifier.ts';
 import { preprocessorName } from '../vision/preprocessing.ts';
 import { type Encoding, encodings } from './encodings.ts';
 import { encodedBytes } from './output.ts';
 import { writeFiles, writeJson, writeSettings } from './settings-files.ts';
+import { classifierTokenizerFiles, jsonFile } from './tokenizer-files.ts';
 import { usualForm } from './usual-form.ts';
 import { writeSafetensors } from './write-safetensors.ts';
 
@@ -68,9 +68,8 @@ export async function saveClassifier(
     : checkpoint;
   const { dtype: _, ...settings } = config;
   // Not `writeJson`, which would take a class named "risk_factor" for a setting and give its index a decimal point.
-  const json = JSON.stringify({ ...settings, torch_dtype: options.storage ?? 'float32' }, undefined, 2);
   await writeFiles(folder, {
-    'config.json': new TextEncoder().encode(`${json}\n`),
+    'config.json': jsonFile({ ...settings, torch_dtype: options.storage ?? 'float32' }),
     ...(tokenizer && classifierTokenizerFiles(tokenizer, options.context)),
   });
   if (preprocessor) await writeJson(join(folder, preprocessorName), preprocessor);

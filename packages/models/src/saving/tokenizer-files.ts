@@ -2,7 +2,8 @@ import { filesOfTokenizer, openTokenizer, stopTokensOf, type TokenizerSource } f
 
 type Json = Readonly<Record<string, unknown>>;
 
-const toBytes = (value: unknown): Uint8Array =>
+/** A JSON file as people read it. */
+export const jsonFile = (value: unknown): Uint8Array =>
   new TextEncoder().encode(`${JSON.stringify(value, undefined, 2)}\n`);
 const toJson = (bytes: Uint8Array | undefined): Json => JSON.parse(new TextDecoder().decode(bytes));
 
@@ -36,7 +37,7 @@ export function tokenizerFiles(source: TokenizerSource): Readonly<Record<string,
       ),
     }),
     // Some releases of transformers otherwise drop spaces before signs.
-    'tokenizer_config.json': toBytes({ ...settings, clean_up_tokenization_spaces: false }),
+    'tokenizer_config.json': jsonFile({ ...settings, clean_up_tokenization_spaces: false }),
   };
 }
 
@@ -47,3 +48,20 @@ export const endsOf = (source: TokenizerSource): readonly number[] =>
 /** The settings that `tokenizerFiles` writes into `tokenizer_config.json`. */
 export const tokenizerSettings = (source: TokenizerSource): Json =>
   toJson(filesOfTokenizer(source)['tokenizer_config.json']);
+
+/**
+ * The files of a classifier's tokenizer, by name. They have no `add_bos_token`, for which `transformers` would replace
+ * the template that puts the special tokens around a text. `context` is the length at which training truncated.
+ */
+export function classifierTokenizerFiles(
+  { file, vocabulary, specialTokens = {} }: TokenizerSource,
+  context: number | undefined,
+): Readonly<Record<string, Uint8Array>> {
+  const { add_bos_token: _, ...named } = tokenizerSettings({ file, vocabulary, specialTokens });
+  const settings = {
+    ...named,
+    model_max_length: context,
+    model_input_names: ['input_ids', 'attention_mask'],
+  };
+  return { 'tokenizer.json': file, 'tokenizer_config.json': jsonFile(settings) };
+}

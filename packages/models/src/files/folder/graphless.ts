@@ -9,9 +9,8 @@ import type { Checkpoint } from '../../checkpoint.ts';
 import { carriedBytesMax } from '../../defaults.ts';
 import { CheckpointError } from '../../errors.ts';
 import { remembering } from '../../remembered.ts';
-import { readJsonObject } from '../storage/read-json.ts';
 import { missingError } from './missing-error.ts';
-import { checkNotQuantized } from './open-folder.ts';
+import { readConfig } from './open-folder.ts';
 import { readOrigin } from './read-origin.ts';
 import { readSafetensors } from './read-safetensors.ts';
 import { readShards } from './read-shards.ts';
@@ -56,7 +55,8 @@ export function openGraphless(folder: string): {
   parameters(): Iterable<Float32Array>;
 } {
   const names = readdirSync(folder).toSorted();
-  if (names.includes('config.json')) checkNotQuantized(folder, readJsonObject(join(folder, 'config.json')));
+  // Refuses quantized weights.
+  if (names.includes('config.json')) readConfig(join(folder, 'config.json'), folder);
   const tensors = new Map([...tensorsIn(folder, names)].filter(([, { shape }]) => !shape.includes(0)));
   if (tensors.size === 0) throw missingError(folder, [], 'floating-point weights');
   const initializers = names

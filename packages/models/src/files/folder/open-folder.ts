@@ -9,18 +9,19 @@ import {
 import type { Checkpoint } from '../../checkpoint.ts';
 import { isEncoder } from '../../encoders/families.ts';
 import { CheckpointError } from '../../errors.ts';
+import { isConfig } from '../../graphs/settings.ts';
 import { isSupportedImageModel } from '../../vision/families.ts';
 import { preprocessorName } from '../../vision/preprocessing.ts';
-import { isObject, readJsonObject } from '../storage/read-json.ts';
+import { readJsonObject } from '../storage/read-json.ts';
 import { configForHead, type FolderHeader } from './config-for-head.ts';
 import { missingError } from './missing-error.ts';
 import { readOrigin } from './read-origin.ts';
 import { readSafetensors } from './read-safetensors.ts';
 import { readShards } from './read-shards.ts';
 
-const configName = 'config.json';
-const weightsName = 'model.safetensors';
-const shardsName = 'model.safetensors.index.json';
+export const configName = 'config.json';
+export const weightsName = 'model.safetensors';
+export const shardsName = 'model.safetensors.index.json';
 
 /**
  * Opens a model's folder as `transformers` saves it.
@@ -45,26 +46,23 @@ export function openFolderWeights(folder: string): Checkpoint {
 export function folderHeader(folder: string): FolderHeader {
   const names = readdirSync(folder);
   if (!names.includes(configName)) throw missingError(folder, names, configName);
-  const readWeights = weightsOf(folder, names);
-  if (!readWeights) throw missingError(folder, names, `${weightsName} or ${shardsName}`);
-  const config = readJsonObject(join(folder, configName));
-  checkNotQuantized(folder, config);
-  return { config, tensors: readWeights() };
+  const isWhole = names.includes(weightsName);
+  if (!isWhole && !names.includes(shardsName))
+    throw missingError(folder, names, `${weightsName} or ${shardsName}`);
+  const config = readConfig(join(folder, configName), folder);
+  const tensors = isWhole ? readSafetensors(join(folder, weightsName)) : readShards(folder, shardsName);
+  return { config, tensors };
 }
 
-function weightsOf(folder: string, names: readonly string[]): (() => FolderHeader['tensors']) | undefined {
-  if (names.includes(weightsName)) return () => readSafetensors(join(folder, weightsName));
-  if (names.includes(shardsName)) return () => readShards(folder, shardsName);
-  return undefined;
-}
-
-export function checkNotQuantized(folder: string, config: Checkpoint['config']): void {
+/** Reads the `config.json` of the model `name`. Throws `CheckpointError`, also for quantized weights. */
+export function readConfig(path: string, name: string): Checkpoint['config'] {
+  const config = readJsonObject(path);
   const settings = config.quantization_config;
-  if (!isObject(settings)) return;
+  if (!isConfig(settings)) return config;
   const method = String(settings.quant_method ?? 'an unspecified method');
   throw new CheckpointError(
-    `${folder}: weights quantized with ${method} are not supported. Use the unquantized base model or a .gguf file.`,
-    { code: 'unknown-architecture', path: folder, method },
+    `${name}: weights quantized with ${method} are not supported. Use the unquantized base model or a .gguf file.`,
+    { code: 'unknown-architecture', path: name, method },
   );
 }
 

@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { Checkpoint, Origin } from '../../checkpoint.ts';
+import type { Checkpoint } from '../../checkpoint.ts';
 import { cardBytesMax } from '../../defaults.ts';
 import { originOf } from '../../origin-of.ts';
 
@@ -51,13 +51,12 @@ export function readOrigin(folder: string): Pick<Checkpoint, 'origin'> {
   const head = /^---\n(.*?\n)---\n/s.exec(card)?.[1] ?? '';
   const first = (key: string): string | undefined => textsOf(head, key)[0];
   const notice = readText(join(folder, 'LICENSE'));
-  const values: { readonly [Key in keyof Origin]: Origin[Key] | undefined } = {
+  return originOf({
     name: /^# +(.+)$/m.exec(card.slice(head.length))?.[1]?.trim(),
     repository: repositoryOf(folder, card),
     license: first('license') ?? licenses.find(([pattern]) => pattern.test(notice))?.[1],
     licenseName: first('license_name'),
     licenseLink: first('license_link'),
     languages: textsOf(head, 'language'),
-  };
-  return originOf(values);
+  });
 }

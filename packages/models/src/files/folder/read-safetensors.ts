@@ -1,8 +1,9 @@
 import { headerBytesMax } from '../../defaults.ts';
 import { CheckpointError } from '../../errors.ts';
+import { isConfig } from '../../graphs/settings.ts';
 import { checkPointer } from '../storage/check-pointer.ts';
 import { cutError, damagedError, type FileBytes, withFile } from '../storage/file-bytes.ts';
-import { isObject, parseJsonObject } from '../storage/read-json.ts';
+import { parseJsonObject } from '../storage/read-json.ts';
 import { bfloat16, float16, float32, type Storage } from '../storage/storage.ts';
 import { type StoredTensor, storedTensor } from '../storage/stored-tensor.ts';
 
@@ -60,7 +61,7 @@ interface Entry {
 }
 
 function readEntry(path: string, name: string, entry: unknown): Entry {
-  const { dtype: type, shape, data_offsets: offsets } = isObject(entry) ? entry : {};
+  const { dtype: type, shape, data_offsets: offsets } = isConfig(entry) ? entry : {};
   const [start, end] = isNumbers(offsets) ? offsets : [];
   if (typeof type === 'string' && isNumbers(shape) && start !== undefined && end !== undefined)
     return { type, shape, start, end };

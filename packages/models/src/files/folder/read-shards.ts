@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { CheckpointError } from '../../errors.ts';
+import { isConfig } from '../../graphs/settings.ts';
 import { damagedError } from '../storage/file-bytes.ts';
-import { isObject, readJsonObject } from '../storage/read-json.ts';
+import { readJsonObject } from '../storage/read-json.ts';
 import type { StoredTensor } from '../storage/stored-tensor.ts';
 import { readSafetensors } from './read-safetensors.ts';
 
@@ -13,7 +14,7 @@ import { readSafetensors } from './read-safetensors.ts';
  */
 export function shardNames(path: string): readonly string[] {
   const { weight_map: fileOfWeight } = readJsonObject(path);
-  const names = isObject(fileOfWeight) ? [...new Set(Object.values(fileOfWeight))] : [];
+  const names = isConfig(fileOfWeight) ? [...new Set(Object.values(fileOfWeight))] : [];
   if (names.length === 0) throw damagedError(path, '"weight_map" is missing or empty');
   return names.map((name) => {
     if (typeof name === 'string' && basename(name) === name && !name.includes('\\')) return name;

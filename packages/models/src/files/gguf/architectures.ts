@@ -1,6 +1,8 @@
 /** The architectures that are known in GGUF files: the names of their weights, what was done to these, their config. */
+
+import type { Config } from '../../graphs/settings.ts';
 import {
-  type Config,
+  type GgufModel,
   gemma2Config,
   gemma3Config,
   gemma4Config,
@@ -17,7 +19,6 @@ import {
   qwen35Config,
   smollm3Config,
 } from './configs.ts';
-import type { Gguf } from './read-gguf.ts';
 import {
   decayRates,
   halvesOfHeads,
@@ -41,7 +42,7 @@ export interface Architecture {
   readonly oddNames?: Names;
   /** What to do to the weights of these names of llama.cpp. */
   readonly restores?: Readonly<Record<string, Restore>>;
-  config(gguf: Gguf): Config;
+  config(model: GgufModel): Config;
 }
 
 const decoderNames = { token_embd: 'model.embed_tokens', output_norm: 'model.norm', output: 'lm_head' };

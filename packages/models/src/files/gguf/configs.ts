@@ -1,35 +1,24 @@
 /** What a GGUF file says about its model, by the keys of `transformers` in a config.json. */
 import type { CheckpointTensor } from '../../checkpoint.ts';
 import { CheckpointError } from '../../errors.ts';
+import type { Config } from '../../graphs/settings.ts';
 import { damagedError } from '../storage/file-bytes.ts';
 import { llama3Scaling } from './llama3-scaling.ts';
+import type { Metadata } from './metadata.ts';
 import type { Gguf } from './read-gguf.ts';
 
-export type Config = Readonly<Record<string, unknown>>;
-
 /** A file's values under the name of its architecture. */
-interface Model {
+export interface GgufModel extends Metadata {
   readonly gguf: Gguf;
-  number(key: string): number;
-  optionalNumber(key: string): number | undefined;
-  optionalText(key: string): string | undefined;
-  optionalByLayer(key: string): readonly number[] | undefined;
 }
 
-function modelOf(gguf: Gguf): Model {
-  const { metadata } = gguf;
-  const prefix = metadata.text('general.architecture');
-  return {
-    gguf,
-    number: (key) => metadata.number(`${prefix}.${key}`),
-    optionalNumber: (key) => metadata.optionalNumber(`${prefix}.${key}`),
-    optionalByLayer: (key) => metadata.optionalByLayer(`${prefix}.${key}`),
-    optionalText: (key) => metadata.optionalText(`${prefix}.${key}`),
-  };
-}
+export const modelOf = (gguf: Gguf): GgufModel => ({
+  ...gguf.metadata.under(`${gguf.metadata.text('general.architecture')}.`),
+  gguf,
+});
 
 /** What every config has. */
-function readCommon({ gguf: { metadata, tensors } }: Model): Config {
+function readCommon({ gguf: { metadata, tensors } }: GgufModel): Config {
   const embedding = tensors.get('token_embd.weight');
   if (!embedding) throw damagedError(metadata.path, 'the tensor token_embd.weight is missing');
   return {
@@ -40,7 +29,7 @@ function readCommon({ gguf: { metadata, tensors } }: Model): Config {
   };
 }
 
-function readDecoder(model: Model, scaling: Config | undefined | false = readScaling(model)): Config {
+function readDecoder(model: GgufModel, scaling: Config | undefined | false = readScaling(model)): Config {
   const heads = model.number('attention.head_count');
   return {
     ...readCommon(model),
@@ -60,7 +49,7 @@ function readDecoder(model: Model, scaling: Config | undefined | false = readSca
 }
 
 /** How positions are stretched to longer texts. */
-function readScaling(model: Model): Config | undefined {
+function readScaling(model: GgufModel): Config | undefined {
   const { metadata, tensors } = model.gguf;
   const type = model.optionalText('rope.scaling.type') ?? 'none';
   const factor = model.optionalNumber('rope.scaling.factor');
@@ -99,31 +88,29 @@ const withoutAbsent = (config: Config): Config =>
 
 const listOf = (tensor: CheckpointTensor | undefined): readonly number[] => [...(tensor?.read() ?? [])];
 
-const hasBias = ({ gguf: { tensors } }: Model, part: string): boolean => tensors.has(`blk.0.${part}.bias`);
+const hasBias = ({ gguf: { tensors } }: GgufModel, part: string): boolean =>
+  tensors.has(`blk.0.${part}.bias`);
 
-export function llamaConfig(gguf: Gguf): Config {
-  const model = modelOf(gguf);
-  return {
-    model_type: 'llama',
-    architectures: ['LlamaForCausalLM'],
-    ...readDecoder(model),
-    hidden_act: 'silu',
-    attention_bias: hasBias(model, 'attn_q'),
-    mlp_bias: hasBias(model, 'ffn_up'),
-  };
-}
+export const llamaConfig = (model: GgufModel): Config => ({
+  model_type: 'llama',
+  architectures: ['LlamaForCausalLM'],
+  ...readDecoder(model),
+  hidden_act: 'silu',
+  attention_bias: hasBias(model, 'attn_q'),
+  mlp_bias: hasBias(model, 'ffn_up'),
+});
 
-const unsupported = ({ metadata: { path } }: Gguf, what: string): CheckpointError =>
+const unsupported = ({ path }: GgufModel, what: string): CheckpointError =>
   new CheckpointError(`${path}: ${what} is not supported. Choose another model.`, {
     code: 'unknown-architecture',
     path,
   });
 
 /** Unless the file lists them, every fourth layer has no RoPE. */
-export function smollm3Config(gguf: Gguf): Config {
-  const turns = gguf.metadata.optionalFlags('smollm3.attention.rope_pattern');
+export function smollm3Config(model: GgufModel): Config {
+  const turns = model.optionalFlags('attention.rope_pattern');
   return {
-    ...llamaConfig(gguf),
+    ...llamaConfig(model),
     model_type: 'smollm3',
     architectures: ['SmolLM3ForCausalLM'],
     ...(turns && { no_rope_layers: turns.map(Number) }),
@@ -133,11 +120,10 @@ export function smollm3Config(gguf: Gguf): Config {
 }
 
 /** Granite 4 without Mamba layers is stored like Granite 3. */
-export function graniteConfig(gguf: Gguf): Config {
-  if (gguf.metadata.optionalFlag('granite.rope.scaling.finetuned') === false)
-    throw unsupported(gguf, 'Granite without RoPE');
-  const model = modelOf(gguf);
-  const config = llamaConfig(gguf);
+export function graniteConfig(model: GgufModel): Config {
+  if (model.optionalFlag('rope.scaling.finetuned') === false)
+    throw unsupported(model, 'Granite without RoPE');
+  const config = llamaConfig(model);
   return {
     ...config,
     model_type: 'granite',
@@ -150,9 +136,9 @@ export function graniteConfig(gguf: Gguf): Config {
 }
 
 /** A layer without heads of keys is a convolution. */
-export function lfm2Config(gguf: Gguf): Config {
-  const model = modelOf(gguf);
-  if (model.optionalNumber('attention.sliding_window')) throw unsupported(gguf, 'LFM2 with a sliding window');
+export function lfm2Config(model: GgufModel): Config {
+  if (model.optionalNumber('attention.sliding_window'))
+    throw unsupported(model, 'LFM2 with a sliding window');
   const { rms_norm_eps: epsilon, ...config } = readDecoder(model);
   const counts = model.optionalByLayer('attention.head_count_kv') ?? [];
   return {
@@ -166,29 +152,25 @@ export function lfm2Config(gguf: Gguf): Config {
   };
 }
 
-export const qwen2Config = (gguf: Gguf): Config => ({
+export const qwen2Config = (model: GgufModel): Config => ({
   model_type: 'qwen2',
   architectures: ['Qwen2ForCausalLM'],
-  ...readDecoder(modelOf(gguf)),
+  ...readDecoder(model),
   hidden_act: 'silu',
   use_sliding_window: false,
 });
 
-export function qwen3Config(gguf: Gguf): Config {
-  const model = modelOf(gguf);
-  return {
-    model_type: 'qwen3',
-    architectures: ['Qwen3ForCausalLM'],
-    ...readDecoder(model),
-    hidden_act: 'silu',
-    attention_bias: hasBias(model, 'attn_q'),
-    use_sliding_window: false,
-  };
-}
+export const qwen3Config = (model: GgufModel): Config => ({
+  model_type: 'qwen3',
+  architectures: ['Qwen3ForCausalLM'],
+  ...readDecoder(model),
+  hidden_act: 'silu',
+  attention_bias: hasBias(model, 'attn_q'),
+  use_sliding_window: false,
+});
 
 /** llama.cpp has one width for the keys and the values of linear attention. */
-export function qwen35Config(gguf: Gguf): Config {
-  const model = modelOf(gguf);
+export function qwen35Config(model: GgufModel): Config {
   const config = readDecoder(model);
   return {
     model_type: 'qwen3_5_text',
@@ -206,8 +188,7 @@ export function qwen35Config(gguf: Gguf): Config {
 }
 
 /** llama.cpp takes YaRN's `mscale` to be 1. */
-export function ministral3Config(gguf: Gguf): Config {
-  const model = modelOf(gguf);
+export function ministral3Config(model: GgufModel): Config {
   const { rope_theta: theta, rope_scaling: scaling, ...config } = readDecoder(model);
   return {
     model_type: 'ministral3',
@@ -227,13 +208,12 @@ export function ministral3Config(gguf: Gguf): Config {
 }
 
 /** Olmo 3 is an Olmo 2 whose layers look back through a window, all but every fourth. */
-export function olmo2Config(gguf: Gguf): Config {
-  const model = modelOf(gguf);
+export function olmo2Config(model: GgufModel): Config {
   const window = model.optionalNumber('attention.sliding_window');
   const config = { ...readDecoder(model), hidden_act: 'silu', attention_bias: false };
   if (!window) return { model_type: 'olmo2', architectures: ['Olmo2ForCausalLM'], ...config };
   const { rope_theta: theta, rope_scaling: scaling = {}, ...others }: Config = config;
-  const slides = gguf.metadata.optionalFlags('olmo2.attention.sliding_window_pattern');
+  const slides = model.optionalFlags('attention.sliding_window_pattern');
   return {
     model_type: 'olmo3',
     architectures: ['Olmo3ForCausalLM'],
@@ -250,8 +230,7 @@ export function olmo2Config(gguf: Gguf): Config {
   };
 }
 
-export function phi3Config(gguf: Gguf): Config {
-  const model = modelOf(gguf);
+export function phi3Config(model: GgufModel): Config {
   const config = readDecoder(model);
   const headWidth = config.head_dim as number;
   return {
@@ -277,8 +256,7 @@ function queryScalar(
   return config.num_hidden_layers === largest ? (width as number) / (heads as number) : config.head_dim;
 }
 
-export function gemma2Config(gguf: Gguf): Config {
-  const model = modelOf(gguf);
+export function gemma2Config(model: GgufModel): Config {
   const config = readDecoder(model);
   return {
     model_type: 'gemma2',
@@ -292,8 +270,7 @@ export function gemma2Config(gguf: Gguf): Config {
   };
 }
 
-export function gemma3Config(gguf: Gguf): Config {
-  const model = modelOf(gguf);
+export function gemma3Config(model: GgufModel): Config {
   const config = readDecoder(model);
   const window = model.optionalNumber('attention.sliding_window');
   return {
@@ -313,15 +290,14 @@ export function gemma3Config(gguf: Gguf): Config {
 /** In `rope_freqs` of Gemma 4, the divisor of a frequency that is 0. */
 export const stillDivisor = 1e30;
 
-export function gemma4Config(gguf: Gguf): Config {
-  const model = modelOf(gguf);
+export function gemma4Config(model: GgufModel): Config {
   const { rope_theta: theta, ...config } = readDecoder(model, false);
-  const slides = gguf.metadata.optionalFlags('gemma4.attention.sliding_window_pattern') ?? [];
+  const slides = model.optionalFlags('attention.sliding_window_pattern') ?? [];
   const full = slides.indexOf(false);
-  const divisors = listOf(gguf.tensors.get('rope_freqs.weight'));
+  const divisors = listOf(model.gguf.tensors.get('rope_freqs.weight'));
   const share = divisors.filter((divisor) => divisor === 1).length / divisors.length;
   if (full < 0 || !share || divisors.some((divisor) => divisor !== 1 && divisor < stillDivisor))
-    throw unsupported(gguf, 'Gemma 4 with these layer types or RoPE frequencies');
+    throw unsupported(model, 'Gemma 4 with these layer types or RoPE frequencies');
   return {
     model_type: 'gemma4_text',
     architectures: ['Gemma4ForCausalLM'],
@@ -330,7 +306,7 @@ export function gemma4Config(gguf: Gguf): Config {
     head_dim: model.number('attention.key_length_swa'),
     global_head_dim: config.head_dim,
     num_global_key_value_heads: model.optionalByLayer('attention.head_count_kv')?.[full] ?? null,
-    attention_k_eq_v: !gguf.tensors.has(`blk.${full}.attn_v.weight`),
+    attention_k_eq_v: !model.gguf.tensors.has(`blk.${full}.attn_v.weight`),
     num_kv_shared_layers: model.optionalNumber('attention.shared_kv_layers') ?? 0,
     use_double_wide_mlp: new Set(model.optionalByLayer('feed_forward_length')).size > 1,
     hidden_size_per_layer_input: model.number('embedding_length_per_layer_input'),
@@ -348,24 +324,20 @@ export function gemma4Config(gguf: Gguf): Config {
   };
 }
 
-export function gpt2Config(gguf: Gguf): Config {
-  const model = modelOf(gguf);
-  return {
-    model_type: 'gpt2',
-    architectures: ['GPT2LMHeadModel'],
-    ...readCommon(model),
-    n_embd: model.number('embedding_length'),
-    n_inner: model.number('feed_forward_length'),
-    n_layer: model.number('block_count'),
-    n_head: model.number('attention.head_count'),
-    n_positions: model.number('context_length'),
-    layer_norm_epsilon: model.number('attention.layer_norm_epsilon'),
-    activation_function: 'gelu_new',
-  };
-}
+export const gpt2Config = (model: GgufModel): Config => ({
+  model_type: 'gpt2',
+  architectures: ['GPT2LMHeadModel'],
+  ...readCommon(model),
+  n_embd: model.number('embedding_length'),
+  n_inner: model.number('feed_forward_length'),
+  n_layer: model.number('block_count'),
+  n_head: model.number('attention.head_count'),
+  n_positions: model.number('context_length'),
+  layer_norm_epsilon: model.number('attention.layer_norm_epsilon'),
+  activation_function: 'gelu_new',
+});
 
-export function gptNeoxConfig(gguf: Gguf): Config {
-  const model = modelOf(gguf);
+export function gptNeoxConfig(model: GgufModel): Config {
   const width = model.number('embedding_length');
   const heads = model.number('attention.head_count');
   return {
@@ -380,7 +352,7 @@ export function gptNeoxConfig(gguf: Gguf): Config {
     layer_norm_eps: model.number('attention.layer_norm_epsilon'),
     rotary_pct: model.number('rope.dimension_count') / (width / heads),
     rotary_emb_base: model.optionalNumber('rope.freq_base') ?? 10_000,
-    use_parallel_residual: gguf.metadata.optionalFlag('gptneox.use_parallel_residual') ?? true,
+    use_parallel_residual: model.optionalFlag('use_parallel_residual') ?? true,
     hidden_act: 'gelu',
   };
 }

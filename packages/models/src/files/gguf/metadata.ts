@@ -20,15 +20,24 @@ export interface Metadata {
   number(key: string): number;
   text(key: string): string;
   texts(key: string): readonly string[];
+  /** The values whose keys begin with a prefix, by the rest of their keys. */
+  under(prefix: string): Metadata;
 }
 
-export function createMetadata(path: string, values: ReadonlyMap<string, MetadataValue>): Metadata {
+export function createMetadata(
+  path: string,
+  values: ReadonlyMap<string, MetadataValue>,
+  prefix = '',
+): Metadata {
   const read =
     <Value extends MetadataValue>(expected: string, holds: (value: MetadataValue) => boolean) =>
     (key: string): Value | undefined => {
-      const value = values.get(key);
+      const value = values.get(prefix + key);
       if (value === undefined || holds(value)) return value as Value | undefined;
-      throw damagedError(path, `expected ${expected} for ${key}, got ${JSON.stringify(value).slice(0, 40)}`);
+      throw damagedError(
+        path,
+        `expected ${expected} for ${prefix}${key}, got ${JSON.stringify(value).slice(0, 40)}`,
+      );
     };
   const required =
     <Value>(optional: (key: string) => Value | undefined) =>
@@ -36,9 +45,9 @@ export function createMetadata(path: string, values: ReadonlyMap<string, Metadat
       const value = optional(key);
       if (value !== undefined) return value;
       throw new CheckpointError(
-        `${path}: the metadata key ${key} is missing. ` +
+        `${path}: the metadata key ${prefix}${key} is missing. ` +
           'Use another .gguf file of the model, or its Hugging Face folder.',
-        { code: 'bad-checkpoint', path, key },
+        { code: 'bad-checkpoint', path, key: prefix + key },
       );
     };
   const isListOf = (type: string) => (value: MetadataValue) =>
@@ -55,13 +64,14 @@ export function createMetadata(path: string, values: ReadonlyMap<string, Metadat
     optionalFlag: read<boolean>('true or false', (value) => typeof value === 'boolean'),
     optionalNumbers,
     optionalByLayer(key) {
-      const value = values.get(key);
+      const value = values.get(prefix + key);
       return typeof value === 'number' ? [value] : optionalNumbers(key);
     },
     optionalFlags: read<readonly boolean[]>('a list of booleans', isListOf('boolean')),
     number: required(optionalNumber),
     text: required(optionalText),
     texts: required(optionalTexts),
+    under: (inner) => createMetadata(path, values, prefix + inner),
   };
 }
 

@@ -2,6 +2,7 @@ import type { Checkpoint, CheckpointTensor, ModelHeader } from '../../checkpoint
 import { CheckpointError } from '../../errors.ts';
 import { originOf } from '../../origin-of.ts';
 import { type Architecture, architectures } from './architectures.ts';
+import { modelOf } from './configs.ts';
 import type { Metadata } from './metadata.ts';
 import { type Gguf, readGguf } from './read-gguf.ts';
 import { readTokenizer } from './tokenizer/read-tokenizer.ts';
@@ -42,7 +43,7 @@ export function ggufHeader(gguf: Gguf): ModelHeader {
         `${Object.keys(architectures).join(', ')}). Choose another model.`,
       { code: 'unknown-architecture', path, architecture: name },
     );
-  const config = architecture.config(gguf);
+  const config = architecture.config(modelOf(gguf));
   const tensors = new Map<string, CheckpointTensor>();
   for (const [given, tensor] of gguf.tensors) {
     if (ofPositions.test(given)) continue;

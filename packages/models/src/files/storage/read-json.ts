@@ -1,4 +1,5 @@
 import { jsonBytesMax } from '../../defaults.ts';
+import { type Config, isConfig } from '../../graphs/settings.ts';
 import { damagedError, withFile } from './file-bytes.ts';
 
 /**
@@ -6,7 +7,7 @@ import { damagedError, withFile } from './file-bytes.ts';
  *
  * @throws CheckpointError `bad-checkpoint`
  */
-export function readJsonObject(path: string): Readonly<Record<string, unknown>> {
+export function readJsonObject(path: string): Config {
   return withFile(path, (file) => {
     if (file.size > jsonBytesMax)
       throw damagedError(path, `it has ${file.size} bytes, and the limit for JSON is ${jsonBytesMax}`);
@@ -17,18 +18,15 @@ export function readJsonObject(path: string): Readonly<Record<string, unknown>> 
 }
 
 /** @param path The file that has the bytes. */
-export function parseJsonObject(path: string, bytes: Uint8Array): Readonly<Record<string, unknown>> {
+export function parseJsonObject(path: string, bytes: Uint8Array): Config {
   let value: unknown;
   try {
     value = JSON.parse(new TextDecoder().decode(bytes));
   } catch {
     throw damagedError(path, `expected JSON, found ${JSON.stringify(beginningOf(bytes))}`);
   }
-  if (isObject(value)) return value;
+  if (isConfig(value)) return value;
   throw damagedError(path, `expected a JSON object, found ${JSON.stringify(beginningOf(bytes))}`);
 }
-
-export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const beginningOf = (bytes: Uint8Array): string => new TextDecoder('latin1').decode(bytes.subarray(0, 40));

@@ -1,7 +1,7 @@
 import type { Checkpoint, CheckpointTensor } from '../../checkpoint.ts';
 import { CheckpointError } from '../../errors.ts';
 import { architectures } from '../../files/gguf/architectures.ts';
-import { stillDivisor } from '../../files/gguf/configs.ts';
+import { modelOf, stillDivisor } from '../../files/gguf/configs.ts';
 import { createMetadata, type MetadataValue } from '../../files/gguf/metadata.ts';
 import { architectureOf, decoderIn } from '../../graph-of.ts';
 import { parametersOf } from '../../graphs/rotary.ts';
@@ -9,12 +9,10 @@ import { createSettings } from '../../graphs/settings.ts';
 import { encodings } from '../encodings.ts';
 import { marksOf } from '../settings-files.ts';
 import { usualForm } from '../usual-form.ts';
-import { forms } from './settings.ts';
+import { forms, type Values } from './settings.ts';
 import { tensorsOf, unfit } from './tensors.ts';
 import { tokenizerValues } from './tokenizer-values.ts';
-import { Decimal, type GgufTensor, type GgufValue, writeGguf } from './write-gguf.ts';
-
-type Values = Readonly<Record<string, GgufValue | undefined>>;
+import { Decimal, type GgufTensor, writeGguf } from './write-gguf.ts';
 
 export interface SaveGgufOptions {
   /** How matrices are stored; `float16` unless given. Vectors are `float32`. */
@@ -106,7 +104,7 @@ function checkSettings(
   const name = metadata.text('general.architecture');
   const readBack = (): string | undefined => {
     try {
-      const config = architectures[name]?.config({ metadata, tensors }) ?? {};
+      const config = architectures[name]?.config(modelOf({ metadata, tensors })) ?? {};
       return comparable({ ...checkpoint, config });
     } catch (error) {
       if (error instanceof CheckpointError) return undefined;

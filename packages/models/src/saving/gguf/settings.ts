@@ -6,7 +6,7 @@ import type { Settings } from '../../graphs/settings.ts';
 import { unfit } from './tensors.ts';
 import { Decimal, type GgufValue } from './write-gguf.ts';
 
-type Values = Readonly<Record<string, GgufValue | undefined>>;
+export type Values = Readonly<Record<string, GgufValue | undefined>>;
 
 interface Form {
   /** By `general.architecture`. */

@@ -5,6 +5,7 @@ import { frameSamples, hopSamples } from '../../speech/log-mel.ts';
 import { vocabularyOf, whisperOf } from '../../speech/whisper.ts';
 import { type SaveFolderOptions, writeWeights } from '../save-folder.ts';
 import { writeFiles, writeJson } from '../settings-files.ts';
+import { jsonFile } from '../tokenizer-files.ts';
 import { saveGgml } from './save-ggml.ts';
 
 const ggmlName = 'ggml-model.bin';
@@ -57,9 +58,7 @@ export async function saveWhisperSettings(
     'added_tokens.json': added,
   };
   for (const [name, content] of Object.entries(files))
-    await writeFiles(folder, {
-      [name]: new TextEncoder().encode(`${JSON.stringify(content, undefined, 2)}\n`),
-    });
+    await writeFiles(folder, { [name]: jsonFile(content) });
   await writeFiles(folder, {
     'tokenizer.json': checkpoint.tokenizer?.file as Uint8Array,
     'merges.txt': new TextEncoder().encode(`#version: 0.2\n${merges.join('\n')}\n`),
