@@ -1,14 +1,15 @@
 /** Finds out which attention of a model is causal, by computing its masks, and lets a step skip what they hide. */
 import {
   attentionMasks,
+  createGraphBuilder,
   type Model,
-  type Node,
   pruneModel,
   simplifyModel,
   splitAttention,
 } from '@murmuration/graph';
 import type { Tensor } from 'onnxruntime-node';
 import { createSession, runSession } from '../runtime/session.ts';
+import { wantedBy } from './training-graph.ts';
 
 /** Added to a score, this leaves nothing of its probability; scores are some tens apart. */
 const hidden = -10_000;
@@ -34,22 +35,12 @@ async function computed(
 ): Promise<Tensor | undefined> {
   const { graph, ...rest } = pruneModel(model, [value]);
   if (!graph.inputs.every(({ name }) => Object.hasOwn(given, name))) return undefined;
-  const output = 'engine.mask';
-  const copy: Node = {
-    name: output,
-    operator: 'Identity',
-    domain: '',
-    inputs: [value],
-    outputs: [output],
-    attributes: {},
-  };
-  const alone: Model = {
-    ...rest,
-    graph: { ...graph, nodes: [...graph.nodes, copy], outputs: [{ name: output, type: 'float32' }] },
-  };
-  const session = await createSession(alone, 1);
+  const alone = createGraphBuilder('mask', { ...rest, graph: { ...graph, outputs: [] } });
+  const output = alone.node('Identity', [value]);
+  alone.output(output, 'float32');
+  const session = await createSession(alone.model(), 1);
   try {
-    const feeds = Object.fromEntries(session.inputNames.map((name) => [name, given[name] as Tensor]));
+    const feeds = wantedBy(session.inputNames, given);
     return (await runSession(session, feeds, [output]))[output] as Tensor;
   } finally {
     await session.release();

@@ -60,7 +60,7 @@ export async function loadPackedSession(
   const { model: rewritten, feeds } = integers ? await integers.readBy(given) : { model: given, feeds: {} };
   const model = provider === 'cpu' ? frozen.readBy(rewritten) : rewritten;
   const session = await (provider === 'cpu'
-    ? createInPlaceSession(model, threads, {}, { optimize: false, freesMemory })
+    ? createInPlaceSession(model, threads, { disabledOptimizers: 'all', freesMemory })
     : createProviderSession(model, provider, init));
   const names = model.graph.inputs.map(({ name }) => name);
   return async (parameters, inputs, fetches) => {

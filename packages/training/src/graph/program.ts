@@ -108,7 +108,8 @@ export async function createTrainingProgram(
   const short = skipFinalReshapes(whole);
   const model = onProcessor ? frozen.readBy(short) : short;
   const session = onProcessor
-    ? await createInPlaceSession(model, threads, sizes.sizes, {
+    ? await createInPlaceSession(model, threads, {
+        dimensions: sizes.sizes,
         freesMemory: init.freesMemory ?? frozen.isLarge,
       })
     : await createProviderSession(model, provider, init, sizes.sizes);
@@ -142,7 +143,7 @@ export async function createForwardPass(init: ProgramInit, outputs: readonly str
   const { model } = runModel;
   const still = { ...model, graph: { ...model.graph, nodes: model.graph.nodes.map(outsideTraining) } };
   const forward = frozen.readBy(withExactRows(pruneModel(still, outputs)));
-  const session = await createSession(forward, threads, {}, { freesMemory: frozen.isLarge });
+  const session = await createSession(forward, threads, { freesMemory: frozen.isLarge });
   const trim = isEncoderGraph(model) ? trimmed : isSpeechGraph(model) ? trimmedWindows : undefined;
   return async (parameters, inputs) => {
     const feeds = wantedBy(session.inputNames, {

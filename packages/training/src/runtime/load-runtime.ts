@@ -53,7 +53,8 @@ function reasonFor(cause: unknown, { platform, arch }: Machine): string | undefi
   return undefined;
 }
 
-function explained(cause: unknown, machine: Machine): unknown {
+/** The error of loading onnxruntime, with the cause and the remedy where they are known. */
+export function explained(cause: unknown, machine: Machine): unknown {
   const reason = reasonFor(cause, machine);
   if (reason === undefined) return cause;
   const { platform, arch } = machine;
@@ -66,15 +67,12 @@ function explained(cause: unknown, machine: Machine): unknown {
 
 let loaded: Runtime | undefined;
 
-function requireRuntime(): Runtime {
-  Object.assign(process.env, withoutTelemetry);
-  return createRequire(import.meta.url)('onnxruntime-node') as Runtime;
-}
-
 /** onnxruntime, which the first call loads. Throws `EngineError` `no-runtime`, with the cause and the remedy. */
 export function runtime(): Runtime {
+  if (loaded) return loaded;
   try {
-    loaded ??= requireRuntime();
+    Object.assign(process.env, withoutTelemetry);
+    loaded = createRequire(import.meta.url)('onnxruntime-node') as Runtime;
     return loaded;
   } catch (cause) {
     throw explained(cause, process);
@@ -82,10 +80,7 @@ export function runtime(): Runtime {
 }
 
 /** Loads onnxruntime ahead of its first use, to fail early. Throws as `runtime`. */
-export const loadRuntime = (
-  machine: Machine = process,
-  load: () => Promise<Runtime> = async () => requireRuntime(),
-): Promise<Runtime> => load().catch((cause: unknown) => Promise.reject(explained(cause, machine)));
+export const loadRuntime = async (): Promise<Runtime> => runtime();
 
 /** A tensor that shares the memory of `data`. */
 export const createTensor = (type: Tensor.Type, data: Tensor.DataType, shape: readonly number[]): Tensor =>

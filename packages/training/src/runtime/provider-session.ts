@@ -9,7 +9,7 @@ import type { InferenceSession } from 'onnxruntime-node';
 import { type AcceleratorName, oneLine } from './devices.ts';
 import type { Profile } from './profile.ts';
 import { providerOf } from './providers.ts';
-import { type InPlaceSession, loadSession, optimizersAgainstMemory } from './session.ts';
+import { createSession, type InPlaceSession, optimizersAgainstMemory } from './session.ts';
 import { rewriteForWebgpu } from './webgpu-graph.ts';
 import { type DeviceWeights, withWebgpuWeights } from './webgpu-weights.ts';
 import { createWeightFiles, type WeightFiles } from './weight-files.ts';
@@ -72,7 +72,10 @@ export async function createProviderSession(
         ? await withWebgpuWeights(runnable, init.frozen)
         : { model: withFrozen(runnable, provider, init, files), feeds: {} };
     const load = (more: InferenceSession.SessionOptions): Promise<InferenceSession> =>
-      loadSession(model, init.threads, dimensions ?? {}, dimensions ? optimizersAgainstMemory : 'all', {
+      createSession(model, init.threads, {
+        ...(dimensions
+          ? { dimensions, disabledOptimizers: optimizersAgainstMemory }
+          : { disabledOptimizers: 'all' }),
         more,
         weightsFolder: files.folder,
         provider: providerOf(provider, init.device?.adapter),

@@ -31,32 +31,38 @@ function lostShapesIn(model: Model): readonly ValueInfo[] {
   });
 }
 
+export interface SessionOptions {
+  /** Fixes symbolic sizes. */
+  readonly dimensions?: Readonly<Record<string, number>>;
+  /** onnxruntime rewrites a graph before it runs it. For ten thousand nodes that takes ten seconds. */
+  readonly disabledOptimizers?: readonly string[] | 'all';
+  /** Frees a run's memory at its end. Otherwise each session keeps its peak for the next run, which is faster. */
+  readonly freesMemory?: boolean;
+  /** Has the graph's external data. */
+  readonly weightsFolder?: string | undefined;
+  readonly provider?: InferenceSession.ExecutionProviderConfig;
+  readonly more?: InferenceSession.SessionOptions;
+}
+
 /**
+ * Loads a graph. Throws `EngineError` `bad-graph`.
+ *
  * Flush-to-zero stays off, although a masked softmax produces denormals, which are slow on Intel CPUs. It would also change
  * JavaScript's arithmetic, and peers could compute different states.
  */
-export async function loadSession(
+export async function createSession(
   model: Model,
   threads: number,
-  dimensions: Readonly<Record<string, number>>,
-  disabledOptimizers: readonly string[] | 'all',
-  {
-    freesMemory = false,
-    weightsFolder,
-    provider = 'cpu',
-    more,
-  }: SessionOptions & {
-    readonly provider?: InferenceSession.ExecutionProviderConfig;
-    readonly more?: InferenceSession.SessionOptions;
-  },
+  options: SessionOptions = {},
 ): Promise<InferenceSession> {
+  const { dimensions = {}, disabledOptimizers = [], freesMemory, weightsFolder, provider, more } = options;
   const { InferenceSession } = runtime();
   try {
     return await InferenceSession.create(
       writeModelWithShapes(model, disabledOptimizers === 'all' ? lostShapesIn(model) : []),
       {
         ...more,
-        executionProviders: [provider],
+        executionProviders: [provider ?? 'cpu'],
         intraOpNumThreads: threads,
         interOpNumThreads: 1,
         executionMode: 'sequential',
@@ -78,23 +84,6 @@ export async function loadSession(
     throw badGraph('cannot run', error);
   }
 }
-
-export interface SessionOptions {
-  /** Whether onnxruntime rewrites a graph before it runs it. For ten thousand nodes that takes ten seconds. */
-  readonly optimize?: boolean;
-  /** Frees a run's memory at its end. Otherwise each session keeps its peak for the next run, which is faster. */
-  readonly freesMemory?: boolean;
-  /** Has the graph's external data. */
-  readonly weightsFolder?: string | undefined;
-}
-
-/** Loads a graph; `dimensions` fixes symbolic sizes. Throws `EngineError` `bad-graph`. */
-export const createSession = (
-  model: Model,
-  threads: number,
-  dimensions: Readonly<Record<string, number>> = {},
-  { optimize = true, ...options }: SessionOptions = {},
-): Promise<InferenceSession> => loadSession(model, threads, dimensions, optimize ? [] : 'all', options);
 
 /** What the graph makes of its inputs; a failing operator is the graph's fault. */
 export async function runSession(
@@ -128,14 +117,14 @@ const brokenOptimizers = ['ReshapeFusion'];
 const noTensor = 'Non tensor type is temporarily not supported.';
 
 /**
- * Loads a training graph, whose first output is the loss, in such a way that no output is copied and that values are
- * computed when they are needed, in the graph's own order. Throws `EngineError` `bad-graph`.
+ * Loads a graph whose first output is small, such as a loss, in such a way that no output is copied and that values are
+ * computed when they are needed, in the graph's own order. An output may share the memory of an input. Throws
+ * `EngineError` `bad-graph`.
  */
 export async function createInPlaceSession(
   model: Model,
   threads: number,
-  dimensions: Readonly<Record<string, number>> = {},
-  { optimize = true, ...options }: SessionOptions = {},
+  options: SessionOptions = {},
 ): Promise<InPlaceSession> {
   const { graph } = model;
   const last = 'engine.noTensor';
@@ -156,13 +145,8 @@ export async function createInPlaceSession(
       outputs: [{ name: last, type: 'float32', untyped: true }, ...graph.outputs],
     },
   };
-  const session = await loadSession(
-    guarded,
-    threads,
-    dimensions,
-    optimize ? [...optimizersAgainstMemory, ...brokenOptimizers] : 'all',
-    options,
-  );
+  const disabledOptimizers = [...optimizersAgainstMemory, ...brokenOptimizers];
+  const session = await createSession(guarded, threads, { disabledOptimizers, ...options });
   return {
     async run(feeds, fetches) {
       try {
@@ -174,13 +158,3 @@ export async function createInPlaceSession(
     release: () => session.release(),
   };
 }
-
-/**
- * `createInPlaceSession` for any graph whose first output is small. An output may share the memory of an input.
- * `weightsFolder` has the graph's external data.
- */
-export const openInPlaceSession = (
-  model: Model,
-  threads: number,
-  weightsFolder?: string,
-): Promise<InPlaceSession> => createInPlaceSession(model, threads, {}, { weightsFolder });

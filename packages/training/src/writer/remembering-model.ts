@@ -14,7 +14,7 @@ import {
   keepingGraphOf,
 } from '@murmuration/models';
 import { createTensor } from '../runtime/load-runtime.ts';
-import { type InPlaceSession, openInPlaceSession } from '../runtime/session.ts';
+import { createInPlaceSession, type InPlaceSession } from '../runtime/session.ts';
 import { createWeightFiles } from '../runtime/weight-files.ts';
 import { Batch, type BatchedText, type BatchLimits } from './batch.ts';
 import { batchBytesMax, batchTextsMax, readAtOnceMax } from './defaults.ts';
@@ -103,7 +103,7 @@ async function load(
     const { model, folder } = cache
       ? await cache(build)
       : { model: build(files?.put), folder: files?.folder };
-    return { model, session: await openInPlaceSession(model, threads, folder) };
+    return { model, session: await createInPlaceSession(model, threads, { weightsFolder: folder }) };
   } finally {
     files?.remove();
   }

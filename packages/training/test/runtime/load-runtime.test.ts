@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EngineError } from '@murmuration/base';
-import { loadRuntime } from '../../src/runtime/load-runtime.ts';
+import { explained, loadRuntime } from '../../src/runtime/load-runtime.ts';
 
 /** What `loadRuntime` says of an error on a machine. */
-async function messageOn(platform: string, arch: string, code: string, text: string): Promise<string> {
-  const load = (): Promise<never> => Promise.reject(Object.assign(new Error(text), { code }));
-  const error = await loadRuntime({ platform, arch }, load).then(
-    () => undefined,
-    (failure: unknown) => failure,
-  );
+function messageOn(platform: string, arch: string, code: string, text: string): string {
+  const error = explained(Object.assign(new Error(text), { code }), { platform, arch });
   assert.ok(error instanceof EngineError && error.code === 'no-runtime', String(error));
   assert.doesNotMatch(error.message, /[\r\n]/);
   return error.message;
@@ -18,16 +14,16 @@ async function messageOn(platform: string, arch: string, code: string, text: str
 const noBinding =
   "Cannot find module '../bin/napi-v6/darwin/x64/onnxruntime_binding.node'\nRequire stack:\n- …";
 
-test('loadRuntime says which machines have a build where this one has none', async () => {
+test('loadRuntime says which machines have a build where this one has none', () => {
   assert.match(
-    await messageOn('darwin', 'x64', 'MODULE_NOT_FOUND', noBinding),
+    messageOn('darwin', 'x64', 'MODULE_NOT_FOUND', noBinding),
     /Intel Macs.*Rosetta: install Node for arm64/,
   );
-  assert.match(await messageOn('freebsd', 'x64', 'MODULE_NOT_FOUND', ''), /no build for freebsd on x64/);
+  assert.match(messageOn('freebsd', 'x64', 'MODULE_NOT_FOUND', ''), /no build for freebsd on x64/);
 });
 
-test('loadRuntime names the missing part of the system and where to get it', async () => {
-  const windows = await messageOn(
+test('loadRuntime names the missing part of the system and where to get it', () => {
+  const windows = messageOn(
     'win32',
     'x64',
     'ERR_DLOPEN_FAILED',
@@ -37,27 +33,19 @@ test('loadRuntime names the missing part of the system and where to get it', asy
     windows,
     /The specified.*Visual C\+\+ Redistributable\. Install https:\S+vc_redist\.x64\.exe$/,
   );
-  const linux = await messageOn(
-    'linux',
-    'arm64',
-    'ERR_DLOPEN_FAILED',
-    "libm.so.6: version `GLIBC_2.27' not found",
-  );
+  const linux = messageOn('linux', 'arm64', 'ERR_DLOPEN_FAILED', "libm.so.6: version `GLIBC_2.27' not found");
   assert.match(linux, /GLIBC_2\.27.*glibc 2\.28 or newer/);
-  assert.match(await messageOn('darwin', 'arm64', 'ERR_DLOPEN_FAILED', 'dlopen'), /macOS 14/);
+  assert.match(messageOn('darwin', 'arm64', 'ERR_DLOPEN_FAILED', 'dlopen'), /macOS 14/);
 });
 
-test('loadRuntime knows an installation that is not whole, and passes on what it does not know', async () => {
-  assert.match(await messageOn('linux', 'x64', 'ERR_MODULE_NOT_FOUND', ''), /npm install/);
+test('loadRuntime knows an installation that is not whole, and passes on what it does not know', () => {
+  assert.match(messageOn('linux', 'x64', 'ERR_MODULE_NOT_FOUND', ''), /npm install/);
   assert.match(
-    await messageOn('darwin', 'arm64', 'ERR_DLOPEN_FAILED', 'library load disallowed by system policy'),
+    messageOn('darwin', 'arm64', 'ERR_DLOPEN_FAILED', 'library load disallowed by system policy'),
     /unsigned/,
   );
   const defect = new TypeError('defect');
-  await assert.rejects(
-    loadRuntime({ platform: 'linux', arch: 'x64' }, () => Promise.reject(defect)),
-    defect,
-  );
+  assert.equal(explained(defect, { platform: 'linux', arch: 'x64' }), defect);
 });
 
 test('loadRuntime loads onnxruntime', async () => {

@@ -151,5 +151,5 @@ test("modelFor gives DirectML a language model's step as a valid graph of opset 
   const init = llama();
   const model = modelFor('dml', differentiateModel(init.packed.model, init));
   assert.equal(model.opsets[''], 21);
-  await createSession(model, 1, {}, { optimize: false });
+  await createSession(model, 1, { disabledOptimizers: 'all' });
 });

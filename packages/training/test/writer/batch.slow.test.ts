@@ -6,7 +6,7 @@ import { loadRuntime } from '@murmuration/training';
 import { readFixture, wideLlama } from '../../../../test/tiny-checkpoints.ts';
 import { tinyModel, withAdapter } from '../../../../test/tiny-model.ts';
 import { createRememberingModel, createWriter } from '../../src/index.ts';
-import { openInPlaceSession } from '../../src/runtime/session.ts';
+import { createInPlaceSession } from '../../src/runtime/session.ts';
 import { Batch } from '../../src/writer/batch.ts';
 import { createKeptDecoder } from '../../src/writer/kept-decoder.ts';
 import { slotBytes } from '../../src/writer/kept-memory.ts';
@@ -107,7 +107,7 @@ for (const name of ['llama', 'lfm2'])
 
 test('texts that outgrow the KV cache pause, and continue with the same logits', async (t) => {
   const graph = keepingGraphOf(tinyModel(256));
-  const session = await openInPlaceSession(graph, 1);
+  const session = await createInPlaceSession(graph, 1);
   t.after(() => session.release());
   const decoder = createKeptDecoder(graph, session, 256);
   const { mock } = t.mock.method(decoder, 'run');
