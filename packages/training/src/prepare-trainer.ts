@@ -196,7 +196,6 @@ export async function prepareTrainer(
       runModel,
       frozen,
       optimizer,
-      warmupSteps,
       threads,
       noiseSeed: `${peerSeedsOf(init).steps}/noise`,
       checkpointActivations: stepParts.checkpointActivations,

@@ -38,11 +38,11 @@ function shapesOf({
   ];
 }
 
-/** An untrained Llama, whose output head is its embedding. */
-export function randomTrunk(sizes: TrunkSizes, seed: string): Checkpoint {
+/** An untrained Llama, whose output head is its embedding. Its matrices are uniform within ±`limit`. */
+export function randomTrunk(sizes: TrunkSizes, seed: string, limit: number = initialLimit): Checkpoint {
   const random = createRandom(seed);
   const tensors = shapesOf(sizes).map(([name, shape]): [string, CheckpointTensor] => {
-    const draw = (): number => (shape.length === 1 ? 1 : initialLimit * (2 * random.unit() - 1));
+    const draw = (): number => (shape.length === 1 ? 1 : limit * (2 * random.unit() - 1));
     const values = new Float32Array(countOf(shape)).map(draw);
     return [`model.${name}.weight`, { shape, storage: 'float32', read: () => values }];
   });

@@ -19,16 +19,12 @@ export interface DeviceDeadlines {
 type Call = DeviceDeadlines['call'];
 
 function withCalls(learner: Learner, call: Call, onProgress?: () => void): Learner {
-  const gradient = learner.gradient?.bind(learner);
+  const { gradient } = learner;
   return {
-    inputs: learner.inputs,
-    scores: learner.scores,
-    isRemote: learner.isRemote,
+    ...learner,
     get collected() {
       return learner.collected;
     },
-    push: (what) => learner.push(what),
-    discard: () => learner.discard(),
     collect: (counter, blend, onPart) =>
       call(() =>
         learner.collect(counter, blend, (share) => {

@@ -5,7 +5,7 @@
  */
 
 import { EngineError } from '@murmuration/base';
-import { createGraphBuilder, type Model, writeModel } from '@murmuration/graph';
+import { countOf, createGraphBuilder, type Model, writeModel } from '@murmuration/graph';
 import type { InferenceSession, Tensor } from 'onnxruntime-node';
 import { createTensor, ownErrorsOnly, runtime } from '../runtime/load-runtime.ts';
 import { webgpuProvider } from '../runtime/providers.ts';
@@ -22,23 +22,19 @@ export interface VectorPart {
 /** Tensors of the device by name. */
 export type DeviceTensors = Readonly<Record<string, Tensor>>;
 
-/** A graph on the device. */
-export interface DeviceSession {
-  /** Gives every output: on the device, or on the host where the session was told so. */
-  run(feeds: Readonly<Record<string, Tensor>>): Promise<DeviceTensors>;
-}
+/** A graph on the device. Gives every output: on the device, or on the host where it was loaded so. */
+export type DeviceSession = (feeds: Readonly<Record<string, Tensor>>) => Promise<DeviceTensors>;
 
-const failure = (did: string, error: unknown): EngineError =>
-  new EngineError(
-    `WebGPU ${did}: ${(error as Error).message.trim()}`,
-    { code: 'device-failed' },
-    { cause: error },
-  );
+const failing =
+  (did: string) =>
+  (cause: Error): never => {
+    throw new EngineError(`WebGPU ${did}: ${cause.message.trim()}`, { code: 'device-failed' }, { cause });
+  };
 
 async function load(
   model: Model,
   hostOutputs: readonly string[],
-  dimensions: Readonly<Record<string, number>>,
+  dimensions: Readonly<Record<string, number>> = {},
   disabledOptimizers: readonly string[] = [],
 ): Promise<InferenceSession> {
   const { InferenceSession } = runtime();
@@ -54,7 +50,7 @@ async function load(
       ),
     });
   } catch (error) {
-    throw failure('cannot load the graph', error);
+    return failing('cannot load the graph')(error as Error);
   }
 }
 
@@ -69,17 +65,10 @@ export async function createDeviceSession(
   disabledOptimizers: readonly string[] = [],
 ): Promise<DeviceSession> {
   const session = await load(rewriteForWebgpu(model), hostOutputs, dimensions, disabledOptimizers);
-  return {
-    async run(feeds) {
-      try {
-        return (await session.run(feeds)) as Record<string, Tensor>;
-      } catch (error) {
-        throw failure('failed to run the graph', error);
-      }
-    },
-  };
+  return (feeds) => session.run(feeds).catch(failing('failed to run the graph'));
 }
 
+const failedCopy = failing('failed to copy a tensor');
 const copied = (name: string): string => `${name}:copy`;
 
 /** Every part through an Identity node. */
@@ -102,7 +91,7 @@ type Newest = 'host' | 'device' | 'both';
 
 /** A flat vector of the host that is also a tensor per part on the device. */
 export class DeviceVector {
-  readonly parts: readonly VectorPart[];
+  readonly #parts: readonly VectorPart[];
   readonly #host: Float32Array;
   #tensors: DeviceTensors = {};
   #newest: Newest = 'host';
@@ -111,17 +100,17 @@ export class DeviceVector {
 
   constructor(host: Float32Array, parts: readonly VectorPart[]) {
     this.#host = host;
-    this.parts = parts;
+    this.#parts = parts;
   }
 
   /** Parts as tensors of the device: taken up first where the host's values are newer. */
   async tensors(): Promise<DeviceTensors> {
-    if (this.#newest === 'host' && this.parts.length > 0) {
-      this.#upload ??= load(copyingGraph(this.parts), [], {});
-      const copies = await this.#copy(await this.#upload, this.#views());
+    if (this.#newest === 'host' && this.#parts.length > 0) {
+      this.#upload ??= load(copyingGraph(this.#parts), []);
+      const copies = await (await this.#upload).run(this.#views()).catch(failedCopy);
       disposeTensors(this.#tensors);
       this.#tensors = Object.fromEntries(
-        this.parts.map(({ name }) => [name, copies[copied(name)] as Tensor]),
+        this.#parts.map(({ name }) => [name, copies[copied(name)] as Tensor]),
       );
       this.#newest = 'both';
     }
@@ -131,7 +120,7 @@ export class DeviceVector {
   /** Puts a run's outputs in the place of the tensors so far, which are freed. */
   replace(outputs: Readonly<Record<string, Tensor>>): void {
     const before = this.#tensors;
-    this.#tensors = Object.fromEntries(this.parts.map(({ name }) => [name, outputs[name] as Tensor]));
+    this.#tensors = Object.fromEntries(this.#parts.map(({ name }) => [name, outputs[name] as Tensor]));
     this.#newest = 'device';
     disposeTensors(before);
   }
@@ -140,14 +129,13 @@ export class DeviceVector {
   async pull(): Promise<void> {
     if (this.#newest !== 'device') return;
     this.#download ??= load(
-      copyingGraph(this.parts),
-      this.parts.map(({ name }) => copied(name)),
-      {},
+      copyingGraph(this.#parts),
+      this.#parts.map(({ name }) => copied(name)),
     );
     const fetches = Object.fromEntries(
       Object.entries(this.#views()).map(([name, view]) => [copied(name), view]),
     );
-    await this.#copy(await this.#download, this.#tensors, fetches);
+    await (await this.#download).run(this.#tensors, fetches).catch(failedCopy);
     this.#newest = 'both';
   }
 
@@ -158,22 +146,10 @@ export class DeviceVector {
 
   #views(): Record<string, Tensor> {
     return Object.fromEntries(
-      this.parts.map(({ name, shape, offset }) => {
-        const length = shape.reduce((product, size) => product * size, 1);
-        return [name, createTensor('float32', this.#host.subarray(offset, offset + length), shape)];
+      this.#parts.map(({ name, shape, offset }) => {
+        const values = this.#host.subarray(offset, offset + countOf(shape));
+        return [name, createTensor('float32', values, shape)];
       }),
     );
-  }
-
-  async #copy(
-    session: InferenceSession,
-    feeds: Readonly<Record<string, Tensor>>,
-    fetches?: Record<string, Tensor>,
-  ): Promise<InferenceSession.ReturnType> {
-    try {
-      return await (fetches ? session.run(feeds, fetches) : session.run(feeds));
-    } catch (error) {
-      throw failure('failed to copy a tensor', error);
-    }
   }
 }

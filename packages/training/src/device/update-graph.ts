@@ -5,6 +5,7 @@
  */
 import type { ParameterLayout, RunConfig, TensorSlot } from '@murmuration/base';
 import {
+  countOf,
   createGraphBuilder,
   type GraphBuilder,
   type Model,
@@ -13,18 +14,8 @@ import {
 import { adamwScalars } from '../optimizers/adamw.ts';
 import { orthogonalize } from '../optimizers/newton-schulz.ts';
 import { isMatrix } from '../optimizers/ranges.ts';
+import type { StepNumbers } from '../optimizers/update-rule.ts';
 import type { VectorPart } from './device-session.ts';
-
-/** What a step's numbers depend on: as `StepContext` of the host's rules. */
-export interface UpdateMoment {
-  /** 1 over the micro-batches in the gradient, and that times what clipping leaves. */
-  readonly mean: number;
-  readonly scale: number;
-  readonly learningRate: number;
-  readonly decayFactor?: number;
-  /** 1 for the first step. */
-  readonly step: number;
-}
 
 /** The graph and how its inputs and outputs lie in flat vectors. */
 export interface UpdateGraph {
@@ -36,7 +27,7 @@ export interface UpdateGraph {
   /** Where each state's parts lie, by state and in the states' order. */
   readonly states: Readonly<Record<string, readonly VectorPart[]>>;
   /** The numbers of a step by input name. */
-  numbers(moment: UpdateMoment): Readonly<Record<string, number>>;
+  numbers(moment: StepNumbers): Readonly<Record<string, number>>;
 }
 
 type Inner = RunConfig['inner'];
@@ -156,8 +147,8 @@ function ruleOf(
   }
 }
 
-function numbersOf({ optimizer, ...inner }: Inner, moment: UpdateMoment): Record<string, number> {
-  const { mean, scale, learningRate, step, decayFactor = 1 } = moment;
+function numbersOf({ optimizer, ...inner }: Inner, moment: StepNumbers): Record<string, number> {
+  const { mean, scale, learningRate, step, decayFactor } = moment;
   const weightDecay = inner.weightDecay * decayFactor;
   const common = { mean, scale, rate: learningRate, keep: 1 - learningRate * weightDecay };
   if (optimizer.kind === 'sgd') return common;
@@ -189,7 +180,7 @@ export function createUpdateGraph(
     states[state] ??= [];
     const parts = states[state];
     const last = parts.at(-1);
-    const offset = last ? last.offset + last.shape.reduce((product, size) => product * size, 1) : 0;
+    const offset = last ? last.offset + countOf(last.shape) : 0;
     parts.push({ name, shape, offset });
     return graph.input(`${state}:${name}`, 'float32', shape);
   };

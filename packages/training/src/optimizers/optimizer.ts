@@ -12,7 +12,7 @@ import { createMuon } from './muon.ts';
 import { createOrthogonalizer } from './newton-schulz.ts';
 import { parameterRanges, splitMatrices } from './ranges.ts';
 import { createSgd } from './sgd.ts';
-import type { UpdateRule } from './update-rule.ts';
+import type { StepNumbers, UpdateRule } from './update-rule.ts';
 
 /** What must be kept to go on training. */
 export interface OptimizerMemory {
@@ -57,6 +57,8 @@ export interface Optimizer extends OptimizerMemory {
   gradientNorm(): number;
   /** One step by the mean of what was collected, its norm scaled down to `clipNorm` at most. `decayFactor` multiplies the weight decay. */
   update(learningRate: number, gradientNorm: number, decayFactor?: number): Promise<void>;
+  /** The first half of `update`: counts the step, and gives its numbers. */
+  beginStep(...step: Parameters<Optimizer['update']>): StepNumbers;
 }
 
 /** Which parameters there are, and the run's settings for them. */
@@ -69,12 +71,6 @@ export interface OptimizerInit {
   /** Over so many updates a fresh optimizer reaches the learning rate, whatever its rule; 10 unless given. */
   readonly warmupSteps?: number | undefined;
 }
-
-/** The share of the learning rate in an optimizer's update, counted from 1. */
-export const warmupShareAt = (
-  step: number,
-  warmupSteps: number = presets.default.schedule.warmupSteps,
-): number => Math.min(1, step / warmupSteps);
 
 function createRule({ declarations, layout, inner, threads }: OptimizerInit): UpdateRule {
   const { optimizer, weightDecay } = inner;
@@ -113,7 +109,7 @@ function allocate(rule: UpdateRule, length: number, accumulate: number) {
 
 /** Makes a run's optimizer. */
 export function createOptimizer(init: OptimizerInit): Optimizer {
-  const { declarations, layout, inner } = init;
+  const { declarations, layout, inner, warmupSteps = presets.default.schedule.warmupSteps } = init;
   const { clipNorm, accumulate } = inner;
   const { trained, averages } = parameterRanges(declarations, layout);
   const rule = createRule(init);
@@ -165,17 +161,17 @@ export function createOptimizer(init: OptimizerInit): Optimizer {
       );
       return Math.sqrt(squares) / optimizer.collected;
     },
-    async update(learningRate, gradientNorm, decayFactor = 1) {
-      optimizer.step++;
+    beginStep(learningRate, gradientNorm, decayFactor = 1) {
+      const step = ++optimizer.step;
       const mean = 1 / optimizer.collected;
       const clip = gradientNorm > clipNorm ? clipNorm / gradientNorm : 1;
-      const fresh = warmupShareAt(optimizer.step, init.warmupSteps);
-      updateAverages(mean);
-      const context = { memory, parameters, gradient: collectedIn, states, decayFactor };
-      await rule.update(
-        { ...context, scale: clip * mean, learningRate: learningRate * fresh, step: optimizer.step },
-        scratch,
-      );
+      const fresh = Math.min(1, step / warmupSteps);
+      return { mean, scale: clip * mean, learningRate: learningRate * fresh, decayFactor, step };
+    },
+    async update(...step) {
+      const numbers = optimizer.beginStep(...step);
+      updateAverages(numbers.mean);
+      await rule.update({ ...numbers, memory, parameters, gradient: collectedIn, states }, scratch);
       optimizer.collected = 0;
     },
   };

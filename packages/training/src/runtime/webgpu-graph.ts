@@ -19,18 +19,6 @@ import {
   type Tensor,
 } from '@murmuration/graph';
 
-/** What a rewriting adds to a graph. */
-interface Additions {
-  /** Adds a node and gives its output, which is named `output` if that is given. */
-  node(operator: string, inputs: readonly string[], attributes?: Attributes, output?: string): string;
-  float32(value: number): string;
-  int64s(values: readonly number[]): string;
-  /** Dimensions of a value, if they are known to be so many. */
-  rankOf(value: string): number | undefined;
-  /** Elements of a constant list. */
-  integersOf(value: string): readonly number[] | undefined;
-}
-
 /** Adds what gives the same outputs; false when it cannot. */
 type Rewriting = (node: Node, graph: Additions) => boolean;
 
@@ -173,8 +161,8 @@ const rewritings: Readonly<Record<string, Rewriting>> = {
   ':Split': split,
 };
 
-/** Collects a graph's nodes and constants under names that say where they come from. */
-class AddedNodes implements Additions {
+/** What rewritings add to a graph: nodes and constants, under names that say where they come from. */
+class Additions {
   readonly nodes: Node[] = [];
   readonly #constants = new Map<string, Tensor>();
   readonly #graph: Graph;
@@ -193,6 +181,7 @@ class AddedNodes implements Additions {
     return { ...this.#graph, nodes: this.nodes, initializers };
   }
 
+  /** Adds a node and gives its output, which is named `output` if that is given. */
   node(operator: string, inputs: readonly string[], attributes: Attributes = {}, output?: string): string {
     const name = output ?? `${this.#prefix}/${this.nodes.length}/${operator}`;
     this.nodes.push({ name, operator, domain: '', inputs, outputs: [name], attributes });
@@ -212,10 +201,12 @@ class AddedNodes implements Additions {
     return name;
   }
 
+  /** Dimensions of a value, if they are known to be so many. */
   rankOf(value: string): number | undefined {
     return this.#known.get(value)?.shape?.length;
   }
 
+  /** Elements of a constant list. */
   integersOf(value: string): readonly number[] | undefined {
     const constant = this.#graph.initializers.find(({ name }) => name === value);
     return constant?.type === 'int64' ? Array.from(constant.data, Number) : undefined;
@@ -237,7 +228,7 @@ function withBodies(node: Node, outer: KnownValues, prefix: string): Node {
 }
 
 function rewriteGraph(graph: Graph, known: KnownValues, prefix: string): Graph {
-  const added = new AddedNodes(graph, known, prefix);
+  const added = new Additions(graph, known, prefix);
   for (const node of graph.nodes)
     if (!rewritingOf(node)?.(node, added))
       added.nodes.push(withBodies(node, known, `${prefix}/${added.nodes.length}`));

@@ -16,13 +16,12 @@ import { createPackedTraining } from '../graph/packed-program.ts';
 import { createTrainingProgram, type ProgramInit, type TrainingProgram } from '../graph/program.ts';
 import { createStudyTraining } from '../graph/study-program.ts';
 import { needsTokenLosses } from '../graph/token-weights.ts';
-import { createTrainingGraph, type TrainingGraphInit } from '../graph/training-graph.ts';
+import type { TrainingGraphInit } from '../graph/training-graph.ts';
 import { createTrimmedTraining, createWindowTraining } from '../graph/trimmed-program.ts';
 import type { Optimizer } from '../optimizers/optimizer.ts';
 import { deviceFailure } from '../runtime/device-error.ts';
 import type { AcceleratorName, DeviceChoice } from '../runtime/devices.ts';
 import { keepsStoredWeights } from '../runtime/provider-session.ts';
-import { withWebgpuWeights } from '../runtime/webgpu-weights.ts';
 import { createHostLearner, type Learner } from './learner.ts';
 
 /** A learner, and where it works. */
@@ -41,8 +40,6 @@ export interface LearnerInit extends TrainingGraphInit {
   readonly packed?: PackedModel | undefined;
   readonly recipe?: Recipe;
   readonly optimizer: Optimizer;
-  /** Those of the optimizer. */
-  readonly warmupSteps?: number | undefined;
   readonly threads: number;
   readonly device: DeviceChoice;
   /** Whether an earlier start has found the device faster. */
@@ -66,23 +63,6 @@ function createProgram(given: LearnerInit & ProgramInit, integerBytesMax: number
 
 const createHost = async (init: LearnerInit & ProgramInit, integerBytesMax = 0): Promise<Learner> =>
   createHostLearner(await createProgram(init, integerBytesMax), init.optimizer);
-
-async function createRemote(init: LearnerInit): Promise<Learner> {
-  const { optimizer, runModel, sizes, inner, frozen } = init;
-  const { declarations, layout } = runModel;
-  const graph = createTrainingGraph(init);
-  const { model, feeds } = await withWebgpuWeights(graph.model, frozen);
-  return createDeviceLearner({
-    declarations,
-    layout,
-    inner,
-    optimizer,
-    warmupSteps: init.warmupSteps,
-    dimensions: sizes.sizes,
-    frozen: feeds,
-    graph: { ...graph, model },
-  });
-}
 
 /** Without shared buffers, the KL term's two sessions hold copies of their own: it moves only if all are smaller than float32. */
 function weightsOn(
@@ -117,7 +97,7 @@ async function createOnDevice(name: AcceleratorName, init: LearnerInit): Promise
     checkpointActivations: recomputesOnDevice(init),
     stepBytesMax: stepBytesMax - weightBytes,
   };
-  return isRemote ? createRemote(placed) : createHost(placed);
+  return isRemote ? createDeviceLearner(placed) : createHost(placed);
 }
 
 /**

@@ -1,9 +1,9 @@
 /** LoRA steps of a small random Llama on a device, as in a run: for a report, where there may be no run. */
 
-import { createLayout, createRandom, exampleRun } from '@murmuration/base';
+import { createLayout, exampleRun } from '@murmuration/base';
 import { sizeInputs } from '@murmuration/datasets';
 import { frozenOf, parametersOf, prepareTraining, type StoredWidth, storeWeights } from '@murmuration/graph';
-import { type Checkpoint, graphOf } from '@murmuration/models';
+import { type Checkpoint, graphOf, randomTrunk } from '@murmuration/models';
 import { machineCores } from '@murmuration/system';
 import { trialModel } from '../defaults.ts';
 import { timeSteps } from '../device/check-device.ts';
@@ -15,36 +15,9 @@ import type { DeviceChoice, StepResult } from '../runtime/devices.ts';
 import { createProfile } from '../runtime/profile.ts';
 import { createLearner } from '../steps/create-learner.ts';
 
-export function randomLlama(): Checkpoint {
-  const { width, vocabulary, context } = trialModel;
-  const random = createRandom('trial');
-  const products = ['q', 'k', 'v', 'o']
-    .map((name) => `self_attn.${name}`)
-    .concat('mlp.gate', 'mlp.up', 'mlp.down');
-  const shapes: [string, number[]][] = [
-    ['embed_tokens', [vocabulary, width]],
-    ['norm', [width]],
-    ['layers.0.input_layernorm', [width]],
-    ['layers.0.post_attention_layernorm', [width]],
-    ...products.map((name): [string, number[]] => [`layers.0.${name}_proj`, [width, width]]),
-  ];
-  const tensors = shapes.map(([name, shape]) => {
-    const length = shape.reduce((product, size) => product * size);
-    const values = Float32Array.from({ length }, () => (shape.length > 1 ? (random.unit() - 0.5) / 4 : 1));
-    return [`model.${name}.weight`, { shape, storage: 'float32', read: () => values }] as const;
-  });
-  const config = {
-    model_type: 'llama',
-    vocab_size: vocabulary,
-    hidden_size: width,
-    intermediate_size: width,
-    num_hidden_layers: 1,
-    num_attention_heads: 4,
-    max_position_embeddings: context,
-    tie_word_embeddings: true,
-  };
-  return { config, tensors: new Map(tensors), tokenizer: undefined };
-}
+/** Its weights are large, so that attention is far from uniform. */
+export const randomLlama = (): Checkpoint =>
+  randomTrunk({ ...trialModel, layers: 1, heads: 4, neurons: trialModel.width }, 'trial', 1 / 8);
 
 /** `folder` is empty, and gets profiles. Throws as `createLearner`, and so if the gradient is not the CPU's. */
 export async function tryStep(
