@@ -45,6 +45,10 @@ export async function serveLogits(
         },
       };
     },
+    async *readAll(tokens) {
+      const reading = this.begin();
+      for (const token of tokens) yield* await reading.read([[token]]);
+    },
     close: async () => undefined,
   };
   const now = { writer: createWriter(logits, tokenizer), tokenizer };

@@ -35,7 +35,7 @@ export async function knowsTag(
 ): Promise<boolean> {
   const tag = tags.of(peer, form);
   let [at, margin] = [0, 0];
-  for await (const logits of model.begin().readAll?.(plain(tag.slice(0, -1))) ?? []) {
+  for await (const logits of model.readAll(plain(tag.slice(0, -1)))) {
     const next = tag[++at] as number;
     if (next < unlearned)
       margin += (logits[next] as number) - logNormalizer(logits) + Math.log(tokenizer.vocabulary) / 2;

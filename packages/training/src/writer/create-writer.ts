@@ -4,7 +4,6 @@ import { promptsMax, stopCharactersMax, stopsMax } from './defaults.ts';
 import { drawToken } from './draw-token.ts';
 import { WriterError } from './errors.ts';
 import type { LanguageModel } from './language-model.ts';
-import { promptLogits } from './prompt-logits.ts';
 import { ReadingWindow } from './reading-window.ts';
 import { ReasonedText } from './reasoned-text.ts';
 import { TokenScorer } from './token-scorer.ts';
@@ -153,12 +152,16 @@ export function createWriter(model: LanguageModel, tokenizer: Tokenizer): Writer
     logprobs: LogprobOptions,
     signal: AbortSignal | undefined,
   ): Promise<void> {
-    const texts = prompts.map(({ tokens }) => tokens);
-    const scores = texts.map((_, index) => scoreFor(tokenizer, logprobs, index));
-    for await (const { text, position, logits } of promptLogits(current, texts)) {
-      signal?.throwIfAborted();
-      const tokens = texts[text] as readonly number[];
-      scores[text]?.(tokens[position] as number, logits, position === tokens.length - 1);
+    for (const [index, { tokens }] of prompts.entries()) {
+      const score = scoreFor(tokenizer, logprobs, index);
+      let position = 0;
+      const scoreNext = (logits?: Float32Array): void => {
+        signal?.throwIfAborted();
+        score(tokens[position] as number, logits, ++position === tokens.length);
+      };
+      if (tokens.length > 0) scoreNext();
+      if (tokens.length > 1)
+        for await (const logits of current.readAll(tokens.slice(0, -1))) scoreNext(logits);
     }
   }
 

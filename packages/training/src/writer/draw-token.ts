@@ -10,14 +10,14 @@ export interface Drawing {
 /** So many times less likely than the likeliest token, one is left out where tokens are sorted. */
 const negligible = 1e-6;
 
-/** The fewest of the likeliest tokens that together have the share `topP` of the weight. */
-function likeliest(weights: Float64Array, highest: number, topP: number): readonly number[] {
+/** The fewest of the likeliest tokens that together have the share `topP` of the weight. The highest weight is 1. */
+function likeliest(weights: Float64Array, topP: number): readonly number[] {
   const tokens: number[] = [];
   let total = 0;
   for (let token = 0; token < weights.length; token++) {
     const weight = weights[token] as number;
     total += weight;
-    if (weight >= highest * negligible) tokens.push(token);
+    if (weight >= negligible) tokens.push(token);
   }
   tokens.sort((a, b) => (weights[b] as number) - (weights[a] as number) || a - b);
   let left = topP * total;
@@ -77,7 +77,7 @@ export function drawToken(
   for (let token = 0; token < logits.length; token++)
     if (mayDraw(token)) weights[token] = Math.exp(((logits[token] as number) - highest) / temperature);
   if (topP >= 1) return placeOf(weights, unit) ?? best;
-  const candidates = likeliest(weights, 1, topP);
+  const candidates = likeliest(weights, topP);
   const place = placeOf(
     Float64Array.from(candidates, (token) => weights[token] as number),
     unit,

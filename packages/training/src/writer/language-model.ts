@@ -4,8 +4,8 @@ export interface LanguageModel {
   readonly context: number;
   /** Begins texts that are read together. */
   begin(): Reading;
-  /** The logits after each token of a text, row by row; only of a model that computes them all at once. */
-  logitsOf?(tokens: readonly number[]): Promise<Float32Array>;
+  /** The logits after each token of one text, which has some. */
+  readAll(tokens: readonly number[]): AsyncIterable<Float32Array>;
   /**
    * This model with its current adapters, whose concurrent readings share forward passes. Each reading has one text, and
    * must be ended.
@@ -21,8 +21,6 @@ export interface Reading {
    * the last one of each.
    */
   read(tokens: readonly (readonly number[])[]): Promise<readonly Float32Array[]>;
-  /** Instead of `read`: the logits after each token of one text. Only a piece of them is in memory at a time. */
-  readAll?(tokens: readonly number[]): AsyncIterable<Float32Array>;
   /** Frees its place in a batch. A pending `read` rejects with the reason. */
   end?(reason?: unknown): void;
 }

@@ -50,6 +50,7 @@ function adapterTensors({ adapters = [], tensors }: Checkpoint): Tensors {
   ]);
 }
 
+/** Only a piece of the logits is in memory at a time. */
 async function* readAll(
   decoder: KeptDecoder,
   adapters: Tensors,
@@ -68,14 +69,13 @@ async function* readAll(
   }
 }
 
-function readingIn(batch: Batch, decoder: KeptDecoder, adapters: Tensors): Reading {
+function readingIn(batch: Batch, adapters: Tensors): Reading {
   const texts: BatchedText[] = [];
   return {
     read(tokens) {
       while (texts.length < tokens.length) texts.push(batch.add(adapters));
       return Promise.all(tokens.map((added, at) => (texts[at] as BatchedText).read(added)));
     },
-    readAll: (text) => readAll(decoder, adapters, text),
     end(reason) {
       for (const text of texts) text.end(reason);
     },
@@ -134,10 +134,16 @@ export async function createRememberingModel(
   return {
     ...(hasPart(checkpoint) && { lossOf }),
     context,
-    begin: () => readingIn(new Batch(decoder, unlimited), decoder, adapters),
+    begin: () => readingIn(new Batch(decoder, unlimited), adapters),
+    readAll: (text) => readAll(decoder, adapters, text),
     batched() {
       const current = adapters;
-      return { context, begin: () => readingIn(batch, decoder, current), close };
+      return {
+        context,
+        begin: () => readingIn(batch, current),
+        readAll: (text) => readAll(decoder, current, text),
+        close,
+      };
     },
     adapt(newer) {
       adapters = adapterTensors(newer);

@@ -1,5 +1,5 @@
 /** A graph that knows whole texts alone: all tokens are read again for each new one. */
-import type { LanguageModel } from './language-model.ts';
+import { type LanguageModel, rowsOf } from './language-model.ts';
 
 /** What is used of the evaluator's model of this name. */
 interface ExportedModel {
@@ -13,7 +13,9 @@ export function createRereadingModel(model: ExportedModel): LanguageModel {
     model.logits(BigInt64Array.from(tokens, BigInt));
   return {
     context: model.context,
-    logitsOf,
+    async *readAll(tokens) {
+      yield* rowsOf(await logitsOf(tokens), tokens.length);
+    },
     begin() {
       let texts: readonly (readonly number[])[] = [];
       return {
