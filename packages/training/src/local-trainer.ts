@@ -47,6 +47,9 @@ export interface LocalTrainer {
     readonly round: number;
     /** Of all peers together, where the ledger counts them. */
     readonly samples?: number;
+    readonly absence?: Absence;
+    /** With a probe, a step is whatever the site owes. */
+    readonly probe?: ProbeOrder;
   }): Promise<TrainProgress>;
   /** Ends a running `train` within one step. */
   pause(): Promise<void>;
@@ -60,21 +63,14 @@ export interface LocalTrainer {
     readonly base: Cid;
     readonly baseHeight: number;
     readonly k?: number;
+    /** Merged into the delta, whose tokens, steps and loss remain the host's own. */
+    readonly pool?: readonly PooledDelta[];
+    readonly probe?: ProbeOrder;
   }): Promise<EncodedDelta>;
 }
 
-/** What pools, generative replay, offline training and probes need beyond `LocalTrainer`. With `probe`, a step is whatever the site owes. */
+/** What pools, offline training and probes need beyond `LocalTrainer`. */
 export interface PoolTrainer {
-  train(
-    plan: Parameters<LocalTrainer['train']>[0] & { readonly absence?: Absence; readonly probe?: ProbeOrder },
-  ): Promise<TrainProgress>;
-  /** Merges `pool` into the delta, whose tokens, steps and loss remain the host's own. */
-  encode(
-    from: Parameters<LocalTrainer['encode']>[0] & {
-      readonly pool?: readonly PooledDelta[];
-      readonly probe?: ProbeOrder;
-    },
-  ): Promise<EncodedDelta>;
   /** A sent delta leaves the local parameters, as if a block had taken it. Does nothing for an unknown one. */
   handOver(blob: Cid): Promise<void>;
   /** Drops the steps that no delta has yet, and the optimizer's memory of them. Durable when it resolves. */

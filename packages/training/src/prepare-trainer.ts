@@ -31,19 +31,7 @@ import type { TrainingTrouble } from './trouble.ts';
 
 /** What makes the steps, before there are parameters. */
 export interface PreparedTrainer
-  extends Pick<
-    TrainerParts,
-    | 'recipe'
-    | 'learner'
-    | 'summed'
-    | 'kl'
-    | 'trainer'
-    | 'stepParts'
-    | 'lots'
-    | 'protection'
-    | 'records'
-    | 'jobs'
-  > {
+  extends Omit<TrainerParts, 'init' | 'runModel' | 'data' | 'reader' | 'schedule' | 'report' | 'tell'> {
   readonly device: DeviceChoice;
   /** An engine that does not train gets θ_local and optimizer state only to keep those of its checkpoint. */
   memoryFor(
@@ -114,20 +102,12 @@ async function firstThatFits(
 /** Starts the external trainer, opens the privacy budget, and makes the largest step that fits in memory. */
 export async function prepareTrainer(
   init: TrainingInit & Pick<LearnerInit, 'device' | 'onDeviceCall'>,
-  {
-    runModel,
-    packed,
-    frozen,
-    data,
-    tokenizer,
-    runner,
-    hasSpareRows,
-    allocate,
-  }: OpenedRun & { readonly runner: ShardRunner; allocate?(): Vector; readonly hasSpareRows?: boolean },
+  opened: OpenedRun & { readonly runner: ShardRunner; allocate?(): Vector; readonly hasSpareRows?: boolean },
   tell: (trouble: TrainingTrouble) => void,
   randomness?: PrivateRandomness,
 ): Promise<PreparedTrainer> {
   const { run, threads, privacy } = init;
+  const { runModel, packed, frozen, data, tokenizer, hasSpareRows, allocate } = opened;
   const { declarations, layout, inputs } = runModel;
   const { sampleShapes } = data;
   const recipe = recipeIn(init, { runModel, data });
@@ -138,9 +118,7 @@ export async function prepareTrainer(
   const { warmupSteps } = recipe.schedule;
   // First, so that a refused trainer costs no budget.
   const trainer =
-    init.trainer &&
-    sampleShapes &&
-    (await openTrainer(init.trainer, { init, runModel, packed, frozen, data, tokenizer, runner, tell }));
+    init.trainer && sampleShapes && (await openTrainer(init.trainer, { ...opened, init, tell }));
   const jobs = init.jobFolder ? openJobFolder(init.jobFolder, init.self, runModel) : undefined;
   const stepsElsewhere = privacy ? undefined : trainer;
   let protection: Protection | undefined;

@@ -1,3 +1,5 @@
+import type { Waiting } from '@murmuration/trainer';
+
 /** What keeps an engine from some of its steps. It trains on. */
 export type TrainingTrouble =
   /** `count` files that were read at an earlier start are missing; `first` is one of them. */
@@ -49,14 +51,7 @@ export type TrainingTrouble =
    * The trainer is not ready `seconds` after its start or, with `isAtWork`, has been silent for that long. `output`
    * is the path of its log.
    */
-  | {
-      readonly kind: 'trainer-awaited';
-      readonly count: number;
-      readonly seconds: number;
-      readonly isConnected: boolean;
-      readonly isAtWork: boolean;
-      readonly output: string;
-    }
+  | ({ readonly kind: 'trainer-awaited'; readonly count: number } & Waiting)
   /**
    * Several steps in a row were not finite, for the `count`-th time. Training restarts from the certified
    * parameters, temporarily at `learningRateShare` of the learning rate. With `stuck`, that fails too and is retried

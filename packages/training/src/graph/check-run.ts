@@ -1,5 +1,6 @@
 import { type Cid, EngineError, type RunConfig, tokenizerFileOf } from '@murmuration/base';
-import type { RunModel } from './run-model.ts';
+import { openTokenizer } from '@murmuration/tokenizer';
+import { type RunModel, readRunModel } from './run-model.ts';
 import { textContextOf } from './text-model.ts';
 
 /** Evaluation sets are of text. */
@@ -21,8 +22,6 @@ function checkMeasured(run: RunConfig, runModel: RunModel): void {
  * them could.
  */
 export async function checkRun(run: RunConfig, blobs: ReadonlyMap<Cid, Uint8Array>): Promise<void> {
-  const { readRunModel } = await import('./run-model.ts');
-  const { openTokenizer } = await import('@murmuration/tokenizer');
   const runModel = readRunModel(blobs.get(run.model.graph) ?? new Uint8Array(), run);
   if (run.evaluation) checkMeasured(run, runModel);
   const named = tokenizerFileOf(run.data);

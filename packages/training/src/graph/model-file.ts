@@ -24,33 +24,28 @@ export function isInside(folder: string, path: string, system: typeof nodePath =
 function readExternal(folder: string, location: string, offset: number, length: number): Uint8Array {
   checkExternalLocation(location);
   const path = resolve(folder, location);
+  const refusal = (problem: string, facts?: object): EngineError =>
+    new EngineError(`Cannot read external data ${location}: ${problem}`, {
+      code: 'bad-graph',
+      location,
+      ...facts,
+    });
   let file: number | undefined;
   try {
     const real = realpathSync(path);
     if (!isInside(realpathSync(folder), real))
-      throw new EngineError(
-        `Cannot read external data ${location}: it resolves to ${real}, outside the model's folder. ` +
-          "Copy the file into the model's folder.",
-        {
-          code: 'bad-graph',
-          location,
-        },
+      throw refusal(
+        `it resolves to ${real}, outside the model's folder. Copy the file into the model's folder.`,
       );
     if (!statSync(real).isFile())
-      throw new EngineError(
-        `Cannot read external data ${location}: it is a folder, pipe or device. Replace it with the weights file.`,
-        {
-          code: 'bad-graph',
-          location,
-        },
-      );
+      throw refusal('it is a folder, pipe or device. Replace it with the weights file.');
     file = openSync(real, 'r');
     const { size } = fstatSync(file);
     if (offset + length > size)
-      throw new EngineError(
-        `Cannot read external data ${location}: the model needs ${length} bytes at offset ${offset}, but the ` +
-          `file has ${size} bytes. Download or export the model again.`,
-        { code: 'bad-graph', location, size },
+      throw refusal(
+        `the model needs ${length} bytes at offset ${offset}, but the file has ${size} bytes. ` +
+          'Download or export the model again.',
+        { size },
       );
     const bytes = new Uint8Array(length);
     readInto(file, bytes, offset);

@@ -33,15 +33,15 @@ function lossOf(model: Model): Graph | undefined {
   return { ...renamed, nodes: renamed.nodes.map((node) => ({ ...node, name: `loss/${node.name}` })) };
 }
 
-/** Returns nothing unless the run trains an open language model with a cross-entropy. */
-export const packedModelOf = (runModel: RunModel, context: number): PackedModel | undefined =>
-  modelOf(runModel, context, false);
-
-/** For one sequence after a prefix whose keys and values are given. Returns nothing unless all layers attend, too. */
-export const prefixedModelOf = (runModel: RunModel, context: number): PackedModel | undefined =>
-  modelOf(runModel, context, true);
-
-function modelOf(runModel: RunModel, context: number, hasPrefix: boolean): PackedModel | undefined {
+/**
+ * Returns nothing unless the run trains an open language model with a cross-entropy. With `hasPrefix` it is for one sequence
+ * after a prefix whose keys and values are given, and all layers must attend.
+ */
+export function packedModelOf(
+  runModel: RunModel,
+  context: number,
+  hasPrefix = false,
+): PackedModel | undefined {
   const { model, layout, frozen } = runModel;
   const classes = classesOf(model);
   if (!classes) return undefined;

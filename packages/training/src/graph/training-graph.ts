@@ -7,7 +7,7 @@ import { differentiate, differentiateByUnit, estimateMemory, maskDropout, noiseO
 import { machineMemory } from '@murmuration/system';
 import type { Tensor } from 'onnxruntime-node';
 import { createTensor } from '../runtime/load-runtime.ts';
-import { createNoise, type Noise } from './dropout-noise.ts';
+import { createNoise } from './dropout-noise.ts';
 import type { RunModel } from './run-model.ts';
 
 /** How a run's model becomes a step's. */
@@ -135,16 +135,6 @@ export function differentiateModel(model: Model, init: TrainingGraphInit): Model
   }
 }
 
-function createMasks(model: Model, seed: string): Noise {
-  const shapes = new Map(model.graph.inputs.map(({ name, shape }) => [name, shape]));
-  const inputs = noiseOf(model).map(({ name, keep }) => ({
-    name,
-    keep,
-    shape: (shapes.get(name) ?? []).map(Number),
-  }));
-  return createNoise(inputs, seed);
-}
-
 /**
  * Differentiates the model and makes room for samples and masks. Throws `EngineError` `bad-graph`, `too-much-memory`.
  */
@@ -152,18 +142,18 @@ export function createTrainingGraph(init: TrainingGraphInit): TrainingGraph {
   const { runModel, sizes, noiseSeed, maskSeeds, byUnit } = init;
   const model = differentiateModel(withShapes(runModel.model, graphShapes(init)), init);
   refuseHuge(model, init);
-  const noise = createMasks(model, noiseSeed);
+  const shapes = new Map(model.graph.inputs.map(({ name, shape = [] }) => [name, shape.map(Number)]));
+  const masks = noiseOf(model).map(({ name, keep }) => ({ name, keep, shape: shapes.get(name) ?? [] }));
+  const noise = createNoise(masks, noiseSeed);
   const inputs = createInputs(runModel.inputs, sizes.shapes);
-  const masks = Object.entries(noise.masks).map(([name, data]): [string, Tensor] => {
-    const shape = model.graph.inputs.find((input) => input.name === name)?.shape ?? [];
-    return [name, createTensor('bool', data, shape.map(Number))];
-  });
   return {
     model,
     inputs,
     feeds: {
       ...tensorsOf(inputs),
-      ...Object.fromEntries(masks),
+      ...Object.fromEntries(
+        masks.map(({ name, shape }) => [name, createTensor('bool', noise.masks[name] as Uint8Array, shape)]),
+      ),
       ...(byUnit && { 'unit:weights': createTensor('float32', byUnit.weights, [byUnit.weights.length]) }),
     },
     drawMasks(counter) {

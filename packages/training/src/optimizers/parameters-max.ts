@@ -1,20 +1,11 @@
-import { EngineError, type RunConfig } from '@murmuration/base';
+import { EngineError } from '@murmuration/base';
 import { trainedParametersMax as countMax } from '../defaults.ts';
 
 /**
  * Throws `EngineError` `too-many-parameters` above the size that the formats are made for. Whether a model fits a
- * machine is another question, and no optimizer has a limit of its own.
+ * machine is another question.
  */
-export function checkParameterCount(
-  count: number,
-  _inner?: {
-    readonly optimizer: {
-      readonly kind: RunConfig['inner']['optimizer']['kind'];
-      readonly [setting: string]: unknown;
-    };
-    readonly accumulate: number;
-  },
-): void {
+export function checkParameterCount(count: number): void {
   if (count > countMax)
     throw new EngineError(
       `The model is too large: it has ${count.toLocaleString('en')} trainable parameters, but the limit is ` +

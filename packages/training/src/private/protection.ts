@@ -67,12 +67,16 @@ export interface Protection extends Pick<PrivacyState, 'plannedUnits'> {
 const weightedDivisor = (clipNorm: number, drawnUnits: number): number =>
   unitNormShare * clipNorm >= 1 ? drawnUnits / unitNormShare : drawnUnits;
 
-/** The budget's errors by the engine's words. */
-function engineError(error: unknown): unknown {
-  if (!(error instanceof BudgetError)) return error;
-  const { code, message, facts } = error;
-  const known = code === 'disk' || code === 'budget-spent' ? code : 'bad-privacy';
-  return new EngineError(message, { ...facts, code: known }, { cause: error });
+/** Throws the budget's errors as the engine's. */
+function onBudget<Result>(work: () => Result): Result {
+  try {
+    return work();
+  } catch (error) {
+    if (!(error instanceof BudgetError)) throw error;
+    const { code, message, facts } = error;
+    const known = code === 'disk' || code === 'budget-spent' ? code : 'bad-privacy';
+    throw new EngineError(message, { ...facts, code: known }, { cause: error });
+  }
 }
 
 /**
@@ -112,7 +116,7 @@ export function openProtection(init: {
       );
     return { ...stepsOf(wanted, count), keptRate: stepsOf(earlier, count).rate };
   }
-  try {
+  return onBudget(() => {
     const budget = openBudget({
       ledger,
       own: join(directory, 'privacy'),
@@ -128,14 +132,11 @@ export function openProtection(init: {
     const { rate, noise, count: plannedUnits = declaredUnits as number } = budget;
     const { lotSize, roundSteps } = rate === stepsOf(earlier, plannedUnits).rate ? earlier : wanted;
     const data = createHash('sha256').update(units.marks).update(units.contents).digest('hex');
-    const pay = (count: number): number => {
-      try {
+    const pay = (count: number): number =>
+      onBudget(() => {
         budget.charge(count);
         return budget.spent;
-      } catch (error) {
-        throw engineError(error);
-      }
-    };
+      });
     const mechanism = ` ${rate} ${noise} `;
     return {
       budget,
@@ -147,13 +148,7 @@ export function openProtection(init: {
       terms: `${guaranteeInWords(guarantee)}${mechanism}${data} ${init.dataRevision ?? ''}`,
       randomness,
       pay,
-      payOnce(name, count) {
-        try {
-          return budget.chargeOnce?.(name, count) === true;
-        } catch (error) {
-          throw engineError(error);
-        }
-      },
+      payOnce: (name, count) => onBudget(() => budget.chargeOnce?.(name, count) === true),
       adopt(terms, steps) {
         // An unused budget is that of a new cohort, and covers nothing that was trained before.
         if (terms === '' || budget.spent === 0) return false;
@@ -178,9 +173,7 @@ export function openProtection(init: {
         ...(roundSteps !== run.round.steps && { roundSteps }),
       }),
     };
-  } catch (error) {
-    throw engineError(error);
-  }
+  });
 }
 
 /** Lots are then that much larger or smaller than the run means them. */

@@ -7,7 +7,7 @@ import { pruneModel } from '@murmuration/graph';
 import { generalQuiz } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { createIntegerWeights } from '../graph/integer-weights.ts';
-import { type PackedModel, prefixedModelOf } from '../graph/packed-model.ts';
+import { type PackedModel, packedModelOf } from '../graph/packed-model.ts';
 import { loadPackedSession, type PackedTrainingInit } from '../graph/packed-program.ts';
 import { type Pass, passesOf, type Sequence, sequencesIn, sharedLength } from '../graph/passes.ts';
 import { hasFrozenA } from '../graph/recipe-facts.ts';
@@ -44,7 +44,7 @@ export async function loadPublicPrefix(
   const { ignored } = init.packed;
   const [, context = 1] = sizes.shapes.tokens ?? [];
   const prefix = hasFrozenA(runModel.model) && tokenizer && prefixOf(tokenizer, context, ignored);
-  const packed = prefix && prefixedModelOf(runModel, context);
+  const packed = prefix && packedModelOf(runModel, context, true);
   if (!prefix || !packed) return undefined;
   const states = packed.model.graph.inputs.filter(({ name }) => name.startsWith('prefix.'));
   const statesOf = (length: number): Inputs => ({

@@ -74,18 +74,11 @@ async function secondMoments(
   const sums = adapters.map(({ read }) => new Float64Array(triangleSize(read.length)));
   for (const { inputs } of passes) {
     await run(parameters, inputs, Object.fromEntries(squares));
-    for (const [
-      index,
-      [
-        ,
-        {
-          data,
-          dims: [size = 0],
-        },
-      ],
-    ] of squares.entries())
+    for (const [index, [, { data, dims }]] of squares.entries()) {
+      const [size = 0] = dims;
       for (const [at, row] of triangleIn(sums[index] as Float64Array, size).entries())
         addScaled(row, (data as Float32Array).subarray(at * size), 1);
+    }
   }
   return sums;
 }

@@ -15,7 +15,7 @@ import { classesOf } from '@murmuration/graph';
 import { nextPace, TrainerError } from '@murmuration/trainer';
 import { staleDelta } from '../defaults.ts';
 import type { RunModel } from '../graph/run-model.ts';
-import type { PoolTrainer, TrainProgress } from '../local-trainer.ts';
+import type { LocalTrainer, TrainProgress } from '../local-trainer.ts';
 import { TrainingQueue } from '../schedule/training-queue.ts';
 import { Interpolation, interpolationShareOf } from '../steps/interpolation.ts';
 import type { SharedVectors } from '../steps/learner.ts';
@@ -29,8 +29,8 @@ import type { TrainerParts, TrainingState } from './trainer-parts.ts';
 import { nothingUnsent } from './trainer-parts.ts';
 
 export type EncodeInit = Parameters<typeof encodeTrained>[3];
-export type Plan = Parameters<PoolTrainer['train']>[0];
-export type Base = Parameters<PoolTrainer['encode']>[0];
+export type Plan = Parameters<LocalTrainer['train']>[0];
+export type Base = Parameters<LocalTrainer['encode']>[0];
 
 /**
  * `LocalTrainer` in the engine's process, for steps on the peer's own samples. Its subclasses serve the other kinds of

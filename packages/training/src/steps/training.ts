@@ -17,11 +17,10 @@ import type { AddKl } from './kl.ts';
 import type { Learner } from './learner.ts';
 import { type LossDivisor, weightOf } from './loss-divisor.ts';
 import { createLossWatch } from './loss-watch.ts';
-import type { TrainingContext, TrainingCounters } from './training-context.ts';
+import type { TrainingContext } from './training-context.ts';
 
 /** Inner steps to come. */
 export interface Training {
-  readonly counters: TrainingCounters;
   /** A piece of training; `stop` ends it before the next micro-batch. */
   plan(plan: { readonly steps: number; readonly round: number; readonly samples?: number }): Job & {
     stop(): void;
@@ -130,7 +129,6 @@ export function createTraining(init: TrainingInit): Training {
   let lastLoss: number | undefined;
 
   return {
-    counters,
     giveUp: () => void giveUp(init),
     plan({ steps, round, samples }) {
       const learningRate = learningRateAt(run, round) * (init.rateShareAt?.(round) ?? 1);

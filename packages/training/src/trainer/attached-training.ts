@@ -38,7 +38,6 @@ interface AttachedTrainingInit extends Pick<TrainingContext, 'run' | 'counters' 
 }
 
 export class AttachedTraining implements Training {
-  readonly counters: TrainingContext['counters'];
   readonly #init: AttachedTrainingInit;
   readonly #timer: NodeJS.Timeout;
   #isLooking = false;
@@ -55,7 +54,6 @@ export class AttachedTraining implements Training {
 
   constructor(init: AttachedTrainingInit) {
     this.#init = init;
-    this.counters = init.counters;
     this.#timer = setInterval(() => {
       if (this.#isLooking) return;
       this.#isLooking = true;
@@ -65,7 +63,7 @@ export class AttachedTraining implements Training {
 
   giveUp(): void {
     this.#init.reset(true);
-    Object.assign(this.counters, { stepsSinceEncode: 0, lossSum: 0, moreTokens: 0 });
+    Object.assign(this.#init.counters, { stepsSinceEncode: 0, lossSum: 0, moreTokens: 0 });
   }
 
   plan(): ReturnType<Training['plan']> {
@@ -82,7 +80,7 @@ export class AttachedTraining implements Training {
         answer();
       },
       result: (): TrainProgress => {
-        const { step, stepsSinceEncode } = this.counters;
+        const { step, stepsSinceEncode } = this.#init.counters;
         const { loss, tokensPerSecond } = this.#newest;
         this.#hasNews = false;
         return { step, stepsSinceEncode, loss, tokensPerSecond, time: this.#init.schedule.timeUse() };
@@ -128,8 +126,7 @@ export class AttachedTraining implements Training {
   }
 
   #count({ steps, samples, loss, seconds }: Change): void {
-    const { run } = this.#init;
-    const { counters } = this;
+    const { run, counters } = this.#init;
     const planned = steps * tokensPerStep(run);
     const tokens = samples ? samples * sampleKindOf(run.data).unitsPerSample(run.data) : planned;
     // The ledger has the loss of text per byte, and the peer does not know the bytes of the job's tokens.

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { computeDefaults, EngineError, isMultiLabel, peerSeedsOf, taskTraitsOf } from '@murmuration/base';
-import { createInputs, type Inputs, type RunData, sizeInputs } from '@murmuration/datasets';
+import { createInputs, type Inputs, sizeInputs } from '@murmuration/datasets';
 import type { ShardRunner } from '@murmuration/delta';
 import { classesOf, writeModel as encodeModel, labelSmoothingOf } from '@murmuration/graph';
 import { configIn, isEncoderGraph } from '@murmuration/models';
@@ -13,6 +13,7 @@ import {
   makeZeros,
   openSpareFile,
   type RunMessage,
+  removeLeft,
   startTrainer,
   type Trainer,
   TrainerError,
@@ -20,7 +21,6 @@ import {
   type Waiting,
 } from '@murmuration/trainer';
 import { givenBytesMax } from '../defaults.ts';
-import type { FrozenWeights } from '../graph/frozen-weights.ts';
 import { recipeIn } from '../graph/recipe-facts.ts';
 import type { RunModel } from '../graph/run-model.ts';
 import { needsTokenLosses } from '../graph/token-weights.ts';
@@ -34,7 +34,6 @@ import type { TrainingTrouble } from '../trouble.ts';
 import { createGivenSamples, type GivenSamples } from './given-samples.ts';
 import { KeptTrainer } from './kept-trainer.ts';
 import { LocalFile } from './local-file.ts';
-import { trainerFolder } from './trainer-folder.ts';
 import { frozenForTrainer } from './trainer-frozen.ts';
 import { klForTrainer, type TrainerKl } from './trainer-kl.ts';
 import { TrainerMoments } from './trainer-moments.ts';
@@ -42,11 +41,8 @@ import { TrainerPasses } from './trainer-passes.ts';
 import { TrainerVectors, type VectorFiles } from './trainer-vectors.ts';
 import { Waits } from './waiting-training.ts';
 
-interface OpenTrainerInit extends Pick<OpenedRun, 'packed' | 'tokenizer'> {
+interface OpenTrainerInit extends OpenedRun {
   readonly init: TrainingInit;
-  readonly runModel: RunModel;
-  readonly frozen: FrozenWeights;
-  readonly data: RunData;
   readonly runner: ShardRunner;
   tell(trouble: TrainingTrouble): void;
 }
@@ -72,6 +68,12 @@ export interface OpenedTrainer {
   createPasses?(): TrainerPasses;
   close(onSaving?: (bytes: number) => void): Promise<void>;
 }
+
+/** The trainer's own folder in that of its engine. */
+const trainerFolder = (directory: string): string => join(directory, 'trainer');
+
+/** Cleans up after the trainer of an engine whose process has ended. */
+export const cleanUpTrainer = (directory: string): void => removeLeft(trainerFolder(directory));
 
 const bytesPerValue = Float32Array.BYTES_PER_ELEMENT;
 

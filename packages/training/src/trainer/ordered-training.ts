@@ -63,7 +63,6 @@ export function createOrderedTraining(init: OrderedTrainingInit): Training {
   }
 
   return {
-    counters,
     giveUp: () => void giveUp(init),
     plan({ steps, round, samples: ofAll }) {
       const weights = ofAll

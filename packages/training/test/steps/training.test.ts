@@ -42,12 +42,13 @@ function trainingOf(losses: readonly number[], accumulate = 1, inputs: Inputs = 
   const resets: boolean[] = [];
   const inner = { ...exampleRun.inner, accumulate, warmupRounds: 0, schedule: { kind: 'constant' } as const };
   const run = parseRunConfig({ ...exampleRun, inner });
+  const counters = freshCounters();
   const training = createTraining({
     run,
     learner: learnerOf(losses, rates, inputs),
     ignored: inputs.targets && -100,
     source: { position: 0, fill: () => undefined },
-    counters: freshCounters(),
+    counters,
     report: (progress) => reports.push(progress),
     tell: (trouble) => troubles.push(trouble),
     reset: (again) => resets.push(again),
@@ -57,7 +58,7 @@ function trainingOf(losses: readonly number[], accumulate = 1, inputs: Inputs = 
     const job = training.plan({ steps, round: 0 });
     while (!(await job.slice()));
   };
-  return { ...training, train, rates, troubles, resets, reports, peak: inner.learningRate };
+  return { ...training, counters, train, rates, troubles, resets, reports, peak: inner.learningRate };
 }
 
 const { NaN: none, POSITIVE_INFINITY: infinite } = Number;
