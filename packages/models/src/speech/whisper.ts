@@ -1,6 +1,5 @@
 /** Whisper's settings and special tokens (Radford et al. 2022). */
-import type { SettingsOf } from '@murmuration/base';
-import { windowPositions, windowTokens } from '@murmuration/base';
+import { type SettingsOf, windowPositions, windowTokens } from '@murmuration/base';
 import type { TokenizerSource } from '@murmuration/tokenizer';
 import { CheckpointError } from '../errors.ts';
 import { type Activation, activationOf } from '../graphs/activations.ts';

@@ -1,9 +1,9 @@
 import { createLayout, fromHalves } from '@murmuration/base';
-import type { Model } from '@murmuration/graph';
 import {
   type DevicePiece,
   type FrozenValues,
   frozenOf,
+  type Model,
   readOnDevice,
   readStored,
   readWeights,

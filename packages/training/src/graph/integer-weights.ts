@@ -1,10 +1,10 @@
 /** Frozen matrices as products in 8-bit integers read them: one copy for the forward pass, one for the backward pass. */
 
-import type { Model } from '@murmuration/graph';
 import {
   type FrozenWeight,
   frozenOf,
   type IntegerMatrix,
+  type Model,
   quantizedMatrices,
   withIntegerProducts,
 } from '@murmuration/graph';

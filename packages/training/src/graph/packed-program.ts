@@ -1,8 +1,7 @@
 /** Programs that take padded rows like the others, and compute them as packed passes (passes.ts). */
 
 import { createInput, type Inputs, sizeInputs } from '@murmuration/datasets';
-import type { Model } from '@murmuration/graph';
-import { fixDimensions } from '@murmuration/graph';
+import { fixDimensions, type Model } from '@murmuration/graph';
 import type { Tensor } from 'onnxruntime-node';
 import { fullRowShare, passTokensMax } from '../defaults.ts';
 import { createTensor } from '../runtime/load-runtime.ts';

@@ -8,8 +8,7 @@ import {
   type RunConfig,
 } from '@murmuration/base';
 import { readerOf } from '@murmuration/datasets';
-import type { CoordinateRange } from '@murmuration/delta';
-import { stateLength } from '@murmuration/delta';
+import { type CoordinateRange, stateLength } from '@murmuration/delta';
 import {
   checkOperators,
   frozenOf,

@@ -3,8 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createLayout, EngineError } from '@murmuration/base';
 import { tablesOf } from '@murmuration/datasets';
-import type { Model } from '@murmuration/graph';
-import { classesOf, frozenOf, parametersOf } from '@murmuration/graph';
+import { classesOf, frozenOf, type Model, parametersOf } from '@murmuration/graph';
 import { isGguf, openCheckpoint } from '@murmuration/models';
 import {
   byteTokenizer,

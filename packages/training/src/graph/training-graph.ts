@@ -2,8 +2,14 @@
 
 import { EngineError, FactError } from '@murmuration/base';
 import { createInputs, type Inputs, type InputValues, type SizedInputs } from '@murmuration/datasets';
-import type { Model } from '@murmuration/graph';
-import { differentiate, differentiateByUnit, estimateMemory, maskDropout, noiseOf } from '@murmuration/graph';
+import {
+  differentiate,
+  differentiateByUnit,
+  estimateMemory,
+  type Model,
+  maskDropout,
+  noiseOf,
+} from '@murmuration/graph';
 import { machineMemory } from '@murmuration/system';
 import type { Tensor } from 'onnxruntime-node';
 import { createTensor } from '../runtime/load-runtime.ts';

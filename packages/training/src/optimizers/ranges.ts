@@ -1,5 +1,4 @@
-import type { ParameterLayout, RunConfig, TensorSlot } from '@murmuration/base';
-import { addScaled } from '@murmuration/base';
+import { addScaled, type ParameterLayout, type RunConfig, type TensorSlot } from '@murmuration/base';
 import type { CoordinateRange } from '@murmuration/delta';
 import type { ParameterDeclaration } from '@murmuration/graph';
 

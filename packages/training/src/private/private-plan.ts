@@ -1,6 +1,5 @@
 /** The size and number of a private peer's steps. They never follow from its data. */
-import type { RunConfig } from '@murmuration/base';
-import { skippedRoundsOf } from '@murmuration/base';
+import { type RunConfig, skippedRoundsOf } from '@murmuration/base';
 import { type Owner, recipeOf } from '@murmuration/recipe';
 import { privateAdapters } from '@murmuration/recipe/presets';
 

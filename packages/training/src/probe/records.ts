@@ -1,7 +1,6 @@
 /** A site's rows as the input of the run's output layer, and what a model scores on them. */
 
-import type { ProbeSettings } from '@murmuration/base';
-import { assert } from '@murmuration/base';
+import { assert, type ProbeSettings } from '@murmuration/base';
 import type { EvaluationBatch, Inputs, InputValues } from '@murmuration/datasets';
 import { encoderPassTokensMax, probeBatches } from '../defaults.ts';
 import { createForwardPass, type ForwardPass } from '../graph/program.ts';

@@ -3,8 +3,8 @@
  * token for token in a program with spare rows, and otherwise row for row.
  */
 import { createRandom } from '@murmuration/base';
-import type { Grade } from '@murmuration/datasets';
 import {
+  type Grade,
   learnedLength,
   type RunData,
   type SampleSource,

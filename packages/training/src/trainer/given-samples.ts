@@ -1,6 +1,11 @@
 import { rmSync } from 'node:fs';
-import type { Grade } from '@murmuration/datasets';
-import { type Inputs, type InputValues, inputsLike, type SampleSource } from '@murmuration/datasets';
+import {
+  type Grade,
+  type Inputs,
+  type InputValues,
+  inputsLike,
+  type SampleSource,
+} from '@murmuration/datasets';
 import type { Recipe } from '@murmuration/recipe';
 import { readArray, type SamplesPlace, writeArrays } from '@murmuration/trainer';
 import { givenBytesMax } from '../defaults.ts';

@@ -3,8 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { availableParallelism, cpus, homedir, release, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { acceleratorNames, thisRelease } from '@murmuration/base';
-import type { GraphicsCard } from '@murmuration/system';
-import { removeTree } from '@murmuration/system';
+import { type GraphicsCard, removeTree } from '@murmuration/system';
 import { trialSizes, trialTimeoutMs } from '../defaults.ts';
 import {
   type AcceleratorName,

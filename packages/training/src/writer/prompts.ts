@@ -1,5 +1,4 @@
-import type { Turn } from '@murmuration/tokenizer';
-import { encodePrompt, stopTokensOf, type Tokenizer } from '@murmuration/tokenizer';
+import { encodePrompt, stopTokensOf, type Tokenizer, type Turn } from '@murmuration/tokenizer';
 import { WriterError } from './errors.ts';
 import type { Prompt } from './writer.ts';
 

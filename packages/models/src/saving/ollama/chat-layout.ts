@@ -2,8 +2,7 @@
  * Ollama's templates are in Go's language, and a tokenizer's are in Jinja. So a template is not translated: it is run on
  * a few conversations, to find the texts that it writes around the messages.
  */
-import type { Turn } from '@murmuration/tokenizer';
-import { letterOfByte, openTokenizer, type TokenizerSource } from '@murmuration/tokenizer';
+import { letterOfByte, openTokenizer, type TokenizerSource, type Turn } from '@murmuration/tokenizer';
 import { CheckpointError } from '../../errors.ts';
 
 /** What a chat template writes around the messages of a prompt. */

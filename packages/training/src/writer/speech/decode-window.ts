@@ -1,6 +1,5 @@
 /** Greedy decoding of one window, by the rules of OpenAI's `decoding.py`. */
-import type { SettingsOf } from '@murmuration/base';
-import { windowPositions, windowTokens } from '@murmuration/base';
+import { type SettingsOf, windowPositions, windowTokens } from '@murmuration/base';
 import { firstTimestampMax, loopRepeatsMin, loopTokensMin } from '../defaults.ts';
 import { notFinite } from '../draw-token.ts';
 import { logNormalizer } from '../token-scorer.ts';

@@ -1,8 +1,7 @@
 /** A speech model's two sessions: one hears a window, and the other reads tokens with a KV cache. */
 import { windowPositions, windowSamples } from '@murmuration/base';
 import type { Model } from '@murmuration/graph';
-import type { Checkpoint } from '@murmuration/models';
-import { transcribingGraphsOf, whisperOf } from '@murmuration/models';
+import { type Checkpoint, transcribingGraphsOf, whisperOf } from '@murmuration/models';
 import { createTensor, loadRuntime, type Tensor } from '../../runtime/load-runtime.ts';
 import { createSession, runSession } from '../../runtime/session.ts';
 

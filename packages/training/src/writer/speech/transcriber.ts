@@ -1,8 +1,6 @@
 /** Speech to text, for clips and for recordings of any length. */
-import type { SettingsOf } from '@murmuration/base';
-import { isSilent, positionSamples, speechRate, windowSamples } from '@murmuration/base';
-import type { Checkpoint } from '@murmuration/models';
-import { vocabularyOf } from '@murmuration/models';
+import { isSilent, positionSamples, type SettingsOf, speechRate, windowSamples } from '@murmuration/base';
+import { type Checkpoint, vocabularyOf } from '@murmuration/models';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { bestIn, decodeWindow, type Marks } from './decode-window.ts';
 import { createSpeechDecoder } from './speech-decoder.ts';

@@ -1,7 +1,6 @@
 import { CheckpointError } from '../../../errors.ts';
 import type { Metadata } from '../metadata.ts';
-import type { GgufTokenizer } from './tokens.ts';
-import { readTokens } from './tokens.ts';
+import { type GgufTokenizer, readTokens } from './tokens.ts';
 import { usualSplits, wordSplits } from './word-splits.ts';
 
 /** How the file's tokenizer splits words. */

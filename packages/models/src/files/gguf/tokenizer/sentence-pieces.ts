@@ -1,7 +1,6 @@
 import type { Metadata } from '../metadata.ts';
 import { splitMerge } from './byte-level.ts';
-import type { GgufTokenizer } from './tokens.ts';
-import { readTokens } from './tokens.ts';
+import { type GgufTokenizer, readTokens } from './tokens.ts';
 
 const space = '▁';
 
