@@ -16,6 +16,11 @@ const conversing: Tokenizer = {
       { tokens: byteTokenizer.encode(`${role[0]}:`), isLearned: false },
       { tokens: byteTokenizer.encode(`${content}\n`), isLearned: role === 'assistant' },
     ]),
+  generationPrompt: (turns) =>
+    Uint16Array.of(
+      byteTokenizer.begin,
+      ...byteTokenizer.encode(`${turns.map(({ role, content }) => `${role[0]}:${content}\n`).join('')}a:`),
+    ),
 };
 
 interface Told {

@@ -18,6 +18,13 @@ export const chatTokenizer: Tokenizer = {
       { tokens: byteTokenizer.encode(`${role}: `), isLearned: false },
       { tokens: byteTokenizer.encode(`${content}\n`), isLearned: role === 'assistant' },
     ]),
+  generationPrompt: (turns) =>
+    Uint16Array.of(
+      byteTokenizer.begin,
+      ...byteTokenizer.encode(
+        `${turns.map(({ role, content }) => `${role}: ${content}\n`).join('')}assistant: `,
+      ),
+    ),
 };
 
 export interface ScriptedModelInit {

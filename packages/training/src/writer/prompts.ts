@@ -9,28 +9,15 @@ export function promptOfText(tokenizer: Tokenizer, text: string): Prompt {
   throw new WriterError('prompt: must not be empty', { code: 'bad-option' });
 }
 
-/** Of a tokenizer that has `arrange` alone: all that stands before an answer. */
-function tokensBeforeAnswer({ arrange, begin }: Tokenizer, turns: readonly Turn[]): readonly number[] {
-  const parts = arrange?.([...turns, { role: 'assistant', content: 'ok' }]) ?? [];
-  const answer = parts.findLastIndex(({ isLearned }) => isLearned);
-  return [
-    ...(begin === undefined ? [] : [begin]),
-    ...parts.slice(0, answer).flatMap(({ tokens }) => [...tokens]),
-  ];
-}
-
 /**
  * A conversation whose next turn is the model's, by the template of its tokenizer. Throws `WriterError`
  * `no-conversations` for a tokenizer without one, and `TokenizerError` for turns that the template refuses.
  */
 export function promptOfTurns(tokenizer: Tokenizer, turns: readonly Turn[]): Prompt {
-  if (!tokenizer.arrange)
+  if (!tokenizer.generationPrompt)
     throw new WriterError(
       'This model does not support chat: its tokenizer has no chat template. Use text completion instead.',
       { code: 'no-conversations' },
     );
-  return {
-    tokens: [...(tokenizer.generationPrompt?.(turns) ?? tokensBeforeAnswer(tokenizer, turns))],
-    ends: stopTokensOf(tokenizer, turns),
-  };
+  return { tokens: [...tokenizer.generationPrompt(turns)], ends: stopTokensOf(tokenizer, turns) };
 }
