@@ -1,5 +1,13 @@
 /** Groups of nodes that the graphs of decoders, encoders, image models and speech models have in common. */
-import { float, float32Tensor, type GraphBuilder, int, tensorAttribute, typeCodes } from '@murmuration/graph';
+import {
+  castTo,
+  type ElementType,
+  float,
+  float32Tensor,
+  type GraphBuilder,
+  int,
+  tensorAttribute,
+} from '@murmuration/graph';
 import type { WeightedGraph } from './activations.ts';
 
 /** One number without dimensions, or a list unless `shape` is given. */
@@ -13,8 +21,8 @@ export function constantNode(
   return graph.node('Constant', [], { value: tensorAttribute(tensor) });
 }
 
-export const cast = (graph: GraphBuilder, x: string, type: keyof typeof typeCodes = 'float32'): string =>
-  graph.node('Cast', [x], { to: int(typeCodes[type]) });
+export const cast = (graph: GraphBuilder, x: string, type: ElementType = 'float32'): string =>
+  graph.node('Cast', [x], castTo(type));
 
 /** Lists of integers, one after another. */
 export const listed = (graph: GraphBuilder, lists: readonly string[]): string =>

@@ -13,7 +13,7 @@ import {
   type RoundLoopInit,
   type TrainerPort,
 } from '@murmuration/session';
-import type { PoolTrainer, TrainProgress } from '@murmuration/training';
+import type { LocalTrainer, TrainProgress } from '@murmuration/training';
 import type { VolunteerWatch } from '../judge/volunteer-watch.ts';
 import type { Life, SimPeer } from '../peers/peer.ts';
 import type { Setting } from '../peers/setting.ts';
@@ -102,7 +102,7 @@ export class SimulatedEngine implements ParametersPort, TrainerPort {
     return this.#life.answer(callMs, () => undefined);
   }
 
-  encode({ base, k, pool = [] }: Parameters<PoolTrainer['encode']>[0]): Pending<EncodedDelta> {
+  encode({ base, k, pool = [] }: Parameters<LocalTrainer['encode']>[0]): Pending<EncodedDelta> {
     return this.#life.answer(callMs, () => {
       const { judge, world } = this.#setting;
       const steps = this.#stepsSinceEncode;

@@ -5,7 +5,7 @@
  */
 import { basename } from 'node:path';
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { type Model, typeCodes, writeModel } from '@murmuration/graph';
+import { type Model, writeModel } from '@murmuration/graph';
 import type { CheckpointTensor } from '../../checkpoint.ts';
 import { onnxBytesMax } from '../../defaults.ts';
 import { encodings } from '../encodings.ts';
@@ -15,6 +15,7 @@ import { encodedBytes, type Output, writeOutput } from '../output.ts';
 const graphField = 7;
 const initializerField = 5;
 const tensorFields = { dims: 1, type: 2, name: 8, rawData: 9, externalData: 13, location: 14 };
+const float32Code = 1;
 const externalLocation = 1;
 
 const { float32 } = encodings;
@@ -33,7 +34,7 @@ const startOfBytes = (field: number, length: number, writer = new BinaryWriter()
 function headOf({ name, tensor: { shape } }: Weight): BinaryWriter {
   const writer = new BinaryWriter();
   for (const size of shape) writer.tag(tensorFields.dims, Varint).uint64(size);
-  writer.tag(tensorFields.type, Varint).uint32(typeCodes.float32);
+  writer.tag(tensorFields.type, Varint).uint32(float32Code);
   return writer.tag(tensorFields.name, LengthDelimited).string(name);
 }
 
