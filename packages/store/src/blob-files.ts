@@ -25,7 +25,7 @@ export interface HashOptions {
 /** The size and chunk digests of a file, for `nameChunks`. Throws `StoreError`. */
 export async function hashFile(
   path: string,
-  { signal, onProgress }: HashOptions = {},
+  { signal }: Pick<HashOptions, 'signal'> = {},
 ): Promise<BlobManifest> {
   try {
     await using file = await whenFree(() => open(path, 'r'));
@@ -45,7 +45,6 @@ export async function hashFile(
         const chunk = slice.subarray(at, Math.min(length, at + blobChunkBytes));
         digests.set(hashBytes(chunk), ((start + at) / blobChunkBytes) * digestLength);
       }
-      onProgress?.(start + length, size);
     }
     return { size, chunks: [digests] };
   } catch (error) {
@@ -54,7 +53,7 @@ export async function hashFile(
 }
 
 /** A file that becomes a blob. */
-export interface ImportInit extends HashOptions {
+export interface ImportInit extends Pick<HashOptions, 'signal'> {
   readonly path: string;
   /** Its size and digests, if whoever wrote it has computed them. Default: the file is hashed. */
   readonly manifest?: BlobManifest | undefined;
@@ -83,7 +82,7 @@ export async function importBlob(
 export async function verifyBlob(
   store: Pick<Blobs, 'blobPath'>,
   cid: Cid,
-  options: HashOptions = {},
+  options: Pick<HashOptions, 'signal'> = {},
 ): Promise<boolean> {
   const path = store.blobPath(cid);
   try {

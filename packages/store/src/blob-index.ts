@@ -14,7 +14,7 @@ import type { Database, Row } from './database.ts';
 import { reconciledBlobsMax, reconciledFolders } from './defaults.ts';
 import { DigestLists } from './digest-lists.ts';
 import { temporarySuffix } from './durable-file.ts';
-import { storeErrorOf } from './errors.ts';
+import { translated } from './errors.ts';
 
 /** A file that the index knows: a blob, or a state that was adopted as a snapshot. */
 export interface IndexedFile {
@@ -22,222 +22,198 @@ export interface IndexedFile {
   readonly cid: Cid;
   readonly path: string;
   readonly isSnapshot: boolean;
+  /** Of a snapshot. */
+  readonly height: number;
   readonly size: number;
+  readonly storedMs: number;
 }
 
-/** Which blobs there are, where they lie, and which file each chunk is a range of. */
-export interface BlobIndex {
+const columns = 'id, cid, size, stored_ms, snapshot_height';
+const staying = 'SELECT cid FROM pins UNION ALL SELECT cid FROM retained';
+const ownerOnly = 0o700;
+
+/** Which blobs there are, where they lie, and which file each chunk is a range of. Methods throw `StoreError`. */
+export class BlobIndex {
+  readonly #database: Database;
+  readonly #folders: { readonly blob: string; readonly snapshot: string };
+  readonly #lists: DigestLists;
+  #blobBytes: number | undefined;
+
+  constructor(database: Database, directory: string) {
+    this.#database = database;
+    this.#folders = { blob: join(directory, 'blobs'), snapshot: join(directory, 'snapshots') };
+    this.#lists = new DigestLists(database);
+  }
+
   /** Where a blob's file belongs; its folder exists. */
-  place(cid: Cid, kind: 'blob' | 'snapshot'): string;
-  find(cid: Cid): IndexedFile | undefined;
-  findChunk(cid: Cid): { readonly file: IndexedFile; readonly position: number } | undefined;
-  findList(cid: Cid): { readonly file: IndexedFile; readonly digests: Uint8Array } | undefined;
+  place(cid: Cid, kind: 'blob' | 'snapshot'): string {
+    const path = this.#pathOf(cid, kind);
+    translated(path, () => mkdirSync(dirname(path), { recursive: true, mode: ownerOnly }));
+    return path;
+  }
+
+  find(cid: Cid): IndexedFile | undefined {
+    return this.#files('WHERE cid = ?', cid)[0];
+  }
+
+  findChunk(cid: Cid): { readonly file: IndexedFile; readonly position: number } | undefined {
+    const row = this.#database.row('SELECT blob, position FROM chunks WHERE cid = ? LIMIT 1', cid);
+    const chunk = (row as { blob: number; position: number } | undefined) ?? this.#lists.findChunk(cid);
+    const file = chunk && this.#withId(chunk.blob);
+    return file && { file, position: chunk.position };
+  }
+
+  findList(cid: Cid): { readonly file: IndexedFile; readonly digests: Uint8Array } | undefined {
+    const list = this.#lists.findList(cid);
+    const file = list && this.#withId(list.blob);
+    return file && { file, digests: list.digests };
+  }
+
   /** Encoded manifest of a blob of several chunks. */
-  manifestOf(file: IndexedFile): Uint8Array | undefined;
+  manifestOf({ id }: IndexedFile): Uint8Array | undefined {
+    const row = this.#database.row('SELECT manifest FROM blobs WHERE id = ?', id);
+    return (row?.manifest ?? undefined) as Uint8Array | undefined;
+  }
+
   /** The digests of its chunks, packed. */
-  digestsOf(file: IndexedFile): Uint8Array;
-  isPinned(cid: Cid): boolean;
-  /** Bytes of the pinned blobs. */
-  pinnedBytes(): number;
-  add(named: NamedBlob, storedMs: number, snapshotHeight?: number): void;
-  /** Removes the row. */
-  drop(file: IndexedFile): void;
-  /** Removes row and file. */
-  remove(file: IndexedFile): void;
+  digestsOf(file: IndexedFile): Uint8Array {
+    if (hasDigestLists(file.size)) return this.#lists.digestsOf(file.id, file.size);
+    const manifest = this.manifestOf(file);
+    return manifest ? packDigests(parseManifest(manifest, file.size)) : digestOfCid(file.cid);
+  }
+
+  isPinned(cid: Cid): boolean {
+    return this.#database.row('SELECT cid FROM pins WHERE cid = ?', cid) !== undefined;
+  }
+
+  pinnedBytes(): number {
+    return this.#bytesOf('blobs WHERE snapshot_height IS NULL AND cid IN (SELECT cid FROM pins)');
+  }
+
   /** Bytes of all blobs that are no snapshots. */
-  blobBytes(): number;
+  blobBytes(): number {
+    this.#blobBytes ??= this.#bytesOf('blobs WHERE snapshot_height IS NULL');
+    return this.#blobBytes;
+  }
+
   /** Bytes of the deltas that are retained for replay. */
-  retainedBytes(): number;
-  newestSnapshot(): (IndexedFile & { readonly height: number }) | undefined;
+  retainedBytes(): number {
+    return this.#bytesOf('retained CROSS JOIN blobs USING (cid)');
+  }
+
+  /** A blob's row, and one for each of its chunks or digest lists where it has several. */
+  add({ cid, manifest, manifestBytes }: NamedBlob, snapshotHeight?: number): void {
+    const database = this.#database;
+    database.atomically(() => {
+      const sql =
+        'INSERT INTO blobs (cid, size, manifest, stored_ms, snapshot_height) VALUES (?, ?, ?, ?, ?)';
+      database.run(sql, cid, manifest.size, manifestBytes ?? null, Date.now(), snapshotHeight ?? null);
+      if (!manifestBytes) return;
+      const { id } = this.find(cid) as IndexedFile;
+      if (hasDigestLists(manifest.size)) this.#lists.add(id, manifest);
+      else
+        for (const [position, chunk] of chunkCids(manifest).entries())
+          database.run('INSERT INTO chunks (cid, blob, position) VALUES (?, ?, ?)', chunk, id, position);
+    });
+    if (snapshotHeight === undefined && this.#blobBytes !== undefined) this.#blobBytes += manifest.size;
+  }
+
+  /** Removes the row. */
+  drop(file: IndexedFile): void {
+    const isThere = this.#withId(file.id) !== undefined;
+    this.#database.run('DELETE FROM blobs WHERE id = ?', file.id);
+    if (isThere && !file.isSnapshot && this.#blobBytes !== undefined) this.#blobBytes -= file.size;
+  }
+
+  /** Removes row and file. */
+  remove(file: IndexedFile): void {
+    this.drop(file);
+    removeFile(file.path);
+  }
+
+  /** The highest first, without the `skipped` highest. */
+  snapshots(skipped = 0): IndexedFile[] {
+    return this.#files(
+      'WHERE snapshot_height IS NOT NULL ORDER BY snapshot_height DESC LIMIT -1 OFFSET ?',
+      skipped,
+    );
+  }
+
   /** Blobs that are neither pinned nor retained, oldest first, until `visit` says `false`. */
-  eachOldest(visit: (file: IndexedFile, storedMs: number) => boolean): void;
-  /** Snapshots beyond the `keep` highest. */
-  surplusSnapshots(keep: number): IndexedFile[];
-  snapshotsAfter(height: number): IndexedFile[];
+  eachOldest(visit: (file: IndexedFile) => boolean): void {
+    const sql = `SELECT ${columns} FROM blobs WHERE snapshot_height IS NULL AND cid NOT IN (${staying})
+      ORDER BY stored_ms, id`;
+    this.#database.each(sql, [], (row) => visit(this.#fileOf(row)));
+  }
+
   /** What a copy of the folder goes on from: the newest snapshot first, then blobs; `all` of them, or only those since. */
-  needed(all: boolean): IndexedFile[];
-  count(): number;
+  needed(all: boolean): IndexedFile[] {
+    const snapshots = this.snapshots();
+    const blobs = this.#files(
+      `WHERE snapshot_height IS NULL AND (stored_ms >= ? OR cid IN (${staying})) ORDER BY id`,
+      // Deltas that a snapshot lacks may have come before it was stored.
+      all ? 0 : ((snapshots[1] ?? snapshots[0])?.storedMs ?? 0),
+    );
+    return [...snapshots.slice(0, all ? undefined : 1), ...blobs];
+  }
+
+  count(): number {
+    return this.#database.row('SELECT count(*) AS blobs FROM blobs')?.blobs as number;
+  }
+
   /**
    * Brings files and rows together again after a crash: files without a row go, and rows without a file. Of very many
    * blobs only the latest and the needed ones are visited, except in a copy; others count as absent once they are read.
    */
-  reconcile(isCopy: boolean): void;
-}
+  reconcile(isCopy: boolean): void {
+    const database = this.#database;
+    const isWhole = isCopy || !database.row('SELECT id FROM blobs LIMIT 1 OFFSET ?', reconciledBlobsMax);
+    const { blob, snapshot } = this.#folders;
+    const folders = [
+      blob,
+      snapshot,
+      ...latestFolders(blob).slice(0, isWhole ? undefined : reconciledFolders),
+    ];
+    for (const path of folders.flatMap((folder) => pathsIn(folder, 'isFile')))
+      if (isOurs(path) && this.find(basename(path) as Cid)?.path !== path) removeFile(path);
+    const needed = `WHERE cid IN (${staying} UNION ALL SELECT cid FROM blobs WHERE snapshot_height IS NOT NULL)`;
+    const missing = this.#files(isWhole ? '' : needed).filter(({ path }) => !existsSync(path));
+    database.atomically(() => {
+      for (const { id } of missing) database.run('DELETE FROM blobs WHERE id = ?', id);
+    });
+    this.#blobBytes = undefined;
+  }
 
-const columns = 'blobs.id AS id, blobs.cid AS cid, size, stored_ms, snapshot_height';
-const staying = 'SELECT cid FROM pins UNION ALL SELECT cid FROM retained';
-const ownerOnly = 0o700;
+  #pathOf(cid: string, kind: 'blob' | 'snapshot'): string {
+    return join(this.#folders[kind], kind === 'blob' ? cid.slice(-2) : '', cid);
+  }
 
-/** What a row with `columns` says. */
-const indexedFile = (row: Row, pathOf: (cid: string, kind: 'blob' | 'snapshot') => string): IndexedFile => ({
-  id: row.id as number,
-  cid: row.cid as Cid,
-  path: pathOf(row.cid as string, row.snapshot_height === null ? 'blob' : 'snapshot'),
-  isSnapshot: row.snapshot_height !== null,
-  size: row.size as number,
-});
+  #fileOf(row: Row): IndexedFile {
+    const isSnapshot = row.snapshot_height !== null;
+    return {
+      id: row.id as number,
+      cid: row.cid as Cid,
+      path: this.#pathOf(row.cid as string, isSnapshot ? 'snapshot' : 'blob'),
+      isSnapshot,
+      height: (row.snapshot_height ?? 0) as number,
+      size: row.size as number,
+      storedMs: row.stored_ms as number,
+    };
+  }
 
-/** The index of the blobs and snapshots below `directory`, in the database's tables. Methods throw `StoreError`. */
-export function createBlobIndex(database: Database, directory: string): BlobIndex {
-  const blobsFolder = join(directory, 'blobs');
-  const snapshotsFolder = join(directory, 'snapshots');
-  const pathOf = (cid: string, kind: 'blob' | 'snapshot'): string =>
-    kind === 'snapshot' ? join(snapshotsFolder, cid) : join(blobsFolder, cid.slice(-2), cid);
-  const fileOf = (row: Row): IndexedFile => indexedFile(row, pathOf);
-  const sumOfBlobs = (): number =>
-    database.row('SELECT total(size) AS bytes FROM blobs WHERE snapshot_height IS NULL')?.bytes as number;
-  let blobBytes: number | undefined;
-  const lists = new DigestLists(database);
-  const withId = (id: number): IndexedFile | undefined => {
-    const row = database.row(`SELECT ${columns} FROM blobs WHERE id = ?`, id);
-    return row && fileOf(row);
-  };
-  const manifestOf = ({ id }: IndexedFile): Uint8Array | undefined =>
-    (database.row('SELECT manifest FROM blobs WHERE id = ?', id)?.manifest ?? undefined) as
-      | Uint8Array
-      | undefined;
+  #files(condition: string, ...values: (string | number)[]): IndexedFile[] {
+    return this.#database
+      .rows(`SELECT ${columns} FROM blobs ${condition}`, ...values)
+      .map((row) => this.#fileOf(row));
+  }
 
-  const find = (cid: Cid): IndexedFile | undefined => {
-    const row = database.row(`SELECT ${columns} FROM blobs WHERE cid = ?`, cid);
-    return row && fileOf(row);
-  };
+  #withId(id: number): IndexedFile | undefined {
+    return this.#files('WHERE id = ?', id)[0];
+  }
 
-  const drop = (file: IndexedFile): void => {
-    const isThere = database.row('SELECT id FROM blobs WHERE id = ?', file.id) !== undefined;
-    database.run('DELETE FROM blobs WHERE id = ?', file.id);
-    if (isThere && !file.isSnapshot && blobBytes !== undefined) blobBytes -= file.size;
-  };
-
-  return {
-    place(cid, kind) {
-      const path = pathOf(cid, kind);
-      try {
-        mkdirSync(dirname(path), { recursive: true, mode: ownerOnly });
-      } catch (error) {
-        throw storeErrorOf(error, path);
-      }
-      return path;
-    },
-    find,
-    findChunk(cid) {
-      const row = database.row(
-        `SELECT ${columns}, position FROM chunks JOIN blobs ON blobs.id = chunks.blob WHERE chunks.cid = ? LIMIT 1`,
-        cid,
-      );
-      if (row) return { file: fileOf(row), position: row.position as number };
-      const chunk = lists.findChunk(cid);
-      const file = chunk && withId(chunk.blob);
-      return file && { file, position: chunk.position };
-    },
-    findList(cid) {
-      const list = lists.findList(cid);
-      const file = list && withId(list.blob);
-      return file && { file, digests: list.digests };
-    },
-    manifestOf,
-    digestsOf(file) {
-      if (hasDigestLists(file.size)) return lists.digestsOf(file.id, file.size);
-      const manifest = manifestOf(file);
-      return manifest ? packDigests(parseManifest(manifest, file.size)) : digestOfCid(file.cid);
-    },
-    isPinned: (cid) => database.row('SELECT cid FROM pins WHERE cid = ?', cid) !== undefined,
-    pinnedBytes: () =>
-      database.row(
-        'SELECT total(size) AS bytes FROM blobs WHERE snapshot_height IS NULL AND cid IN (SELECT cid FROM pins)',
-      )?.bytes as number,
-    add(named, storedMs, snapshotHeight) {
-      database.atomically(() => addRows(database, lists, named, storedMs, snapshotHeight));
-      if (snapshotHeight === undefined && blobBytes !== undefined) blobBytes += named.manifest.size;
-    },
-    drop,
-    remove(file) {
-      drop(file);
-      removeFile(file.path);
-    },
-    blobBytes() {
-      blobBytes ??= sumOfBlobs();
-      return blobBytes;
-    },
-    retainedBytes: () =>
-      database.row('SELECT total(size) AS bytes FROM retained CROSS JOIN blobs USING (cid)')?.bytes as number,
-    newestSnapshot() {
-      const row = database.row(
-        `SELECT ${columns} FROM blobs WHERE snapshot_height IS NOT NULL ORDER BY snapshot_height DESC LIMIT 1`,
-      );
-      return row && { ...fileOf(row), height: row.snapshot_height as number };
-    },
-    eachOldest(visit) {
-      const sql = `SELECT ${columns} FROM blobs
-        WHERE snapshot_height IS NULL AND cid NOT IN (${staying}) ORDER BY stored_ms, id`;
-      database.each(sql, [], (row) => visit(fileOf(row), row.stored_ms as number));
-    },
-    surplusSnapshots: (keep) =>
-      database
-        .rows(
-          `SELECT ${columns} FROM blobs WHERE snapshot_height IS NOT NULL
-           ORDER BY snapshot_height DESC LIMIT -1 OFFSET ?`,
-          keep,
-        )
-        .map(fileOf),
-    snapshotsAfter: (height) =>
-      database.rows(`SELECT ${columns} FROM blobs WHERE snapshot_height > ?`, height).map(fileOf),
-    needed(all) {
-      const snapshots = database.rows(
-        `SELECT ${columns} FROM blobs WHERE snapshot_height IS NOT NULL ORDER BY snapshot_height DESC`,
-      );
-      const blobs = database.rows(
-        `SELECT ${columns} FROM blobs WHERE snapshot_height IS NULL
-         AND (stored_ms >= ? OR cid IN (${staying})) ORDER BY id`,
-        // Deltas that a snapshot lacks may have come before it was stored.
-        all ? 0 : (((snapshots[1] ?? snapshots[0])?.stored_ms as number | undefined) ?? 0),
-      );
-      return [...snapshots.slice(0, all ? undefined : 1), ...blobs].map(fileOf);
-    },
-    count: () => database.row('SELECT count(*) AS blobs FROM blobs')?.blobs as number,
-    reconcile(isCopy) {
-      const isWhole = isCopy || !database.row('SELECT id FROM blobs LIMIT 1 OFFSET ?', reconciledBlobsMax);
-      const folders = [
-        blobsFolder,
-        snapshotsFolder,
-        ...latestFolders(blobsFolder).slice(0, isWhole ? undefined : reconciledFolders),
-      ];
-      for (const path of folders.flatMap((folder) => pathsIn(folder, 'isFile')))
-        if (isOurs(path) && find(basename(path) as Cid)?.path !== path) removeFile(path);
-      const needed = `WHERE cid IN (${staying} UNION ALL SELECT cid FROM blobs WHERE snapshot_height IS NOT NULL)`;
-      const missing = database
-        .rows(`SELECT ${columns} FROM blobs ${isWhole ? '' : needed}`)
-        .map(fileOf)
-        .filter(({ path }) => !existsSync(path));
-      database.atomically(() => {
-        for (const { id } of missing) database.run('DELETE FROM blobs WHERE id = ?', id);
-      });
-      blobBytes = undefined;
-    },
-  };
-}
-
-/** A blob's row, and one for each of its chunks or digest lists where it has several. */
-function addRows(
-  database: Database,
-  lists: DigestLists,
-  { cid, manifest, manifestBytes }: NamedBlob,
-  storedMs: number,
-  snapshotHeight: number | undefined,
-): void {
-  database.run(
-    'INSERT INTO blobs (cid, size, manifest, stored_ms, snapshot_height) VALUES (?, ?, ?, ?, ?)',
-    cid,
-    manifest.size,
-    manifestBytes ?? null,
-    storedMs,
-    snapshotHeight ?? null,
-  );
-  if (!manifestBytes) return;
-  const id = database.row('SELECT id FROM blobs WHERE cid = ?', cid)?.id as number;
-  if (hasDigestLists(manifest.size)) lists.add(id, manifest);
-  else
-    for (const [position, chunk] of chunkCids(manifest).entries())
-      database.run('INSERT INTO chunks (cid, blob, position) VALUES (?, ?, ?)', chunk, id, position);
+  #bytesOf(rows: string): number {
+    return this.#database.row(`SELECT total(size) AS bytes FROM ${rows}`)?.bytes as number;
+  }
 }
 
 /** A stranger's file in our folder is left alone. */

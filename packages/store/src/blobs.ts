@@ -14,7 +14,7 @@ import { renameSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Cid, digestOfCid, nameChunks } from '@murmuration/base';
 import { flushFolder, removeFile, whenFree } from '@murmuration/system';
-import { type BlobIndex, createBlobIndex, type IndexedFile } from './blob-index.ts';
+import { BlobIndex, type IndexedFile } from './blob-index.ts';
 import { nameInSlices, readChunk, readWhole } from './checked-read.ts';
 import type { Database } from './database.ts';
 import {
@@ -25,17 +25,18 @@ import {
   blobsCountedEvery,
   blobsRemovedAtOnce,
   pinnedShareMax,
+  snapshotsKept,
   spareSnapshotBytesMax,
   youngSnapshotsBytesMax,
   youngSnapshotsShare,
 } from './defaults.ts';
 import { copyDurably, flushFile, stageFile } from './durable-file.ts';
-import { StoreError, storeErrorOf } from './errors.ts';
+import { requireWritable, StoreError, storeErrorOf } from './errors.ts';
 import { type History, HistoryIndex } from './history.ts';
 import { hashBytes } from './identity.ts';
+import { removeStates } from './kept-states.ts';
 import { genesisHeightIn } from './lineage.ts';
 import { SnapshotReaders } from './snapshot-readers.ts';
-import { removeStatesAfter } from './state-file.ts';
 
 /** Bytes to serve, read piecewise. */
 export interface StoredBlob {
@@ -106,30 +107,27 @@ export interface BlobsInit {
   readonly isCopy: boolean;
   /** At first; `limitBlobs` changes it. */
   readonly blobBytesMax: number;
-  readonly snapshotsKept: number;
   /** Whether the number of blobs is limited, too. */
   isBounded(): boolean;
-  /** Wall clock, ms. */
-  now(): number;
 }
 
 /** Opens the files below the store's folder; unless read-only, what a crash left is removed first. */
 export function createBlobs(first: BlobsInit, database: Database): Blobs & History & { countMax(): number } {
   const init = { ...first };
-  const index = createBlobIndex(database, init.directory);
+  const index = new BlobIndex(database, init.directory);
   if (!init.readOnly) index.reconcile(init.isCopy);
   let puts = 0;
   const readers = new SnapshotReaders(
-    init.now,
+    () => Date.now(),
     Math.min(youngSnapshotsBytesMax, init.blobBytesMax * youngSnapshotsShare),
   );
   const history = new HistoryIndex(database, index, init.readOnly);
   const newestKept = (): number =>
-    (index.newestSnapshot()?.size ?? 0) > spareSnapshotBytesMax ? 1 : init.snapshotsKept;
+    (index.snapshots()[0]?.size ?? 0) > spareSnapshotBytesMax ? 1 : snapshotsKept;
   function pruneSnapshots(): void {
     const staying = history.thin(newestKept());
-    const surplus = index.surplusSnapshots(newestKept()).filter(({ path }) => !staying.includes(path));
-    readers.unused(surplus).forEach(index.remove);
+    const surplus = index.snapshots(newestKept()).filter(({ path }) => !staying.includes(path));
+    for (const file of readers.unused(surplus)) index.remove(file);
   }
 
   const intactOrGone = async (
@@ -151,7 +149,7 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs & Histo
     index.find(cid) ?? (index.findChunk(cid) ?? index.findList(cid))?.file;
 
   return {
-    blobBytes: index.blobBytes,
+    blobBytes: () => index.blobBytes(),
     countMax: () => countMaxOf(init),
     limitBlobs(bytesMax) {
       requireWritable(init);
@@ -159,7 +157,7 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs & Histo
       prune(init, index);
     },
     pastRounds: () => history.rounds(),
-    historyBytes: () => index.surplusSnapshots(newestKept()).reduce((sum, { size }) => sum + size, 0),
+    historyBytes: () => index.snapshots(newestKept()).reduce((sum, { size }) => sum + size, 0),
     limitHistory(bytesMax) {
       requireWritable(init);
       history.bytesMax = bytesMax;
@@ -168,7 +166,7 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs & Histo
     forgetRounds(after) {
       requireWritable(init);
       history.forget(after);
-      removeStatesAfter(init.directory, after);
+      removeStates(init.directory, (round) => round > after);
     },
     hasBlob: (cid) => wholeOf(cid) !== undefined,
     wholeOf,
@@ -181,12 +179,8 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs & Histo
       await putBlob(init, index, database, cid, bytes);
       if (puts++ % blobsCountedEvery === 0) pruneByCount(init, index, database);
     },
-    pinBlob(cid) {
-      database.run('INSERT OR IGNORE INTO pins (cid) VALUES (?)', cid);
-    },
-    unpinBlob(cid) {
-      database.run('DELETE FROM pins WHERE cid = ?', cid);
-    },
+    pinBlob: (cid) => database.run('INSERT OR IGNORE INTO pins (cid) VALUES (?)', cid),
+    unpinBlob: (cid) => database.run('DELETE FROM pins WHERE cid = ?', cid),
     retainDeltas(height, blobs) {
       database.runRelaxed(
         `INSERT INTO retained (cid, height) SELECT value, ? FROM json_each(?) WHERE true
@@ -197,10 +191,10 @@ export function createBlobs(first: BlobsInit, database: Database): Blobs & Histo
     },
     retained() {
       const height = database.row('SELECT max(height) AS height FROM retained')?.height as number | null;
-      return { bytes: index.retainedBytes(), height: height ?? index.newestSnapshot()?.height ?? 0 };
+      return { bytes: index.retainedBytes(), height: height ?? index.snapshots()[0]?.height ?? 0 };
     },
     newestSnapshot() {
-      const file = index.newestSnapshot();
+      const file = index.snapshots()[0];
       if (!file || file.height < (genesisHeightIn(database) ?? 0)) return undefined;
       return { path: file.path, tensors: file.cid, height: file.height };
     },
@@ -241,7 +235,7 @@ async function putBlob(
 ): Promise<void> {
   requireWritable(init);
   if (index.find(cid)) {
-    database.runRelaxed('UPDATE blobs SET stored_ms = ? WHERE cid = ?', init.now(), cid);
+    database.runRelaxed('UPDATE blobs SET stored_ms = ? WHERE cid = ?', Date.now(), cid);
     return;
   }
   const named = await nameInSlices(bytes);
@@ -257,7 +251,7 @@ async function putBlob(
     const isNew = await whenFree(() => {
       if (index.find(cid)) return false;
       renameSync(staged, path);
-      index.add(named, init.now());
+      index.add(named);
       return true;
     });
     if (!isNew) return;
@@ -279,8 +273,10 @@ function pruneByCount(init: BlobsInit, index: BlobIndex, database: Database): vo
   const surplus = Math.min(blobsRemovedAtOnce, index.count() - countMaxOf(init));
   if (surplus < 1) return;
   const doomed: IndexedFile[] = [];
-  index.eachOldest((file, storedMs) => storedMs < init.now() - blobRecentMs && doomed.push(file) < surplus);
-  database.atomically(() => doomed.forEach(index.drop));
+  index.eachOldest((file) => file.storedMs < Date.now() - blobRecentMs && doomed.push(file) < surplus);
+  database.atomically(() => {
+    for (const file of doomed) index.drop(file);
+  });
   for (const { path } of doomed) removeFile(path);
 }
 
@@ -291,16 +287,16 @@ function prune(init: BlobsInit, index: BlobIndex): void {
   let bytes = index.blobBytes() - uncounted;
   if (bytes <= init.blobBytesMax) return;
   bytes -= index.retainedBytes();
-  const recentMs = init.now() - blobRecentMs;
+  const recentMs = Date.now() - blobRecentMs;
   const doomed: IndexedFile[] = [];
-  index.eachOldest((file, storedMs) => {
-    const limit = storedMs > recentMs ? init.blobBytesMax * blobBytesOvershoot : init.blobBytesMax;
+  index.eachOldest((file) => {
+    const limit = file.storedMs > recentMs ? init.blobBytesMax * blobBytesOvershoot : init.blobBytesMax;
     if (bytes <= limit) return false;
     doomed.push(file);
     bytes -= file.size;
     return true;
   });
-  doomed.forEach(index.remove);
+  for (const file of doomed) index.remove(file);
 }
 
 async function adoptSnapshot(
@@ -329,7 +325,7 @@ async function adoptSnapshot(
       renameSync(staged, target);
       database.atomically(() => {
         if (old) index.drop(old);
-        index.add(named, init.now(), isSnapshot ? height : undefined);
+        index.add(named, isSnapshot ? height : undefined);
       });
       if (old && old.path !== target) removeFile(old.path);
     });
@@ -338,18 +334,4 @@ async function adoptSnapshot(
   }
   if (path !== target) removeFile(path);
   await flushFolder(dirname(target));
-}
-
-export function requireWritable({
-  readOnly,
-  directory,
-}: {
-  readonly readOnly?: boolean | undefined;
-  readonly directory: string;
-}): void {
-  if (readOnly)
-    throw new StoreError(`Cannot write to ${directory}: it was opened read-only.`, {
-      code: 'read-only',
-      directory,
-    });
 }

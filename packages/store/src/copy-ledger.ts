@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-import { createBlobIndex } from './blob-index.ts';
+import { BlobIndex } from './blob-index.ts';
 import { openDatabase } from './database.ts';
 import { storeErrorOf } from './errors.ts';
 import { checkHeader } from './ledger-format.ts';
@@ -45,7 +45,7 @@ export function copyLedger({ directory, target, hasEveryBlob }: CopyLedgerInit):
   const copy = openDatabase(target, false);
   try {
     markLost(copy);
-    return createBlobIndex(copy, directory)
+    return new BlobIndex(copy, directory)
       .needed(hasEveryBlob)
       .map(({ path: file, size }) => ({ name: relative(directory, file).replaceAll(sep, '/'), size }));
   } finally {

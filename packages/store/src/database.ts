@@ -4,7 +4,7 @@ import { DatabaseSync, type SQLInputValue, type SQLOutputValue, type StatementSy
 import { pathToFileURL } from 'node:url';
 import { storeFormat } from '@murmuration/base';
 import { busyTimeoutMs, checkedBytesMax, checkpointPages, walBytesKept } from './defaults.ts';
-import { StoreError, storeErrorOf } from './errors.ts';
+import { StoreError, storeErrorOf, translated } from './errors.ts';
 import { applicationId, checkFormat } from './ledger-format.ts';
 
 /** One row, by the names of its columns. */
@@ -173,13 +173,6 @@ function accessTo(connection: DatabaseSync, path: string, close: () => void): Da
   const statements = new Map<string, StatementSync>();
   let depth = 0;
 
-  const translated = <T>(work: () => T): T => {
-    try {
-      return work();
-    } catch (error) {
-      throw storeErrorOf(error, path);
-    }
-  };
   const prepared = (sql: string): StatementSync => {
     const statement = statements.get(sql) ?? connection.prepare(sql);
     statements.set(sql, statement);
@@ -195,11 +188,11 @@ function accessTo(connection: DatabaseSync, path: string, close: () => void): Da
     }
   };
   const atomically = <T>(work: () => T): T => {
-    if (depth === 0) translated(() => connection.exec('BEGIN IMMEDIATE'));
+    if (depth === 0) translated(path, () => connection.exec('BEGIN IMMEDIATE'));
     depth++;
     try {
       const result = work();
-      if (depth === 1) translated(() => connection.exec('COMMIT'));
+      if (depth === 1) translated(path, () => connection.exec('COMMIT'));
       return result;
     } catch (error) {
       if (depth === 1) rollBack(connection);
@@ -211,19 +204,19 @@ function accessTo(connection: DatabaseSync, path: string, close: () => void): Da
 
   return {
     run(sql, ...values) {
-      translated(() => prepared(sql).run(...values));
+      translated(path, () => prepared(sql).run(...values));
     },
     runRelaxed(sql, ...values) {
       const run = (): unknown => prepared(sql).run(...values);
-      translated(depth > 0 ? run : () => withoutFlush(run));
+      translated(path, depth > 0 ? run : () => withoutFlush(run));
     },
-    row: (sql, ...values) => translated(() => prepared(sql).get(...values) as Row | undefined),
-    rows: (sql, ...values) => translated(() => prepared(sql).all(...values) as Row[]),
+    row: (sql, ...values) => translated(path, () => prepared(sql).get(...values) as Row | undefined),
+    rows: (sql, ...values) => translated(path, () => prepared(sql).all(...values) as Row[]),
     each: (sql, values, visit) =>
-      translated(() => {
+      translated(path, () => {
         for (const row of prepared(sql).iterate(...values)) if (!visit(row as Row)) break;
       }),
     atomically,
-    close: () => translated(close),
+    close: () => translated(path, close),
   };
 }

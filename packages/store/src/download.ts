@@ -21,7 +21,7 @@ import { openWhenFree, removeFile, writeWholeFile } from '@murmuration/system';
 import type { Blobs } from './blobs.ts';
 import { downloadsKept } from './defaults.ts';
 import { temporaryName } from './durable-file.ts';
-import { StoreError, storeErrorOf } from './errors.ts';
+import { StoreError, storeErrorOf, translated } from './errors.ts';
 import { hashBytes } from './identity.ts';
 
 /** A long blob that comes chunk by chunk, in any order, also over several lives of the process. */
@@ -188,7 +188,7 @@ class FileDownload implements Download {
         path,
       });
     if (this.#init.isResumable)
-      this.#translated(() =>
+      translated(path, () =>
         writeWholeFile(path + manifestSuffix, manifest, {
           temporary: `${path}.tmp`,
           mode: 0o600,
@@ -202,7 +202,7 @@ class FileDownload implements Download {
 
   write(position: number, bytes: Uint8Array): void {
     const { path } = this.#init;
-    this.#translated(() => {
+    translated(path, () => {
       const isThere = statSync(path, { throwIfNoEntry: false }) !== undefined;
       this.#file ??= openWhenFree(path, isThere ? 'r+' : 'wx+', 0o600);
       const written = writeSync(this.#file, bytes, 0, bytes.length, position * blobChunkBytes);
@@ -239,13 +239,5 @@ class FileDownload implements Download {
   #closeFile(): void {
     if (this.#file !== undefined) closeSync(this.#file);
     this.#file = undefined;
-  }
-
-  #translated<T>(work: () => T): T {
-    try {
-      return work();
-    } catch (error) {
-      throw storeErrorOf(error, this.#init.path);
-    }
   }
 }

@@ -11,7 +11,7 @@ import {
   whenFree,
   writeWholeFile,
 } from '@murmuration/system';
-import { storeErrorOf } from './errors.ts';
+import { storeErrorOf, translated } from './errors.ts';
 
 /** How the names of files end that are not in place yet. */
 export const temporarySuffix = '.tmp';
@@ -63,10 +63,8 @@ export async function flushFile(path: string): Promise<void> {
 
 /** Writes a small file whole, readable by its owner only; durable when it returns. */
 export function writeFileDurably(path: string, text: string): void {
-  try {
+  translated(path, () => {
     writeWholeFile(path, text, { temporary: temporaryName(path), mode: 0o600 });
     flushFolderSync(dirname(path));
-  } catch (error) {
-    throw storeErrorOf(error, path);
-  }
+  });
 }

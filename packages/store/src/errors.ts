@@ -90,3 +90,26 @@ export function storeErrorOf(cause: unknown, path: string): StoreError {
     { cause },
   );
 }
+
+/** Runs `work`, and throws its error as a `StoreError` about the file at `path`. */
+export function translated<Result>(path: string, work: () => Result): Result {
+  try {
+    return work();
+  } catch (error) {
+    throw storeErrorOf(error, path);
+  }
+}
+
+export function requireWritable({
+  readOnly,
+  directory,
+}: {
+  readonly readOnly?: boolean;
+  readonly directory: string;
+}): void {
+  if (readOnly)
+    throw new StoreError(`Cannot write to ${directory}: it was opened read-only.`, {
+      code: 'read-only',
+      directory,
+    });
+}

@@ -98,6 +98,6 @@ export class HistoryIndex {
 
   forget(after: number): void {
     this.#database.run('DELETE FROM history WHERE round > ?', after);
-    this.#index.snapshotsAfter(after).forEach(this.#index.remove);
+    for (const file of this.#index.snapshots()) if (file.height > after) this.#index.remove(file);
   }
 }

@@ -11,7 +11,7 @@ import { lstatSync, readFileSync } from 'node:fs';
 import { DigestError, type PeerId, peerIdOf, publicKeyOf } from '@murmuration/base';
 import { keyFileBytesMax, publicKeysMax } from './defaults.ts';
 import { writeFileDurably } from './durable-file.ts';
-import { StoreError, storeErrorOf } from './errors.ts';
+import { StoreError, translated } from './errors.ts';
 
 /** The peer's Ed25519 identity. The raw seed leaves only towards libp2p. */
 export interface Identity {
@@ -80,11 +80,7 @@ function readKeyText(path: string): string {
       { code: 'key-permissions', path, mode },
     );
   }
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    throw storeErrorOf(error, path);
-  }
+  return translated(path, () => readFileSync(path, 'utf8'));
 }
 
 function privateKeyIn(text: string, path: string): KeyObject {

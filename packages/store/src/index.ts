@@ -8,7 +8,7 @@
  * const store = openStore({ directory: 'my-run' });
  * store.putRecord({ key: 'vote/0/3', height: 2, bytes });
  */
-export type { BestState } from './best-state.ts';
+
 export { type HashOptions, importBlob, verifyBlob } from './blob-files.ts';
 export { type BlobSource, loadSource, nameSource, sourceOf } from './blob-source.ts';
 export { copyLedger } from './copy-ledger.ts';
@@ -17,10 +17,11 @@ export { type Download, receiveBlob } from './download.ts';
 export { StoreError } from './errors.ts';
 export { hashBytes, identityIn, newKeyText, spareHeading, verifySignature } from './identity.ts';
 export { importSources } from './import-sources.ts';
+export type { BestState } from './kept-states.ts';
 export type { Entries, Settings } from './ledger.ts';
 export { type Lock, lockFolder, processUsing, withLock } from './lock.ts';
 export { type OpenedBook, openSentBook } from './open-sent-book.ts';
 export { checkSurvivesUpdate } from './portable-folder.ts';
 export type { Sending, SentLine, SentSum } from './sent-book.ts';
 export { requestStop, takeStopRequest } from './stop-request.ts';
-export { openStore, readStore, type Store } from './store.ts';
+export { existingStore, openStore, readStore, type Store } from './store.ts';

@@ -5,7 +5,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { otherFormat, storeFormat } from '@murmuration/base';
-import { StoreError, storeErrorOf } from './errors.ts';
+import { StoreError, translated } from './errors.ts';
 
 /** `MURM`: tells our ledger from any other SQLite file. */
 export const applicationId = 0x4d55524d;
@@ -30,12 +30,10 @@ export function checkFormat(path: string, version: number): void {
 export function checkHeader(path: string): void {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return;
   const header = Buffer.alloc(headerBytes);
-  try {
+  translated(path, () => {
     const file = openSync(path, 'r');
     readSync(file, header, 0, headerBytes, 0);
     closeSync(file);
-  } catch (error) {
-    throw storeErrorOf(error, path);
-  }
+  });
   if (header.readUInt32BE(applicationAt) === applicationId) checkFormat(path, header.readUInt32BE(versionAt));
 }

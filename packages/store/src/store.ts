@@ -2,16 +2,15 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Cid, storeFormat } from '@murmuration/base';
 import { makeFolder, whenFree, whenFreeSync } from '@murmuration/system';
-import { type BestStates, createBestStates } from './best-state.ts';
-import { type Blobs, createBlobs, requireWritable } from './blobs.ts';
+import { type Blobs, createBlobs } from './blobs.ts';
 import { type Database, openDatabase } from './database.ts';
-import { blobBytesMax, metricRoundsWhole, snapshotsKept } from './defaults.ts';
+import { blobBytesMax, metricRoundsWhole } from './defaults.ts';
 import { type Downloads, openDownload, openDownloads } from './download.ts';
-import { StoreError, storeErrorOf } from './errors.ts';
-import { createEvaluatedStates, type EvaluatedStates } from './evaluated-states.ts';
+import { requireWritable, StoreError, storeErrorOf } from './errors.ts';
 import { factOf, putFact } from './facts.ts';
 import type { History } from './history.ts';
 import { createKeyFile, type Identity, readIdentity } from './identity.ts';
+import { type BestStates, createKeptStates, type EvaluatedStates } from './kept-states.ts';
 import { createLedger, type Ledger } from './ledger.ts';
 import { checkHeader } from './ledger-format.ts';
 import { lockFolder } from './lock.ts';
@@ -32,8 +31,6 @@ export interface StoreInit {
    * all, and every metric.
    */
   readonly blobBytesMax?: number;
-  /** The newest this many snapshots stay. Default 2. */
-  readonly snapshotsKept?: number;
   /**
    * Looks into a folder, also while its peer runs: takes no lock, creates nothing, refuses every change with
    * `read-only`.
@@ -118,9 +115,7 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
       readOnly,
       isCopy: isRestored,
       blobBytesMax: init.blobBytesMax ?? blobBytesMax,
-      snapshotsKept: init.snapshotsKept ?? snapshotsKept,
       isBounded,
-      now: () => Date.now(),
     },
     database,
   );
@@ -141,8 +136,7 @@ function storeOf(init: StoreInit, database: Database, release: () => void): Stor
     ...retaining,
     bounds: () => ({ blobs: countMax(), metricRounds: metricRoundsWhole }),
     ...createSentBook(database, { now: () => Date.now() }),
-    ...createBestStates(directory, ledger, () => requireWritable(init)),
-    ...createEvaluatedStates(directory, () => requireWritable(init)),
+    ...createKeptStates(init, ledger),
     downloads: () => openDownloads(directory),
     openDownload: async (cid) => await whenFree(() => openDownload(directory, cid, blobs.adoptSnapshot)),
     directory,
@@ -232,5 +226,15 @@ export function readStore<Result>(directory: string, read: (store: Store) => Res
     return result instanceof Promise ? (result.finally(() => store.close()) as Result) : result;
   } finally {
     if (!(result instanceof Promise)) store.close();
+  }
+}
+
+/** Opens a data directory read-only; `undefined` if it has no ledger. Throws as `openStore`. */
+export function existingStore(directory: string, runId?: Cid): Store | undefined {
+  try {
+    return openStore({ directory, readOnly: true, ...(runId && { runId }) });
+  } catch (error) {
+    if (error instanceof StoreError && error.code === 'missing') return undefined;
+    throw error;
   }
 }
