@@ -12,9 +12,9 @@ import { writeSiteTable } from './site-tables.ts';
 
 const local = '--listen /ip4/127.0.0.1/tcp/0 --no-mdns --threads 1 --json';
 
-async function transcriptsIn(directory: string) {
-  const store = openStore({ directory, readOnly: true });
-  return await storedTranscripts(store).finally(() => store.close());
+function transcriptsIn(directory: string) {
+  using store = openStore({ directory, readOnly: true });
+  return storedTranscripts(store);
 }
 
 function startIn(t: TestContext, command: string) {
@@ -74,9 +74,9 @@ virtualTest(
       assert.equal(code, 0, stderr + stdout.slice(-1_000));
       assert.match(stdout, /"kind":"summed".*"complete":true/);
     }
-    const { length } = await transcriptsIn('hub');
+    const { length } = transcriptsIn('hub');
     assert.ok(length > 3);
-    for (const store of ['a', 'b', 'restored']) assert.equal((await transcriptsIn(store)).length, length);
+    for (const store of ['a', 'b', 'restored']) assert.equal(transcriptsIn(store).length, length);
     const sentBy = (directory: string, wanted: string) =>
       readSent({ directory }).lines.filter(({ kind }) => kind === wanted);
     assert.ok(sentBy('b', 'masked').length + sentBy('b', 'sum').length >= length);

@@ -1,7 +1,7 @@
 import { type Cid, patternsOf, runDigest } from '@murmuration/base';
 import { parseAddress } from '@murmuration/network';
 import { withoutUnset } from '@murmuration/recipe';
-import { openStore, type Store, StoreError } from '@murmuration/store';
+import { existingStore, openStore, type Store } from '@murmuration/store';
 import { loadRuntime } from '@murmuration/training';
 import { hasAmendedSecret, hasRun, linkedRun, pinLinkedRun } from './amendment/linked-run.ts';
 import { checkTrainer } from './check-trainer.ts';
@@ -21,6 +21,7 @@ import { allowTag } from './memorizing/tag-consent.ts';
 import type { Peer, PeerComponents, PeerInit } from './peer.ts';
 import {
   configSetting,
+  given,
   type PeerConfigInput,
   parsePeerConfig,
   saveConfig,
@@ -186,10 +187,6 @@ export async function createPeer(init: PeerInit, components: PeerComponents = {}
   }
 }
 
-/** What is `undefined` is not given, and counts on as it was. */
-export const given = <Settings extends object>(settings: Settings): Settings =>
-  Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as Settings;
-
 type Link = Pick<PeerInit, 'amended' | 'invitation' | 'secret' | 'checkpoint'>;
 
 /** A link from before an amendment still starts the peer, but what it says of that run has lapsed. */
@@ -219,11 +216,6 @@ function earlierLife(
   directory: string,
   wanted: Cid | undefined,
 ): { readonly saved: Partial<PeerConfigInput>; readonly runId?: Cid | undefined } {
-  try {
-    using store = openStore({ directory, readOnly: true, ...(wanted && { runId: wanted }) });
-    return { saved: savedConfig(store), runId: store.runId };
-  } catch (error) {
-    if (wanted && error instanceof StoreError && error.code === 'missing') return { saved: {} };
-    throw error;
-  }
+  using store = wanted ? existingStore(directory, wanted) : openStore({ directory, readOnly: true });
+  return store ? { saved: savedConfig(store), runId: store.runId } : { saved: {} };
 }

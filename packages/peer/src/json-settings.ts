@@ -1,4 +1,6 @@
-/** Settings of a folder that are JSON, as most are. */
+/** Settings of a folder. Most are JSON; lists of signed statements are CBOR. */
+
+import { decodeCbor } from '@murmuration/base';
 import type { Settings } from '@murmuration/store';
 import { fromString as bytesOf } from 'uint8arrays/from-string';
 import { toString as textOf } from 'uint8arrays/to-string';
@@ -10,4 +12,12 @@ export const putJson = (store: Pick<Settings, 'putSetting'>, key: string, value:
 export function getJson<Value>(store: Pick<Settings, 'getSetting'>, key: string): Value | undefined {
   const bytes = store.getSetting(key);
   return bytes && (JSON.parse(textOf(bytes)) as Value);
+}
+
+export function getList<Item = Uint8Array>(
+  store: Pick<Settings, 'getSetting'>,
+  key: string,
+): readonly Item[] {
+  const bytes = store.getSetting(key);
+  return bytes ? (decodeCbor(bytes) as Item[]) : [];
 }

@@ -1,4 +1,5 @@
 import { computeSettings, dataSettings, describeIssues, problemOfNickname } from '@murmuration/base';
+import { guaranteeInWords, PrivacyError, parseGuarantee } from '@murmuration/privacy';
 import { overridesIn, overridesSchema } from '@murmuration/recipe';
 import type { Store } from '@murmuration/store';
 import { jobFolderOf } from '@murmuration/trainer';
@@ -6,7 +7,6 @@ import * as z from 'zod';
 import { defaults, evaluationSetsMax } from './defaults.ts';
 import { PeerError } from './errors.ts';
 import { getJson, putJson } from './json-settings.ts';
-import { privacySettings } from './privacy/privacy-settings.ts';
 
 /** The store's setting with what was chosen the last time, as JSON. */
 export const configSetting = 'peer-config';
@@ -24,6 +24,17 @@ const ownOverridesSchema = overridesSchema.superRefine((set, context) => {
       message: `all peers share ${key}. Omit it, or pass it to \`murmur train\` for a new run.`,
     });
 });
+
+const guaranteeSchema = z
+  .strictObject({ epsilon: z.number(), delta: z.number(), unit: z.string() })
+  .superRefine((guarantee, context) => {
+    try {
+      parseGuarantee(guaranteeInWords(guarantee));
+    } catch (error) {
+      if (!(error instanceof PrivacyError)) throw error;
+      context.addIssue(error.message);
+    }
+  });
 
 const peerConfigSchema = z.strictObject({
   /** Folder of this peer's store: key, ledger, blobs, snapshots. */
@@ -72,7 +83,10 @@ const peerConfigSchema = z.strictObject({
   launch: z.array(z.string()).min(1).nullable().default(null),
   /** Overrides of the training recipe, such as `{ 'tags.share': 0 }`. They add to the saved ones; `'default'` removes one. */
   set: ownOverridesSchema.optional(),
-  ...privacySettings,
+  /** The peer adds the noise that this guarantee needs, and stops training when the budget is spent. `null`: no noise. */
+  privacy: guaranteeSchema.nullable().default(null),
+  /** With `privacy`: about how many units the data have; others can learn it. Absent: they are counted once, with noise. */
+  privacyUnits: z.int().min(1).optional(),
   /** The peer ids of all sites of secure aggregation, as this peer's owner has checked them. */
   sites: z.array(z.string().min(1)).optional(),
   /** With `sites`: the TOML file of the analysis plan that the owner approves. It is saved with its `text`, and not read again. */
@@ -127,3 +141,7 @@ export const takesJobs = ({ trainer, role }: TrainingChoice): boolean =>
 /** Whether a peer with these settings trains; as a member it votes all the same. */
 export const trainsWith = (config: TrainingChoice): boolean =>
   (config.data.length > 0 && config.role !== 'observer') || takesJobs(config);
+
+/** What is `undefined` is not given, and counts on as it was. */
+export const given = <Settings extends object>(settings: Settings): Settings =>
+  Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as Settings;

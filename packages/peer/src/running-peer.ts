@@ -13,7 +13,7 @@ import { heldFileOf, isLocked, syncServiceOf, watchHeldFiles } from '@murmuratio
 import { every } from './clock.ts';
 import { CommandReader, preloadCommands } from './commands/commands.ts';
 import { Admission } from './connecting/admission.ts';
-import { Copies } from './connecting/copies.ts';
+import { copyRuns } from './connecting/copies.ts';
 import { OtherReleases } from './connecting/other-releases.ts';
 import { statusEveryMs } from './defaults.ts';
 import { Listeners, type PeerListener } from './events/listeners.ts';
@@ -141,14 +141,16 @@ export class RunningPeer implements Peer {
       checkFiles: init.checkFiles,
     });
     this.#history = { hasNewSets: init.hasNewSets, restarts: 0, deviceFailures: 0, renewals: 0 };
-    const copies = new Copies(this.id, (copy) => onEvent({ kind: 'copied', ...copy }), peer.onFailure);
-    this.#status = new StatusReporter({ ...peer, rest: this.#limits, history: this.#history, copies });
+    this.#status = new StatusReporter({ ...peer, rest: this.#limits, history: this.#history });
     this.#network = new PeerNetwork(init, {
       ...peer,
       admission: this.#admission,
       handlers: {
         onMessage: (from, bytes) => this.#receive(from, bytes),
-        onCopy: (copy) => copies.note(copy),
+        onCopy: (copy) =>
+          copy.isEarlier
+            ? peer.onFailure(copyRuns(this.id, copy))
+            : onEvent({ kind: 'copied', address: copy.address, startedMs: copy.startedMs }),
         onRelease: (other, release) => this.#releases.met(other, release),
       },
     });
@@ -348,7 +350,7 @@ export class RunningPeer implements Peer {
     this.#network.look(this.#status.tick());
     if (this.#policy.look()) this.#limitsChanged();
     this.#held.look();
-    this.#limits.look();
+    this.#limits.tick();
     for (const each of this.#scope.attachments()) each.look?.();
     await this.#run?.sessions.look().catch(this.#run.scope.life.fail);
   }

@@ -38,7 +38,7 @@ export async function countIsolated(folder: string): Promise<number> {
     const data = summedDataOf(run);
     assert(data?.kind === 'table' && run.sites);
     const consortium = { run: runDigest(runId), sites: run.sites, verify: verifySignature };
-    const sums = (await storedTranscripts(store)).map((transcript) => openTranscript(consortium, transcript));
+    const sums = storedTranscripts(store).map((transcript) => openTranscript(consortium, transcript));
     const tables = await Promise.all(
       names.map((name) => encodeTable([join(folder, `${name}.csv`)], data, { withExactRows: true })),
     );

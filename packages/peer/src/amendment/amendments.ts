@@ -7,7 +7,6 @@ import {
   type RunConfig,
   runIdOf,
 } from '@murmuration/base';
-import type { PoolNetwork } from '@murmuration/network';
 import { differencesOf } from '@murmuration/protocol';
 import {
   AmendmentFollower,
@@ -16,17 +15,14 @@ import {
   Runner,
   type Task,
 } from '@murmuration/session';
-import { type Store, verifySignature } from '@murmuration/store';
+import { verifySignature } from '@murmuration/store';
 import { whenFree } from '@murmuration/system';
-import type { Clock } from '../clock.ts';
 import { PeerError } from '../errors.ts';
-import type { PeerEvent } from '../events/peer-event.ts';
 import { storedSuccessions, successionsSetting } from '../ledger/stored-successions.ts';
-import { type PeerConfig, trainsWith } from '../peer-config.ts';
+import { trainsWith } from '../peer-config.ts';
 import { whyForbidden } from '../policy/check-policy.ts';
 import { isVolunteer } from '../pool/pool-role.ts';
 import type { PeerScope, ProcessAttachment } from '../running/attachment.ts';
-import type { Session } from '../session/session.ts';
 import { surveyHead } from './head-survey.ts';
 import { hasRun, hasSecret, linkedRun, nextTowards } from './linked-run.ts';
 import { moveStore } from './move.ts';
@@ -46,21 +42,7 @@ function needsConsent(run: RunConfig, successor: RunConfig, owner: Owner): boole
   return differencesOf(run, successor).some(({ follow }) => follow === 'consent');
 }
 
-interface AmendmentsComponents {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  readonly config: PeerConfig;
-  session(): Pick<Session, 'hold' | 'view'> | undefined;
-  network(): PoolNetwork | undefined;
-  /** From the store, or from whoever has them. */
-  settingsOf(runId: Cid): Promise<RunConfig>;
-  /** Opens the network again, with the folder's secret. */
-  reconnect(): Promise<void>;
-  onEvent(event: PeerEvent): void;
-}
-
-function portsOf(components: AmendmentsComponents): AmendmentPorts {
+function portsOf(components: PeerScope): AmendmentPorts {
   const { store, clock, config, settingsOf, reconnect, onEvent } = components;
   return {
     ...components,
@@ -105,39 +87,24 @@ function portsOf(components: AmendmentsComponents): AmendmentPorts {
   };
 }
 
-export class Amendments extends AmendmentFollower {
-  readonly #signal: AbortSignal;
-  readonly #stopped = new Cancellation();
-
-  constructor(components: AmendmentsComponents) {
-    super(portsOf(components));
-    this.#signal = components.signal;
-    this.#signal.addEventListener('abort', () => this.#stopped.cancel());
-  }
-
-  arrive(): Promise<void> {
-    return this.#run(() => this.arrival(this.#stopped));
-  }
-
-  whenEnded(): Promise<void> {
-    return this.#run(() => this.end(this.#stopped));
-  }
+export function attachAmendments(peer: PeerScope): ProcessAttachment {
+  const { signal } = peer.life;
+  const amendments = new AmendmentFollower(portsOf(peer));
+  const stopped = new Cancellation();
+  signal.addEventListener('abort', () => stopped.cancel());
 
   /** After a held file a task begins again, as it does after a crash. */
-  async #run(begin: () => Task): Promise<void> {
+  async function perform(begin: () => Task): Promise<void> {
     await whenFree(
       () => new Promise<void>((resolve, reject) => new Runner(reject).run(begin()).then(resolve, reject)),
     );
-    this.#signal.throwIfAborted();
+    signal.throwIfAborted();
   }
-}
 
-export function attachAmendments(peer: PeerScope): ProcessAttachment {
-  const amendments = new Amendments({ ...peer, signal: peer.life.signal });
   return {
     notices: amendments.notices,
-    beforeRun: () => amendments.arrive(),
-    whenRunEnds: () => amendments.whenEnded(),
+    beforeRun: () => perform(() => amendments.arrival(stopped)),
+    whenRunEnds: () => perform(() => amendments.end(stopped)),
     onSession: () => amendments.applyHold(),
     status: () => amendments.pending && { amendment: amendments.pending },
     lingerMs: () => (amendments.isUnderWay ? Number.POSITIVE_INFINITY : 0),

@@ -1,12 +1,11 @@
 /** R607: Whose ledger ends where this founder's does. Its peer asks, and `murmur amend` reads the result from the store. */
-import type { Cid, PeerId } from '@murmuration/base';
+import type { PeerId } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base';
-import type { Network } from '@murmuration/network';
-import { type ReplicaView, readLedgerEntry } from '@murmuration/protocol';
 import { type NamedRun, successionExchangeMs } from '@murmuration/session';
 import type { Store } from '@murmuration/store';
-import type { Clock } from '../clock.ts';
 import { getJson, putJson } from '../json-settings.ts';
+import { isOfRun } from '../ledger/blocks-after.ts';
+import type { PeerScope } from '../running/attachment.ts';
 
 const setting = 'head-survey';
 
@@ -20,34 +19,16 @@ export interface HeadSurvey {
   readonly confirmed: readonly PeerId[];
 }
 
-interface SurveyComponents {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  network(): Pick<Network, 'fetchEntries'> | undefined;
-  session(): { readonly view: Pick<ReplicaView, 'known' | 'behind' | 'recovery'> } | undefined;
-}
-
 export function lastSurvey(store: Store, request: string): HeadSurvey | undefined {
   const survey = getJson<HeadSurvey>(store, setting);
   return survey?.request === request ? survey : undefined;
-}
-
-/** A peer that has not followed the last amendment serves the entries of the run before. */
-function isOfRun(entry: Uint8Array, runId: Cid): boolean {
-  try {
-    readLedgerEntry(entry, runId);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 export async function surveyHead(
   { run, runId }: NamedRun,
   request: string,
   peers: readonly PeerId[],
-  { store, clock, signal, network, session }: SurveyComponents,
+  { store, clock, life, network, session }: PeerScope,
 ): Promise<void> {
   const [self, height] = [store.identity.peer, store.lastHeight() ?? 0];
   const isGenesis = height === genesisHeightOf(run);
@@ -56,13 +37,14 @@ export async function surveyHead(
   async function isLevel(peer: PeerId): Promise<boolean> {
     const options = { countMax: 2, signal: late.signal };
     const entries = await network()?.fetchEntries(peer, isGenesis ? height + 1 : height, options);
-    const count = entries?.filter(({ bytes }) => isOfRun(bytes, runId)).length;
+    // A peer that has not followed the last amendment serves the entries of the run before.
+    const count = entries?.filter((entry) => isOfRun(entry, runId)).length;
     // A peer that is far ahead may have pruned these entries.
     return isGenesis ? count === 0 && !session()?.view.behind : count === 1;
   }
   const answers = await Promise.all(peers.map((peer) => isLevel(peer).catch(() => false)));
   clearTimer();
-  signal.throwIfAborted();
+  life.signal.throwIfAborted();
   const { known = 0, recovery } = session()?.view ?? {};
   const level =
     Math.max(known, recovery?.final.height ?? 0) > height

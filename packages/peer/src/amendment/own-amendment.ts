@@ -11,13 +11,13 @@ import {
   successionTo,
 } from '@murmuration/protocol';
 import { approvalMs, type NamedRun, type OwnAmendment } from '@murmuration/session';
-import { hashBytes, type Store } from '@murmuration/store';
+import type { Store } from '@murmuration/store';
 import { flushFolderSync, makeFolder } from '@murmuration/system';
 import type { Clock } from '../clock.ts';
 import { readCommand, writeCommand } from '../commands/commands.ts';
 import { PeerError } from '../errors.ts';
 import { writeRound } from '../history/read-round.ts';
-import { startBefore } from '../ledger/ledger-base.ts';
+import { startBefore, trusting } from '../ledger/ledger-base.ts';
 import { currentPorts } from '../ports.ts';
 
 function ofRun(stored: OwnAmendment | undefined, run: Cid, clock: Clock): OwnAmendment {
@@ -56,11 +56,7 @@ export function noteAmendment(
 
 /** `undefined` if the ledger lacks that round. */
 export function forkAt(store: Store, run: NamedRun, height: number): Fork | undefined {
-  // The peer verified each signature before it stored the entry.
-  const walk = createWalk(
-    { ...run, base: startBefore(store, run, height).base },
-    { hash: hashBytes, verify: () => true },
-  );
+  const walk = createWalk({ ...run, base: startBefore(store, run, height).base }, trusting);
   for (const entry of store.everyEntry(walk.tip.block.height + 1))
     if (entry.height > height || walk.take(entry.bytes).fault) break;
   return walk.tip.block.height === height ? walk.tip : undefined;

@@ -11,41 +11,11 @@ export interface StartedCopy {
   readonly startedMs: number;
 }
 
-export class Copies {
-  readonly #peer: PeerId;
-  readonly #onStarted: (copy: StartedCopy) => void;
-  readonly #onEarlier: (error: PeerError) => void;
-  #newest: StartedCopy | undefined;
-
-  constructor(
-    peer: PeerId,
-    onStarted: (copy: StartedCopy) => void,
-    /** This one must stop. */
-    onEarlier: (error: PeerError) => void,
-  ) {
-    this.#peer = peer;
-    this.#onStarted = onStarted;
-    this.#onEarlier = onEarlier;
-  }
-
-  get newest(): StartedCopy | undefined {
-    return this.#newest;
-  }
-
-  note({ isEarlier, address, startedMs }: RunningCopy): void {
-    if (isEarlier) {
-      const since = new Date(startedMs).toISOString();
-      this.#onEarlier(
-        new PeerError(
-          `Peer ${this.#peer} has been running at ${address} since ${since}. ` +
-            'This data directory is a copy, and a key can be used in only one place. ' +
-            'To move the peer here, stop it there first.',
-          { code: 'copy-runs', address, startedMs },
-        ),
-      );
-    } else {
-      this.#newest = { address, startedMs };
-      this.#onStarted(this.#newest);
-    }
-  }
-}
+/** Ends the later copy. */
+export const copyRuns = (peer: PeerId, { address, startedMs }: RunningCopy): PeerError =>
+  new PeerError(
+    `Peer ${peer} has been running at ${address} since ${new Date(startedMs).toISOString()}. ` +
+      'This data directory is a copy, and a key can be used in only one place. ' +
+      'To move the peer here, stop it there first.',
+    { code: 'copy-runs', address, startedMs },
+  );

@@ -3,7 +3,7 @@
  * any peer, verified against the block's name. What was verified is kept, so that later lives need nobody for it.
  */
 
-import { type Cid, DigestError, digestOfCid, type PeerId, type RunConfig } from '@murmuration/base';
+import { type Cid, DigestError, digestOfCid, type PeerId } from '@murmuration/base';
 import { NetworkError } from '@murmuration/network';
 import {
   type Checkpoint,
@@ -12,6 +12,7 @@ import {
   ProtocolError,
   readLedgerEntry,
 } from '@murmuration/protocol';
+import type { NamedRun } from '@murmuration/session';
 import { hashBytes, type Store, verifySignature } from '@murmuration/store';
 import { type Clock, sleep } from '../clock.ts';
 import {
@@ -60,11 +61,7 @@ function compareWithStore(runId: Cid, checkpoint: Checkpoint, store: Store): voi
  * Lets an empty ledger begin at the link's trusted block, or else at a recent block if the run is long. Throws
  * `PeerError` `bad-checkpoint` when those who answer have another block than the trusted one.
  */
-export async function fetchBase(
-  init: { readonly run: RunConfig; readonly runId: Cid },
-  components: Components,
-  signal: AbortSignal,
-): Promise<void> {
+export async function fetchBase(init: NamedRun, components: Components, signal: AbortSignal): Promise<void> {
   const { store, network } = components;
   const checkpoint = getJson<Checkpoint>(store, pinSetting);
   if (checkpoint) compareWithStore(init.runId, checkpoint, store);
@@ -76,6 +73,8 @@ export async function fetchBase(
     if (await skipAhead({ ...init, peer, roundsMax: joinRoundsMax }, { store, network, signal })) return;
 }
 
+type PinnedRun = NamedRun & { readonly checkpoint: Checkpoint };
+
 type Answer =
   | { readonly base: Uint8Array }
   | { readonly contradiction: string }
@@ -84,7 +83,7 @@ type Answer =
 
 async function ask(
   peer: PeerId,
-  init: { readonly run: RunConfig; readonly runId: Cid; readonly checkpoint: Checkpoint },
+  init: PinnedRun,
   { network }: Components,
   signal: AbortSignal,
 ): Promise<Answer> {
@@ -114,7 +113,7 @@ async function ask(
 
 /** Nothing if the peers are past the block, and none has kept its state. */
 async function askAll(
-  init: { readonly run: RunConfig; readonly runId: Cid; readonly checkpoint: Checkpoint },
+  init: PinnedRun,
   components: Components,
   signal: AbortSignal,
 ): Promise<Uint8Array | undefined> {

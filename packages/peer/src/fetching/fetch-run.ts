@@ -3,7 +3,6 @@ import {
   type Cid,
   decodeRunConfig,
   frozenBytes,
-  matchesCid,
   type RunConfig,
   tokenizerFileOf,
 } from '@murmuration/base';
@@ -18,6 +17,7 @@ import { PeerError } from '../errors.ts';
 import type { RunPart } from '../events/peer-event.ts';
 import { gigabytes } from '../limits/machine-fit.ts';
 import { currentPorts } from '../ports.ts';
+import { checkedSettings } from '../run-files.ts';
 import { importCachedWeights } from './cached-weights.ts';
 
 interface FetchComponents {
@@ -123,21 +123,8 @@ async function readPart(
   }
 }
 
-/** A part's peer has all that the model's keepers have of the trunk: also its settings, and the weights of an untrained part. */
-async function haveTrunk(
-  run: RunConfig,
-  trunk: Cid,
-  components: FetchComponents,
-  signal: AbortSignal,
-): Promise<void> {
-  const settings = await readPart(
-    { part: 'run settings', cid: trunk, bytes: runConfigBytesMax },
-    components,
-    signal,
-  );
-  const { tensors: cid } = decodeRunConfig(settings).initial;
-  await havePart({ part: 'first weights', cid, bytes: 4 * run.initial.parameters }, components, signal);
-}
+const readSettings = (cid: Cid, components: FetchComponents, signal: AbortSignal): Promise<Uint8Array> =>
+  readPart({ part: 'run settings', cid, bytes: runConfigBytesMax }, components, signal);
 
 function checkRoom(what: RunPart, bytes: number, directory: string): void {
   const { freeBytes } = diskOf(directory);
@@ -162,14 +149,7 @@ export async function fetchSettings(
   components: FetchComponents,
   signal: AbortSignal,
 ): Promise<RunConfig> {
-  const settings = await readPart(
-    { part: 'run settings', cid: runId, bytes: runConfigBytesMax },
-    components,
-    signal,
-  );
-  if (!matchesCid(settings, runId))
-    throw new PeerError(`The run settings do not match the run id ${runId}.`, { code: 'bad-run', runId });
-  return decodeRunConfig(settings);
+  return checkedSettings(await readSettings(runId, components, signal), runId);
 }
 
 /** Stores the run's tokenizer, if it has one, without the model. */
@@ -210,7 +190,11 @@ export async function fetchRun(
   const files = filesOf(run);
   for (const { part, bytes, bytesMax } of files) checkSize(part, bytes, bytesMax);
   components.onSettings?.(run);
-  if (run.partOf) await haveTrunk(run, run.partOf, components, signal);
+  // A part's peer has all that the model's keepers have of the trunk: also its settings, and the weights of an untrained part.
+  if (run.partOf) {
+    const { tensors: cid } = decodeRunConfig(await readSettings(run.partOf, components, signal)).initial;
+    await havePart({ part: 'first weights', cid, bytes: 4 * run.initial.parameters }, components, signal);
+  }
   const graph = await fetchGraph(run, components, signal);
   for (const file of files) {
     const { part, cid, bytes } = file;

@@ -3,9 +3,10 @@
 import type { PeerId } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base';
 import { baseOf, firstEntryAt, type KnownEpoch, renewalRecordsOf } from '@murmuration/protocol';
+import type { NamedRun } from '@murmuration/session';
 import { hashBytes, type Store } from '@murmuration/store';
 import { fetchProvenBase, isServed, type LedgerNetwork, offeredHeight } from '../ledger/fetch-epochs.ts';
-import { baseSetting, type NamedRun } from '../ledger/ledger-base.ts';
+import { baseSetting } from '../ledger/ledger-base.ts';
 import { LedgerIndex } from '../ledger/ledger-index.ts';
 import { citedRounds } from '../pruning/prune-ledger.ts';
 import { isBounded } from '../pruning/retention.ts';

@@ -1,7 +1,8 @@
 import { type Block, createAudit } from '@murmuration/protocol';
-import { hashBytes, type Store } from '@murmuration/store';
+import type { Store } from '@murmuration/store';
 import { LedgerFollower } from '../ledger/blocks-after.ts';
 import { earlierEntries, earlierStart } from '../ledger/earlier-ledger.ts';
+import { trusting } from '../ledger/ledger-base.ts';
 import { type StoredRun, storedChain } from '../ledger/stored-chain.ts';
 
 /** Those that were not rolled back entirely, the oldest first. */
@@ -14,7 +15,7 @@ export function* blocksOf(stored: StoredRun, after: number): Generator<Block> {
   if (runId === store.runId) return yield* new LedgerFollower(store, { run, runId }).blocksAfter(after);
   const { base, height } = earlierStart(stored, after);
   if (height > after) return;
-  const audit = createAudit({ run, runId, base }, { hash: hashBytes, verify: () => true });
+  const audit = createAudit({ run, runId, base }, trusting);
   for (const { bytes } of earlierEntries(stored, height)) {
     const block = audit.take(bytes).audited?.block;
     if (!block) return;

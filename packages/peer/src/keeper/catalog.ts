@@ -6,10 +6,17 @@
 import { join, resolve } from 'node:path';
 import { type Cid, decodeRunConfig, encodeRunConfig, nameBlob, type PeerId } from '@murmuration/base';
 import { type AskedPrivacy, checkOffer, type Offer, partsMax, type Trunk } from '@murmuration/protocol';
-import { hashBytes, openStore, type Store, StoreError, verifySignature } from '@murmuration/store';
+import {
+  existingStore,
+  hashBytes,
+  openStore,
+  type Store,
+  StoreError,
+  verifySignature,
+} from '@murmuration/store';
 import { removeFile, whenFree } from '@murmuration/system';
-import { fromString } from 'uint8arrays/from-string';
 import { toString as textOf } from 'uint8arrays/to-string';
+import { getJson, putJson } from '../json-settings.ts';
 import { catalogFolder, lockPatienceMs, lockRetryMs } from './defaults.ts';
 import { PartsError } from './errors.ts';
 
@@ -61,10 +68,8 @@ function listed({ run, runId, founder, number, loss, state }: Offer, offer: Cid)
 const isNewer = (part: ListedPart, than: ListedPart): boolean =>
   part.number === than.number ? part.offer > than.offer : part.number > than.number;
 
-function partsIn(store: Pick<Store, 'getSetting'>): readonly ListedPart[] {
-  const bytes = store.getSetting(partsSetting);
-  return bytes ? (JSON.parse(textOf(bytes)) as ListedPart[]) : [];
-}
+const partsIn = (store: Pick<Store, 'getSetting'>): readonly ListedPart[] =>
+  getJson(store, partsSetting) ?? [];
 
 const blobsOf = (parts: readonly ListedPart[]): ReadonlySet<Cid> =>
   new Set(parts.flatMap(({ offer, state }) => (state ? [offer, state.tensors] : [offer])));
@@ -86,12 +91,8 @@ async function openLocked(folder: string): Promise<Store> {
 function changeIn<Result>(folder: string, work: (store: Store) => Result | Promise<Result>): Promise<Result> {
   const key = resolve(folder);
   const turn = (lastChanges.get(key) ?? Promise.resolve()).then(async () => {
-    const store = await openLocked(folder);
-    try {
-      return await work(store);
-    } finally {
-      store.close();
-    }
+    using store = await openLocked(folder);
+    return await work(store);
   });
   lastChanges.set(
     key,
@@ -112,13 +113,8 @@ export class Catalog {
 
   /** Nothing where the data directory has none. */
   static open(directory: string): Catalog | undefined {
-    let store: Store;
-    try {
-      store = openStore({ directory: join(directory, catalogFolder), readOnly: true });
-    } catch (error) {
-      if (error instanceof StoreError && error.code === 'missing') return undefined;
-      throw error;
-    }
+    const store = existingStore(join(directory, catalogFolder));
+    if (!store) return undefined;
     const [settings, runId] = [store.getSetting(trunkSetting), store.runId];
     if (settings && runId) return new Catalog({ run: decodeRunConfig(settings), runId }, store);
     store.close();
@@ -202,7 +198,7 @@ export class Catalog {
       store.atomically(() => {
         for (const blob of blobsOf(before)) store.unpinBlob(blob);
         for (const blob of blobsOf(after)) store.pinBlob(blob);
-        store.putSetting(partsSetting, fromString(JSON.stringify(after)));
+        putJson(store, partsSetting, after);
       });
       store.limitBlobs(0);
     });

@@ -1,8 +1,16 @@
 import type { Cid, RunConfig } from '@murmuration/base';
-import { type Audit, type Block, createAudit, readLedgerEntry } from '@murmuration/protocol';
-import { hashBytes, type Store } from '@murmuration/store';
+import { FactError } from '@murmuration/base';
+import {
+  type Audit,
+  type Block,
+  createAudit,
+  type LedgerEntry,
+  readLedgerEntry,
+} from '@murmuration/protocol';
+import type { NamedRun } from '@murmuration/session';
+import type { Store } from '@murmuration/store';
 import { ledgerReadWhole } from '../defaults.ts';
-import { type NamedRun, startBefore } from './ledger-base.ts';
+import { startBefore, trusting } from './ledger-base.ts';
 
 /** Whether the ledger has this block. */
 export function isCertified(
@@ -12,6 +20,16 @@ export function isCertified(
 ): boolean {
   const [entry] = store.entries(height, 1);
   return entry !== undefined && readLedgerEntry(entry.bytes, runId).id === block;
+}
+
+export function isOfRun({ bytes }: LedgerEntry, runId: Cid): boolean {
+  try {
+    readLedgerEntry(bytes, runId);
+    return true;
+  } catch (error) {
+    if (error instanceof FactError) return false;
+    throw error;
+  }
 }
 
 /** Reads the blocks of a growing ledger. While the heights that are asked for rise, each entry is read once. */
@@ -32,8 +50,6 @@ export class LedgerFollower {
     const store = this.#store;
     if (height >= (store.lastHeight() ?? 0)) return;
     if (!this.#audit || height < this.#height || height > this.#height + ledgerReadWhole) {
-      // The peer verified each signature before it stored the entry.
-      const trusting = { hash: hashBytes, verify: () => true };
       this.#audit = createAudit({ ...this.#run, base: startBefore(store, this.#run, height).base }, trusting);
       this.#height = this.#audit.final.block.height;
     }

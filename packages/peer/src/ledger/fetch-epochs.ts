@@ -9,9 +9,9 @@ import {
   type LedgerEntry,
   ProtocolError,
 } from '@murmuration/protocol';
+import type { NamedRun } from '@murmuration/session';
 import { hashBytes, verifySignature } from '@murmuration/store';
 import { sleep, systemClock } from '../clock.ts';
-import type { NamedRun } from './ledger-base.ts';
 
 export type LedgerNetwork = Pick<Network, 'connected' | 'fetchEntries' | 'fetchState' | 'fetchEpochs'>;
 
@@ -26,7 +26,10 @@ export interface ProvenBase {
 }
 
 /** Nothing if the peer fails, or sends what is invalid. */
-const unlessFailing = <Answer>(asked: Promise<Answer>, signal: AbortSignal): Promise<Answer | undefined> =>
+export const unlessFailing = <Answer>(
+  asked: Promise<Answer>,
+  signal: AbortSignal,
+): Promise<Answer | undefined> =>
   asked.catch((error: unknown) => {
     if (signal.aborted || !(error instanceof NetworkError || error instanceof ProtocolError)) throw error;
     return undefined;

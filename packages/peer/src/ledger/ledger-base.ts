@@ -1,7 +1,6 @@
-/** Where to begin reading a stored ledger, so that the time does not grow with its length. */
-import type { Cid, RunConfig } from '@murmuration/base';
 import { genesisHeightOf } from '@murmuration/base';
 import { baseOf, restartHeightMax, storedBase } from '@murmuration/protocol';
+import type { NamedRun } from '@murmuration/session';
 import { hashBytes, type Store } from '@murmuration/store';
 import { basesTriedMax, ledgerReadWhole, restartRoundsMax } from '../defaults.ts';
 import { LedgerIndex } from './ledger-index.ts';
@@ -9,10 +8,8 @@ import { LedgerIndex } from './ledger-index.ts';
 /** What a ledger begins with that lacks its first entries. */
 export const baseSetting = 'ledger-base';
 
-export interface NamedRun {
-  readonly run: RunConfig;
-  readonly runId: Cid;
-}
+/** For reading stored entries: the peer verified each signature before it stored them. */
+export const trusting = { hash: hashBytes, verify: (): boolean => true };
 
 /** The block before the first one that is read. Genesis has no `base`. */
 export interface LedgerStart {

@@ -1,8 +1,9 @@
 /** Reads stored entries from the newest mark on, and extends the `LedgerIndex`. A crash loses the work since that mark. */
 import { EpochSteps, encodeState, renewalRecordsOf } from '@murmuration/protocol';
-import { hashBytes, type Store } from '@murmuration/store';
+import type { NamedRun } from '@murmuration/session';
+import type { Store } from '@murmuration/store';
 import { markSpacing } from '../defaults.ts';
-import { firstStart, type NamedRun, startAt } from './ledger-base.ts';
+import { firstStart, startAt, trusting } from './ledger-base.ts';
 import { LedgerIndex } from './ledger-index.ts';
 
 export class LedgerIndexer {
@@ -32,8 +33,6 @@ export class LedgerIndexer {
     this.#steps = start?.base ? (mark?.steps ?? null) : 0;
     this.#bytes = mark?.bytes ?? 0;
     this.#due = this.#height + (mark ? spacing.newest : spacing.kept);
-    // The peer verified each signature before it stored the entry.
-    const trusting = { hash: hashBytes, verify: () => true };
     this.#walk =
       start && new EpochSteps({ ...named, base: start.base }, trusting, (step) => this.#keep(step));
   }

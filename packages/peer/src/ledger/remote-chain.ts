@@ -2,10 +2,10 @@
 import { type Cid, encodeCbor, type PeerId, type RunConfig } from '@murmuration/base';
 import type { Network, Notices } from '@murmuration/network';
 import { type Succession, Successions, successionIn } from '@murmuration/protocol';
+import type { NamedRun } from '@murmuration/session';
 import { verifySignature } from '@murmuration/store';
 import { noticeTargetsMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
-import type { NamedRun } from './ledger-base.ts';
 
 export class RemoteChain {
   readonly #heard = new Map<PeerId, readonly Succession[]>();

@@ -3,25 +3,19 @@
  * own for as long as the audit takes. It listens nowhere, serves nothing and judges no message.
  */
 
-import {
-  type Cid,
-  decodeRunConfig,
-  FactError,
-  genesisHeightOf,
-  matchesCid,
-  type PeerId,
-  type RunConfig,
-} from '@murmuration/base';
-import { createNetwork, type Network, NetworkError } from '@murmuration/network';
-import { baseOf, type LedgerEntry, readLedgerEntry } from '@murmuration/protocol';
-import { retryDelayMs, syncEntriesMax } from '@murmuration/session';
+import { type Cid, genesisHeightOf, type PeerId, type RunConfig } from '@murmuration/base';
+import { createNetwork, type Network } from '@murmuration/network';
+import { baseOf, type LedgerEntry } from '@murmuration/protocol';
+import { type NamedRun, retryDelayMs, syncEntriesMax } from '@murmuration/session';
 import { hashBytes } from '@murmuration/store';
 import { sleep, systemClock } from '../clock.ts';
 import { rendezvousOf } from '../connecting/rendezvous.ts';
+import { visitorComponents } from '../connecting/try-network.ts';
 import { auditConnectMs, runConfigBytesMax } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
-import { fetchProvenBase, isServed } from './fetch-epochs.ts';
-import type { NamedRun } from './ledger-base.ts';
+import { checkedSettings } from '../run-files.ts';
+import { isOfRun } from './blocks-after.ts';
+import { fetchProvenBase, isServed, unlessFailing } from './fetch-epochs.ts';
 import type { LedgerSource } from './ledger-source.ts';
 import { RemoteChain } from './remote-chain.ts';
 
@@ -47,6 +41,7 @@ export interface RemoteLedgerInit {
  */
 export async function openRemoteLedger(init: RemoteLedgerInit): Promise<LedgerSource> {
   const { runId, peers, secret, mdns = false, connectMs = auditConnectMs } = init;
+  const { signal = new AbortController().signal } = init;
   const chain = new RemoteChain();
   const network = await createNetwork(
     {
@@ -58,12 +53,7 @@ export async function openRemoteLedger(init: RemoteLedgerInit): Promise<LedgerSo
       mdns,
       dht: 'client',
     },
-    {
-      blobs: { openBlob: async () => undefined },
-      ledger: { entries: () => [] },
-      notices: chain.notices,
-      onMessage: () => 'ignore',
-    },
+    { ...visitorComponents, notices: chain.notices },
   );
   try {
     const runs = await chain.follow(runId, init.amended, network, (id) =>
@@ -79,19 +69,19 @@ export async function openRemoteLedger(init: RemoteLedgerInit): Promise<LedgerSo
           network,
           runs.filter((other) => other !== named),
         );
-        for await (const entry of downloadedEntries(served, below + 1, connectMs, init.signal)) {
+        for await (const entry of downloadedEntries(served, below + 1, connectMs, signal)) {
           if (entry.height > (height ?? entry.height)) return;
           yield entry;
         }
       },
-      blob: (cid, bytesMax) => fetched(network, cid, bytesMax, init.signal),
+      blob: (cid, bytesMax) => unlessFailing(network.fetchBlob(cid, { bytesMax, signal }), signal),
       close: () => network.stop(),
     });
     const heights = runs.map(({ run }) => genesisHeightOf(run));
     const earlier = runs
       .slice(0, -1)
       .map((named, at) => ledgerOf(named, heights[at] as number, (heights[at + 1] as number) - 1));
-    const { below, ...start } = await servedStart(newest, network, init.signal);
+    const { below, ...start } = await servedStart(newest, network, signal);
     return {
       ...ledgerOf(newest, below),
       ...start,
@@ -115,22 +105,10 @@ async function settingsOf(network: Network, init: RemoteLedgerInit): Promise<Run
       { code: 'unreachable', runId, peers },
     );
   });
-  if (!matchesCid(settings, runId, hashBytes))
-    throw new PeerError(`The run settings do not match the run id ${runId}.`, { code: 'bad-run', runId });
-  return decodeRunConfig(settings);
+  return checkedSettings(settings, runId);
 }
 
 type EntryServers = Pick<Network, 'connected' | 'fetchEntries'>;
-
-function isOfRun({ bytes }: LedgerEntry, runId: Cid): boolean {
-  try {
-    readLedgerEntry(bytes, runId);
-    return true;
-  } catch (error) {
-    if (error instanceof FactError) return false;
-    throw error;
-  }
-}
 
 /** A peer that has not moved yet serves abandoned blocks at the successor's heights. */
 const withoutOthers = (network: Network, others: readonly NamedRun[]): EntryServers => ({
@@ -145,7 +123,7 @@ const withoutOthers = (network: Network, others: readonly NamedRun[]): EntryServ
 async function servedStart(
   named: NamedRun,
   network: Network,
-  signal: AbortSignal = new AbortController().signal,
+  signal: AbortSignal,
 ): Promise<Pick<LedgerSource, 'base' | 'epochs'> & { readonly below: number }> {
   const genesis = genesisHeightOf(named.run);
   for (const peer of (await isServed(genesis + 1, { network, signal })) ? [] : network.connected()) {
@@ -164,72 +142,49 @@ async function servedStart(
 async function answered(network: Network, runId: Cid, signal: AbortSignal): Promise<Uint8Array> {
   for (;;) {
     const settings =
-      network.connected().length > 0 ? await fetched(network, runId, runConfigBytesMax, signal) : undefined;
+      network.connected().length > 0
+        ? await unlessFailing(network.fetchBlob(runId, { bytesMax: runConfigBytesMax, signal }), signal)
+        : undefined;
     if (settings) return settings;
     await sleep(systemClock, retryDelayMs(1), signal);
   }
 }
 
-async function fetched(
-  network: Network,
-  cid: Cid,
-  bytesMax: number,
-  signal: AbortSignal | undefined,
-): Promise<Uint8Array | undefined> {
-  try {
-    return await network.fetchBlob(cid, { bytesMax, ...(signal && { signal }) });
-  } catch (error) {
-    if (!(error instanceof NetworkError) || signal?.aborted) throw error;
-    return undefined;
-  }
-}
-
-/** Page by page from the peer that has most of it to offer; from another one when that one fails. */
+/** Page by page from the peer that gave the last one, else from whoever has one, until all who answer have no more. */
 async function* downloadedEntries(
   network: EntryServers,
   first: number,
   connectMs: number,
-  signal: AbortSignal | undefined,
+  signal: AbortSignal,
 ): AsyncGenerator<LedgerEntry> {
-  let from: PeerId | undefined;
-  for (let height = first; ;) {
-    const page = await nextPage(network, height, from, connectMs, signal);
-    if (page.entries.length === 0) return;
-    from = page.from;
-    yield* page.entries;
-    height += page.entries.length;
-  }
-}
+  let last: PeerId | undefined;
 
-/** From the peer that gave the last page, else from whoever has one; nothing when all who answer have no more. */
-async function nextPage(
-  network: EntryServers,
-  height: number,
-  last: PeerId | undefined,
-  connectMs: number,
-  signal: AbortSignal | undefined,
-): Promise<{ readonly from: PeerId | undefined; readonly entries: readonly LedgerEntry[] }> {
-  const deadline = performance.now() + connectMs;
-  for (let asks = 1; ; asks++) {
-    const connected = network.connected();
-    const order =
-      last && connected.includes(last) ? [last, ...connected.filter((one) => one !== last)] : connected;
-    let answers = 0;
-    for (const peer of order) {
-      const options = { countMax: syncEntriesMax, ...(signal && { signal }) };
-      const entries = await network.fetchEntries(peer, height, options).catch((error: unknown) => {
-        if (!(error instanceof NetworkError) || signal?.aborted) throw error;
-        return undefined;
-      });
-      if (entries?.length) return { from: peer, entries };
-      if (entries) answers++;
+  async function pageAt(height: number): Promise<readonly LedgerEntry[]> {
+    const deadline = performance.now() + connectMs;
+    for (let asks = 1; ; asks++) {
+      let hasAnswer = false;
+      for (const peer of network.connected().toSorted((a, b) => Number(b === last) - Number(a === last))) {
+        const asked = network.fetchEntries(peer, height, { countMax: syncEntriesMax, signal });
+        const entries = await unlessFailing(asked, signal);
+        hasAnswer ||= entries !== undefined;
+        if (!entries?.length) continue;
+        last = peer;
+        return entries;
+      }
+      if (hasAnswer) return [];
+      if (performance.now() > deadline)
+        throw new PeerError(
+          `Cannot download block ${height}: no peer of the run responded within ${connectMs / 1_000} s. Try again.`,
+          { code: 'unreachable', height },
+        );
+      await sleep(systemClock, retryDelayMs(asks), signal);
     }
-    if (answers > 0) return { from: undefined, entries: [] };
-    if (performance.now() > deadline)
-      throw new PeerError(
-        `Cannot download block ${height}: no peer of the run responded within ${connectMs / 1_000} s. Try again.`,
-        { code: 'unreachable', height },
-      );
-    await sleep(systemClock, retryDelayMs(asks), signal ?? new AbortController().signal);
+  }
+
+  for (let height = first; ;) {
+    const page = await pageAt(height);
+    if (page.length === 0) return;
+    yield* page;
+    height += page.length;
   }
 }

@@ -27,15 +27,6 @@ export interface ReplayedRange {
   readonly base: number;
 }
 
-/** A replay that stands before the first block. */
-export interface Replay {
-  /** Begins to fetch the deltas of a block to come, if θ may be known by then. */
-  expect(block: Block): void;
-  /** Goes on to the next block. Says what is wrong when its θ is not the one that its deltas give. */
-  follow(block: Block): Promise<string | undefined>;
-  readonly ranges: readonly ReplayedRange[];
-}
-
 const nameOf = (values: Float32Array): Cid => nameVector(values, hashBytes).cid;
 
 /** The values of a state's bytes, if they are as many as the run has. */
@@ -55,7 +46,7 @@ async function firstParameters(source: LedgerSource): Promise<Float32Array | und
   return graph && initializeParameters(parametersOf(readModel(graph)), seed);
 }
 
-class ThetaReplay implements Replay {
+export class Replay {
   readonly #source: LedgerSource;
   readonly #rules: DeltaRules;
   readonly #ranges: ReplayedRange[] = [];
@@ -78,6 +69,7 @@ class ThetaReplay implements Replay {
       : this.#ranges;
   }
 
+  /** Begins to fetch the deltas of a block to come, if θ may be known by then. */
   expect({ height, execution }: Block): void {
     if (!this.#theta || execution.inputs.length === 0) return;
     const loading = this.#load(execution.inputs);
@@ -85,6 +77,7 @@ class ThetaReplay implements Replay {
     this.#loading.set(height, loading);
   }
 
+  /** Goes on to the next block. Says what is wrong when its θ is not the one that its deltas give. */
   async follow(block: Block): Promise<string | undefined> {
     const problem = this.#theta && (await this.#apply(this.#theta, block));
     if (problem) return problem;
@@ -154,7 +147,7 @@ class ThetaReplay implements Replay {
  */
 export async function createReplay(source: LedgerSource, checkpoint?: Block): Promise<Replay | string> {
   if (checkpoint) {
-    const replay = new ThetaReplay(source, undefined);
+    const replay = new Replay(source, undefined);
     await replay.restore(checkpoint);
     return replay;
   }
@@ -162,6 +155,6 @@ export async function createReplay(source: LedgerSource, checkpoint?: Block): Pr
   const { tensors } = source.run.initial;
   const name = theta && nameOf(theta);
   return name === undefined || name === tensors
-    ? new ThetaReplay(source, theta)
+    ? new Replay(source, theta)
     : `the seed produces the parameters ${name}, but the run settings declare ${tensors}`;
 }

@@ -8,7 +8,7 @@ import { type PeerConfig, trainsWith } from '../peer-config.ts';
 import type { ProcessScope } from '../running/process-scope.ts';
 import { diskRoom } from './disk-room.ts';
 import { MachineUse } from './machine-use.ts';
-import type { LimitsChange, OwnersWish, PeerLimits, Rest } from './peer-limits.ts';
+import type { LimitsChange, PeerLimits } from './peer-limits.ts';
 import { RestWatch } from './rest-watch.ts';
 
 interface LimitsWatchInit {
@@ -28,10 +28,9 @@ interface LimitsWatchComponents extends ProcessScope {
 const weightBytesOf = ({ initial, model }: RunConfig): number =>
   (initial.seed === undefined ? 4 * initial.parameters : 0) + (model.frozen ? frozenBytes(model.frozen) : 0);
 
-export class LimitsWatch {
+export class LimitsWatch extends RestWatch {
   readonly #init: LimitsWatchInit;
   readonly #components: LimitsWatchComponents;
-  readonly #rest: RestWatch;
   #blobBytesMax: number;
   #disk = { isLow: false, isFull: false };
   #diskMs = Number.NEGATIVE_INFINITY;
@@ -39,14 +38,11 @@ export class LimitsWatch {
   constructor(init: LimitsWatchInit, components: LimitsWatchComponents) {
     const { config, change, bounds } = init;
     const { session, clock, onEvent, onChange } = components;
-    this.#init = init;
-    this.#components = components;
-    this.#blobBytesMax = config.blobBytesMax;
     const use = new MachineUse({
       pids: () => [process.pid, ...(session()?.enginePids ?? [])],
       othersMs: (pids) => session() && othersMs(pids),
     });
-    this.#rest = new RestWatch(
+    super(
       { directory: config.directory, change, trains: trainsWith(config), ...(bounds && { bounds }) },
       {
         machine: { now: () => new Date(clock.wallMs()), isOnBattery, isUsed: () => use.isUsed(clock.now()) },
@@ -57,14 +53,9 @@ export class LimitsWatch {
         },
       },
     );
-  }
-
-  get limits(): PeerLimits {
-    return this.#rest.limits;
-  }
-
-  get rest(): Rest | undefined {
-    return this.#rest.rest;
+    this.#init = init;
+    this.#components = components;
+    this.#blobBytesMax = config.blobBytesMax;
   }
 
   /** How much blobs may take at the moment; `null`: all stay. */
@@ -72,24 +63,11 @@ export class LimitsWatch {
     return this.#init.config.archive ? null : this.#blobBytesMax;
   }
 
-  start(): void {
-    this.#rest.start();
-  }
-
-  change(change: Partial<OwnersWish>): void {
-    this.#rest.change(change);
-  }
-
-  /** Something is wrong, or is well again, that keeps the peer from training. */
-  note(rest: Rest, isSo: boolean): void {
-    this.#rest.note(rest, isSo);
-  }
-
   /** To be called now and then. */
-  look(): void {
+  tick(): void {
     const { clock, commands } = this.#components;
-    commands.poll({ limits: (wish) => this.#rest.take(wish) });
-    this.#rest.look();
+    commands.poll({ limits: (wish) => this.take(wish) });
+    this.look();
     if (clock.now() - this.#diskMs < diskEveryMs) return;
     this.#diskMs = clock.now();
     this.#lookAtDisk();
@@ -124,6 +102,6 @@ export class LimitsWatch {
     }
     if (room.isLow && !this.#disk.isLow) onEvent({ kind: 'disk-low', freeBytes, restsBelow: room.reserve });
     this.#disk = room;
-    this.#rest.note({ reason: 'disk' }, room.isFull);
+    this.note({ reason: 'disk' }, room.isFull);
   }
 }

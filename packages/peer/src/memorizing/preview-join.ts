@@ -13,14 +13,13 @@ import { checkTexts, noValidation } from '@murmuration/datasets';
 import { readModel } from '@murmuration/graph';
 import { createNetwork, type OnSend } from '@murmuration/network';
 import { explainRecipe, type RecipeValue, recipeOf, recipeWarnings, withoutUnset } from '@murmuration/recipe';
-import { openStore, processUsing, type Store, StoreError } from '@murmuration/store';
+import { existingStore, openStore, processUsing, type Store } from '@murmuration/store';
 import { removeTree } from '@murmuration/system';
 import { factsOf } from '@murmuration/training';
 import { checkCombination } from '../check-combination.ts';
 import { Admission } from '../connecting/admission.ts';
 import { rendezvousOf } from '../connecting/rendezvous.ts';
 import { visitorComponents } from '../connecting/try-network.ts';
-import { given } from '../create-peer.ts';
 import { previewBytesMax, previewSilenceMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { baseModelOf } from '../fetching/base-model-name.ts';
@@ -28,7 +27,7 @@ import { fetchHasEnded } from '../fetching/fetch-end.ts';
 import { fetchGraph, fetchSettings, fetchTokenizer } from '../fetching/fetch-run.ts';
 import { checkPatterns, settledPatterns } from '../files/saved-patterns.ts';
 import type { PeerInit } from '../peer.ts';
-import { type PeerConfig, parsePeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
+import { given, type PeerConfig, parsePeerConfig, savedConfig, trainsWith } from '../peer-config.ts';
 import { adoptedPrivacy, checkAskedPrivacy } from '../privacy/asked-privacy.ts';
 import { protectionWarnings } from '../privacy/why-protected.ts';
 import { checkRunPlan } from '../sums/plan-approval.ts';
@@ -57,15 +56,6 @@ interface PreviewInit extends PeerInit {
   readonly runId: Cid;
   readonly signal?: AbortSignal | undefined;
   readonly onSend?: OnSend | undefined;
-}
-
-function existingStore({ config: { directory }, runId }: PreviewInit): Store | undefined {
-  try {
-    return openStore({ directory, readOnly: true, runId });
-  } catch (error) {
-    if (error instanceof StoreError && error.code === 'missing') return undefined;
-    throw error;
-  }
 }
 
 async function visit(
@@ -127,7 +117,7 @@ async function checkData(
 }
 
 export async function previewJoin(init: PreviewInit): Promise<JoinPlan> {
-  const own = existingStore(init);
+  const own = existingStore(init.config.directory, init.runId);
   const directory = join(tmpdir(), `murmur-plan-${crypto.randomUUID()}`);
   let store: Store | undefined;
   try {

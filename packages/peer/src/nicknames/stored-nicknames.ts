@@ -1,15 +1,14 @@
 /** Where a data directory keeps the nickname statements that its peer has verified. */
-import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
+import { encodeCbor, type PeerId } from '@murmuration/base';
 import { parseNickname } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';
 import type { NamedPeer } from '../events/peer-status.ts';
+import { getList } from '../json-settings.ts';
 
 const setting = 'nicknames';
 
-export function loadNicknames(store: Pick<Store, 'getSetting'>): readonly Uint8Array[] {
-  const stored = store.getSetting(setting);
-  return stored ? (decodeCbor(stored) as Uint8Array[]) : [];
-}
+export const loadNicknames = (store: Pick<Store, 'getSetting'>): readonly Uint8Array[] =>
+  getList(store, setting);
 
 export const saveNicknames = (store: Pick<Store, 'putSetting'>, statements: readonly Uint8Array[]): void =>
   store.putSetting(setting, encodeCbor(statements));

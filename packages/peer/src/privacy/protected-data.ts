@@ -59,9 +59,8 @@ export const ledgerOf = (store: Pick<Store, 'getSetting'>): string =>
 /** Throws `PeerError` `spending-unknown` where a service, which lacks `MURMUR_PRIVACY_LEDGER`, would use another ledger. */
 export function checkLedgerIsRemembered(directory: string): void {
   if (!process.env.MURMUR_PRIVACY_LEDGER) return;
-  const store = openStore({ directory, readOnly: true });
+  using store = openStore({ directory, readOnly: true });
   const [{ privacy }, { ledger = usualLedger() }] = [savedConfig(store), rememberedIn(store)];
-  store.close();
   if (privacy && ledger !== privacyLedger())
     throw new PeerError(
       `A service would use the privacy account ${ledger}, not MURMUR_PRIVACY_LEDGER. ` +

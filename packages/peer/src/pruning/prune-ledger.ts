@@ -2,9 +2,10 @@
 
 import type { RunConfig } from '@murmuration/base';
 import { firstEntryAt } from '@murmuration/protocol';
+import type { NamedRun } from '@murmuration/session';
 import type { Store } from '@murmuration/store';
 import { ledgerWindow } from '../defaults.ts';
-import { baseSetting, type NamedRun, startAt } from '../ledger/ledger-base.ts';
+import { baseSetting, startAt } from '../ledger/ledger-base.ts';
 import { LedgerIndex } from '../ledger/ledger-index.ts';
 import { loadReleases } from '../releases/stored-releases.ts';
 import { isBounded } from './retention.ts';

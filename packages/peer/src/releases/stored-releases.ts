@@ -1,8 +1,9 @@
 /** Where a folder keeps which states founders have released: what its peer has heard in a setting, and its owner's in a file. */
-import { decodeCbor, encodeCbor, type RunConfig, runIdOf } from '@murmuration/base';
+import { encodeCbor, type RunConfig, runIdOf } from '@murmuration/base';
 import { areNear, type ReleasedState, ReleasedStates, readLedgerEntry } from '@murmuration/protocol';
 import { type Store, verifySignature } from '@murmuration/store';
 import { readCommand } from '../commands/commands.ts';
+import { getList } from '../json-settings.ts';
 import { knownResults } from './known-results.ts';
 
 const setting = 'releases';
@@ -12,9 +13,7 @@ type ReadStore = Pick<Store, 'getSetting' | 'directory' | 'entries'>;
 /** Loads the release statements that a peer has received or signed. The peer may be running. */
 export function loadReleases(store: Omit<ReadStore, 'entries'>, run: RunConfig): ReleasedStates {
   const releases = new ReleasedStates({ run, runId: runIdOf(run), verify: verifySignature });
-  const heard = store.getSetting(setting);
-  const statements = heard ? (decodeCbor(heard) as Uint8Array[]) : [];
-  for (const bytes of [...statements, ...(readCommand(store.directory, 'releases') ?? [])])
+  for (const bytes of [...getList(store, setting), ...(readCommand(store.directory, 'releases') ?? [])])
     releases.take(bytes);
   return releases;
 }

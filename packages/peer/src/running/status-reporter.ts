@@ -1,7 +1,8 @@
+import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { isStatisticsOnly, type PeerId, unitOf } from '@murmuration/base';
 import type { TrainProgress } from '@murmuration/training';
 import { toString as textOf } from 'uint8arrays/to-string';
-import type { Copies } from '../connecting/copies.ts';
+import type { StartedCopy } from '../connecting/copies.ts';
 import { saveStatusEveryMs, stepSilenceMaxMs } from '../defaults.ts';
 import { MetPeers } from '../events/met-peers.ts';
 import type { PeerEvent } from '../events/peer-event.ts';
@@ -11,26 +12,29 @@ import { lastStatus, saveStatus } from '../events/saved-status.ts';
 import type { LimitsWatch } from '../limits/limits-watch.ts';
 import { trainsWith } from '../peer-config.ts';
 import { retentionStatus } from '../pruning/retention.ts';
-import { type LoopDelay, measureLoopDelay } from '../session/loop-delay.ts';
 import type { Session } from '../session/session.ts';
 import type { PeerScope } from './attachment.ts';
 import { AwaitedPeers } from './awaited-peers.ts';
 
+/** The histogram of delays samples at this interval and counts it in; it is taken off again. */
+const resolutionMs = 10;
+
 interface StatusComponents extends PeerScope {
   readonly history: { readonly engineBytes?: number };
   readonly rest: Pick<LimitsWatch, 'rest' | 'blobBytesMax'>;
-  readonly copies: Pick<Copies, 'newest'>;
 }
 
 /** Builds a peer's status, emits it, and saves it for other processes. */
 export class StatusReporter {
   readonly wait: RoundWaitWatch;
-  readonly loopDelay: LoopDelay = measureLoopDelay();
+  /** How late timers of this process fire: what other peers feel when they wait for an answer. */
+  readonly loopDelay = monitorEventLoopDelay({ resolution: resolutionMs });
   readonly #components: StatusComponents;
   readonly #met: MetPeers;
   readonly #awaited: AwaitedPeers;
   #advanced: { readonly progress: TrainProgress; readonly timeMs: number } | undefined;
   #view: Session['view'] | undefined;
+  #copy: StartedCopy | undefined;
   #contributors = 0;
   #missingRound = 0;
   #savedMs = Number.NEGATIVE_INFINITY;
@@ -41,7 +45,8 @@ export class StatusReporter {
     this.#met = new MetPeers(() => clock.wallMs());
     this.#awaited = new AwaitedPeers(components.store);
     this.wait = new RoundWaitWatch(() => clock.wallMs());
-    life.defer(this.loopDelay.stop);
+    this.loopDelay.enable();
+    life.defer(() => this.loopDelay.disable());
   }
 
   /** As of the last status. */
@@ -54,6 +59,7 @@ export class StatusReporter {
     if (event.kind === 'contributed' && this.#components.config.privacy) this.save('now');
     if (event.kind === 'final-metrics' || event.kind === 'isolated') this.save('now');
     if (['converged', 'ended', 'probe'].includes(event.kind)) this.save('soon');
+    if (event.kind === 'copied') this.#copy = { address: event.address, startedMs: event.startedMs };
     if (event.kind === 'entries-missing') this.#missingRound = event.round;
     if (event.kind === 'certified') this.#contributors = event.authors.length;
     if (event.kind === 'connected' || event.kind === 'disconnected') {
@@ -77,7 +83,7 @@ export class StatusReporter {
   }
 
   read(): PeerStatus {
-    const { store, config, history, rest, limits, copies, attachments } = this.#components;
+    const { store, config, history, rest, limits, attachments } = this.#components;
     const { peer } = store.identity;
     const session = this.#components.session();
     const network = this.#components.network();
@@ -138,13 +144,13 @@ export class StatusReporter {
       retention: retentionStatus(store),
       surroundings: network?.surroundings() ?? { tried: [] },
       traffic: network?.traffic() ?? { sent: 0, received: 0, byProtocol: {} },
-      loopDelayP99Ms: this.loopDelay.p99Ms(),
+      loopDelayP99Ms: Math.max(0, this.loopDelay.percentile(99) / 1e6 - resolutionMs),
       memory: { peer: process.memoryUsage.rss(), engine: history.engineBytes ?? 0 },
       stepParts: ofEngine.stepParts,
       privacy: ofEngine.privacy,
       limits: limits(),
       rests: rest.rest,
-      copy: copies.newest,
+      copy: this.#copy,
     };
     return this.#withAwaited(
       Object.assign(status, ofEngine, ...attachments().map((each) => each.status?.())),

@@ -1,11 +1,11 @@
 /** A session's care for a long ledger: it indexes and prunes it in the background, and skips ahead when far behind. */
 import type { PeerId } from '@murmuration/base';
+import type { NamedRun } from '@murmuration/session';
 import { StoreError } from '@murmuration/store';
 import { sleep } from '../clock.ts';
 import { indexSliceMs, returnRoundsMax, skipAskEveryMs, skipStalledMs } from '../defaults.ts';
 import { PeerError } from '../errors.ts';
 import { skipAhead } from '../fetching/skip-ahead.ts';
-import type { NamedRun } from '../ledger/ledger-base.ts';
 import { LedgerIndexer } from '../ledger/ledger-indexer.ts';
 import { pruneLedger } from '../pruning/prune-ledger.ts';
 import type { EngineAttachment, EngineScope } from '../running/engine-attachment.ts';

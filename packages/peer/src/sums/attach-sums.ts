@@ -49,7 +49,7 @@ export const attachSums = (init: FrozenRowsInit, peer: PeerScope): ProcessAttach
       ...(trains && { beforeFirstSession: () => exchangeSteps(steps, network, life.fail) }),
       async afterFirstSession() {
         const components = { ...peer, network, signal: life.signal, rows, steps: trains ? steps : noSteps };
-        study = await Study.open({ runId, data: summedDataOf(run), sites }, components);
+        study = new Study({ runId, data: summedDataOf(run), sites }, components);
         isAwaited = study.status.complete;
         study.look();
       },

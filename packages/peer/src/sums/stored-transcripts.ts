@@ -4,7 +4,7 @@ import type { Store } from '@murmuration/store';
 const settingOf = (step: number): string => `transcript/${step}`;
 
 /** In the order of their steps. */
-export async function storedTranscripts(store: Pick<Store, 'getSetting'>): Promise<readonly Uint8Array[]> {
+export function storedTranscripts(store: Pick<Store, 'getSetting'>): readonly Uint8Array[] {
   const transcripts: Uint8Array[] = [];
   for (;;) {
     const next = store.getSetting(settingOf(transcripts.length));

@@ -65,12 +65,9 @@ export class Study {
   #hasBadMasks = false;
   #isComplete: boolean;
 
-  static async open(init: StudyInit, components: StudyComponents): Promise<Study> {
-    return new Study(init, components, await storedTranscripts(components.store));
-  }
-
-  private constructor(init: StudyInit, components: StudyComponents, transcripts: readonly Uint8Array[]) {
+  constructor(init: StudyInit, components: StudyComponents) {
     const { store, rows } = components;
+    const transcripts = storedTranscripts(store);
     this.#init = init;
     this.#components = components;
     this.#sums = new SecureSums(

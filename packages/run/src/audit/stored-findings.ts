@@ -17,7 +17,7 @@ export async function storedFindings(
   const data = summedDataOf(run);
   if (!sites || !data) return undefined;
   const consortium = { run: runDigest(runId), sites, verify: verifySignature };
-  const sums = (await storedTranscripts(store)).map((transcript) => openTranscript(consortium, transcript));
+  const sums = storedTranscripts(store).map((transcript) => openTranscript(consortium, transcript));
   if (sums.some(({ step }, at) => step !== at))
     throw new SecureError('The stored sums are out of order. Restore the data directory from a backup.', {
       code: 'bad-message',
