@@ -43,11 +43,10 @@ import { createNoticeProtocol } from './exchange/notice-exchange.ts';
 import { Pulls } from './exchange/pulls.ts';
 import { FeedFollower } from './feeds/feed-follower.ts';
 import { FeedServer } from './feeds/feed-server.ts';
-import type { FeedComponents, FeedNetwork, Feeds } from './feeds/feeds.ts';
+import type { FeedNetwork, Feeds } from './feeds/feeds.ts';
 import { RunGossip } from './gossip/gossip.ts';
 import { MeshWatch } from './gossip/mesh-watch.ts';
 import type { Network, NetworkComponents, NetworkInit } from './interface.ts';
-import { DialBack } from './meeting/dial-back.ts';
 import { createMeetingProtocol } from './meeting/meeting-protocol.ts';
 import { Meetings } from './meeting/meetings.ts';
 import type { Rates } from './node/byte-rate.ts';
@@ -64,6 +63,7 @@ import { VolunteerAddresses } from './pool/volunteer-addresses.ts';
 import { isolationOf } from './rendezvous/isolation.ts';
 import { isRendezvousNode } from './rendezvous/nodes.ts';
 import { type Rendezvous, startRendezvous } from './rendezvous/rendezvous.ts';
+import type { RunComponents } from './streams/ask.ts';
 import { createHandler, type RequestProtocol } from './streams/serve.ts';
 import { type Uplink, UplinkMeter } from './streams/uplink.ts';
 import { type Surroundings, SurroundingsWatch } from './surroundings.ts';
@@ -82,7 +82,6 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
   readonly crowd: Crowd;
   readonly #addresses: VolunteerAddresses;
   readonly #node: Node;
-  readonly #limits: NetworkLimits;
   readonly #meter: TrafficMeter;
   readonly #uplink: UplinkMeter = new UplinkMeter();
   readonly #pulls: Pulls;
@@ -94,9 +93,8 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
   readonly #stopping: AbortController;
   readonly #surroundings: SurroundingsWatch;
   readonly #redial: Redial;
-  readonly #onSend: OnSend;
-  readonly #copies: RequestProtocol;
-  readonly #feedComponents: FeedComponents;
+  /** What all protocols and loops of this node work with. */
+  readonly #shared: Shared;
   readonly #isExcluded: PoolNetworkInit['isExcluded'];
   #feedServer: FeedServer | undefined;
   #followers: readonly FeedFollower[] = [];
@@ -109,29 +107,11 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
     const topic = topicOf(init.runId);
     this.peer = node.peerId.toString() as PeerId;
     this.#node = node;
-    this.#limits = parts.limits;
     this.#meter = parts.meter;
     this.#conduct = parts.conduct;
     this.#stopping = parts.stopping;
     this.#surroundings = parts.surroundings;
-    this.#copies = parts.copies;
     this.#isExcluded = init.isExcluded;
-    this.#onSend = (message) => {
-      if (message.to) this.crowd.noteUse(message.to);
-      components.onSend?.(message);
-    };
-    this.#pulls = new Pulls(
-      { runId: init.runId, notices: components.notices, signal: parts.stopping.signal },
-      {
-        node,
-        conduct: parts.conduct,
-        limits: parts.limits,
-        onSend: this.#onSend,
-        rate: parts.meter.down,
-        connected: () => [...this.connected(), ...(this.#fetchesFromVolunteers ? this.volunteers() : [])],
-        route: (pull, sources, signal) => this.crowd.fetch(pull, sources, signal),
-      },
-    );
     this.#gossip = new RunGossip(
       node.services.gossip,
       topic,
@@ -159,93 +139,81 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
         components.onDisconnect?.(peer);
       },
     });
-    this.#feedComponents = {
+    const onSend: OnSend = (message) => {
+      if (message.to) this.crowd.noteUse(message.to);
+      components.onSend?.(message);
+    };
+    const shared = {
+      ...parts,
       runId: init.runId,
       node,
-      conduct: parts.conduct,
-      limits: parts.limits,
-      onSend: this.#onSend,
       peers: this.#peers,
-      meter: parts.meter,
+      onSend,
       signal: parts.stopping.signal,
     };
+    const { own, near, reachability } = parts.surroundings;
+    this.#shared = shared;
+    this.#pulls = new Pulls({
+      ...shared,
+      notices: components.notices,
+      rate: parts.meter.down,
+      connected: () => [...this.connected(), ...(this.#fetchesFromVolunteers ? this.volunteers() : [])],
+      route: (pull, sources, signal) => this.crowd.fetch(pull, sources, signal),
+    });
     this.#addresses = new VolunteerAddresses(node);
     this.crowd = new Crowd({
-      ...this.#feedComponents,
-      peers: this.#peers,
-      near: parts.surroundings.near,
+      ...shared,
+      near,
       isMember: (peer) => components.isMember?.(peer) ?? false,
       seek: () => this.#seek(),
     });
     this.#redial = new Redial({
-      node,
-      limits: parts.limits,
+      ...shared,
       random: createRandom(`${this.peer}/redial`),
-      signal: parts.stopping.signal,
       crowd: this.crowd,
       isOfOtherRun: (peer) => this.#meetings.isOfOtherRun(peer),
       onDial: (report) => components.onDial?.(report),
     });
     this.#discovery = new Discovery(init.runId, {
-      node,
-      peers: this.#peers,
-      limits: parts.limits,
+      ...shared,
       random: createRandom(`${this.peer}/discovery`),
       isVisitor: () => !this.#gossip.takesPart,
       crowd: this.crowd,
-      signal: parts.stopping.signal,
     });
-    const { own, near, reachability } = parts.surroundings;
-    this.#meetings = new Meetings(
-      { runId: init.runId, random: createRandom(`${this.peer}/meetings`), signal: parts.stopping.signal },
-      {
-        node,
-        conduct: parts.conduct,
-        limits: parts.limits,
-        onSend: this.#onSend,
-        peers: this.#peers,
-        own,
-        near,
-        reachability,
-        meet: (peer) => this.meet(peer),
-      },
-    );
+    this.#meetings = new Meetings({
+      ...shared,
+      random: createRandom(`${this.peer}/meetings`),
+      own,
+      near,
+      reachability,
+      meet: (peer) => this.meet(peer),
+    });
   }
 
   async start(init: PoolNetworkInit, components: NetworkComponents): Promise<void> {
-    const { signal } = this.#stopping;
+    const shared = this.#shared;
+    const { limits, copies, signal } = shared;
     const known = (init.knownAddresses ?? []).filter(isAddress);
-    const served = {
-      conduct: this.#conduct,
-      limits: this.#limits,
-      onSend: this.#onSend,
-      signal,
-      rankOf: (peer: string) => this.crowd.rankOf(peer),
-    };
+    const served = { ...shared, rankOf: (peer: string) => this.crowd.rankOf(peer) };
     const paced = { ...served, rate: this.#meter.up };
     const streams = {
-      maxInboundStreams: this.#limits.servedStreamsPerPeer,
+      maxInboundStreams: limits.servedStreamsPerPeer,
       maxOutboundStreams: outboundStreamsMax,
     };
     const blobs = createBlobProtocol(this.crowd.sources.holding(components.blobs), served, (transfer) =>
       this.#uplink.note(transfer),
     );
     const pool = createPoolProtocol(async (from, request) => this.#servePool(from, request));
-    const ledger = createLedgerProtocol(init.runId, components.ledger, this.#conduct, this.#limits, (ms) =>
+    const ledger = createLedgerProtocol(init.runId, components.ledger, this.#conduct, limits, (ms) =>
       waitAtMost(ms, signal),
     );
-    const meetings = createMeetingProtocol({
-      runId: init.runId,
-      node: this.#node,
-      peers: this.#peers,
-      dialBack: new DialBack(this.#node, signal),
-    });
+    const meetings = createMeetingProtocol(shared);
     this.#peers.start(known);
     if (!init.isVisitor && !init.awaitsRole) this.#gossip.start();
     await this.#node.handle(blobProtocol, createHandler(blobs, paced), streams);
     await this.#node.handle(ledgerProtocol, createHandler(ledger, paced), streams);
     await this.#node.handle(meetingProtocol, createHandler(meetings, served), streams);
-    await this.#node.handle(copyProtocol, createHandler(this.#copies, served), streams);
+    await this.#node.handle(copyProtocol, createHandler(copies, served), streams);
     await this.#node.handle(poolProtocol, createHandler(pool, served), streams);
     if (components.notices) {
       const notices = createNoticeProtocol(init.runId, components.notices, (peer, bytes) =>
@@ -254,20 +222,16 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
       await this.#node.handle(noticeProtocol, createHandler(notices, served), streams);
     }
     this.#rendezvous = await startRendezvous(init, {
-      node: this.#node,
+      ...shared,
       crowd: this.crowd,
       isExcluded: init.isExcluded,
-      onSend: this.#onSend,
-      signal,
     });
     this.#redial.keep(ofPeers(init.bootstrap), true);
     this.dialKnown(known);
     this.#discovery.start();
     const mesh = new MeshWatch({
-      node: this.#node,
-      peers: this.#peers,
+      ...shared,
       gossip: this.#gossip,
-      signal,
       traffic: () => this.#meter.traffic(),
       line: () => ({
         downBytesPerSecond: slower(this.#pulls.bytesPerSecond, this.#meter.down.bytesPerSecond),
@@ -400,13 +364,14 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
   }
 
   async publish(bytes: Uint8Array): Promise<void> {
-    this.#assertRunning();
+    if (this.#stopping.signal.aborted) throw new NetworkError('the network is stopped', { code: 'stopped' });
     if (!this.crowd.isVolunteer) await this.#gossip.publish(bytes);
   }
 
   fetchBlob: Network['fetchBlob'] = (cid, options) => this.#pulls.fetchBlob(cid, options);
-  downloadBlob: Network['downloadBlob'] = (cid, sink, options) =>
-    this.#pulls.downloadBlob(cid, sink, options);
+  downloadBlob: Network['downloadBlob'] = async (cid, sink, options) => {
+    await this.#pulls.fetchBlob(cid, options, sink);
+  };
   fetchEntries: Network['fetchEntries'] = (peer, from, options) =>
     this.crowd.needing([peer], () => this.#pulls.fetchEntries(peer, from, options));
   fetchEpochs: Network['fetchEpochs'] = (peer, from, options) => this.#pulls.fetchEpochs(peer, from, options);
@@ -416,11 +381,11 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
   exchangeNotices: Network['exchangeNotices'] = (peer) => this.#pulls.exchangeNotices(peer);
 
   async carryFeeds(feeds: Feeds): Promise<void> {
-    this.#feedServer = new FeedServer(feeds, this.#feedComponents);
+    this.#feedServer = new FeedServer(feeds, this.#shared);
     await this.#feedServer.start();
     this.#followers = feeds.sites
       .filter((site) => site !== this.peer)
-      .map((site) => new FeedFollower(site, feeds, this.#feedComponents));
+      .map((site) => new FeedFollower(site, feeds, this.#shared));
     this.#node.addEventListener('connection:open', ({ detail }) => {
       const peer = detail.remotePeer.toString() as PeerId;
       if (this.#peers.has(peer)) for (const follower of this.#followers) follower.met(peer);
@@ -454,10 +419,6 @@ class RunNetwork implements FeedNetwork, PoolNetwork {
       connection.abort(new NetworkError('the node is stopping', { code: 'stopped' }));
     await Promise.all([stopped, this.#rendezvous?.stop?.()]);
   }
-
-  #assertRunning(): void {
-    if (this.#stopping.signal.aborted) throw new NetworkError('the network is stopped', { code: 'stopped' });
-  }
 }
 
 interface Parts {
@@ -467,6 +428,11 @@ interface Parts {
   readonly conduct: Conduct;
   readonly stopping: AbortController;
   readonly surroundings: SurroundingsWatch;
+}
+
+interface Shared extends Parts, RunComponents {
+  readonly peers: RunPeers;
+  readonly onSend: OnSend;
 }
 
 /**
@@ -512,19 +478,14 @@ export async function createRunNetwork(
   const start = newStart(Date.now());
   let copyGuard: CopyGuard | undefined;
   const node: Node = await startNode({
-    runId: init.runId,
+    ...init,
     key,
     start,
-    secret: init.secret,
     release: init.release ?? thisRelease,
-    listen: init.listen,
-    tls: init.tls,
     own: surroundings.own,
-    mdns: init.mdns,
     topic: topicOf(init.runId),
     limits,
     meter,
-    isExcluded: init.isExcluded,
     gater: {
       denyDialMultiaddr: surroundings.denyDialMultiaddr,
       denyDialPeer: (peer) => isRefused(peer) || network?.crowd.wants(peer.toString()) === false,
@@ -537,11 +498,14 @@ export async function createRunNetwork(
       network?.meet(peer);
     },
   });
-  copyGuard = new CopyGuard(
-    init.runId,
-    { node, conduct, limits, onSend: components.onSend },
-    stopping.signal,
-  );
+  copyGuard = new CopyGuard({
+    runId: init.runId,
+    node,
+    conduct,
+    limits,
+    onSend: components.onSend,
+    signal: stopping.signal,
+  });
   const copies = createCopyProtocol({
     runId: init.runId,
     start,

@@ -27,6 +27,12 @@ export function isAddress(text: string): boolean {
   }
 }
 
+/** An address in a peer's message of this kind, or `NetworkError` `bad-message`. */
+export function addressIn(value: unknown, kind: string): Multiaddr {
+  if (typeof value === 'string' && value.length <= 512 && isAddress(value)) return multiaddr(value);
+  throw new NetworkError(`${kind}: expected an address`, { code: 'bad-message' });
+}
+
 /** From where an address can be dialled: anywhere, the same local network, or the same machine. */
 export type Reach = 'public' | 'local' | 'loopback';
 

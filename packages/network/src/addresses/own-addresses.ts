@@ -3,11 +3,13 @@
  * owner says, what a router maps, and what a peer has confirmed by dialling back. On the internet only public ones are
  * told: a private address means somebody else's machine there. A peer that sees nobody but its own network tells all.
  */
+
 import type { PeerId } from '@libp2p/interface';
 import { isLoopback } from '@libp2p/utils';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import { ownAddressesMax } from '../defaults.ts';
 import { createLog } from '../log.ts';
+import { setNewest } from '../set-newest.ts';
 import { bare, isPublic } from './address.ts';
 
 const log = createLog('network:addresses');
@@ -81,10 +83,7 @@ export class OwnAddresses {
     this.#unreached.delete(bare(address));
     if (this.listened().some((listened) => bare(listened) === bare(address))) return;
     log(() => `${bare(address)}: ${how}`);
-    this.#learned.delete(bare(address));
-    this.#learned.set(bare(address), address);
-    const [oldest] = this.#learned.keys();
-    if (this.#learned.size > ownAddressesMax && oldest !== undefined) this.#learned.delete(oldest);
+    setNewest(this.#learned, bare(address), address, ownAddressesMax);
   }
 
   /** An address that others have tried in vain: nobody is sent there. */

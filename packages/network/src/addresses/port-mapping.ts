@@ -38,20 +38,15 @@ async function byPmp(port: number, signal: AbortSignal): Promise<PortMapping> {
   const { gateway } = await gateway4async();
   const client = new NatPmp(gateway);
   try {
-    return await limited(pmpMs, signal, (either) =>
-      Promise.race([
-        aborted(either),
-        (async () => {
-          const { public: external } = await client.portMapping({
-            public: port,
-            private: port,
-            type: 'tcp',
-            ttl: mappingSeconds,
-          });
-          return mapped(await client.externalIp(), external, 'NAT-PMP');
-        })(),
-      ]),
-    );
+    return await abandoning(pmpMs, signal, async () => {
+      const { public: external } = await client.portMapping({
+        public: port,
+        private: port,
+        type: 'tcp',
+        ttl: mappingSeconds,
+      });
+      return mapped(await client.externalIp(), external, 'NAT-PMP');
+    });
   } finally {
     await client.close();
   }
@@ -62,23 +57,18 @@ async function byUpnp(port: number, signal: AbortSignal): Promise<PortMapping> {
   const client = new NatUpnp({ permanentFallback: true });
   let router: string | undefined;
   try {
-    return await limited(upnpMs, signal, (either) =>
-      Promise.race([
-        aborted(either),
-        (async () => {
-          const { gateway } = await client.findGateway();
-          router = await routerName(gateway.url, either).catch(() => undefined);
-          await client.portMapping({
-            public: port,
-            private: port,
-            protocol: 'TCP',
-            ttl: mappingSeconds,
-            description: 'murmuration',
-          });
-          return { ...mapped(await client.externalIp(), port, 'UPnP'), ...(router && { router }) };
-        })(),
-      ]),
-    );
+    return await abandoning(upnpMs, signal, async (either) => {
+      const { gateway } = await client.findGateway();
+      router = await routerName(gateway.url, either).catch(() => undefined);
+      await client.portMapping({
+        public: port,
+        private: port,
+        protocol: 'TCP',
+        ttl: mappingSeconds,
+        description: 'murmuration',
+      });
+      return { ...mapped(await client.externalIp(), port, 'UPnP'), ...(router && { router }) };
+    });
   } catch (error) {
     if (router === undefined) throw error;
     return { reason: 'the router does not allow port forwarding by UPnP', router };
@@ -92,6 +82,10 @@ const aborted = (signal: AbortSignal): Promise<never> =>
     if (signal.aborted) reject(signal.reason);
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });
   });
+
+/** The libraries take no signal, so their work is left behind when the time is over. */
+const abandoning: typeof limited = (ms, signal, work) =>
+  limited(ms, signal, (either) => Promise.race([aborted(either), work(either)]));
 
 /** Asks for a port; never rejects. */
 export async function mapPort(port: number, signal: AbortSignal): Promise<PortMapping> {

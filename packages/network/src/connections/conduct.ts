@@ -3,9 +3,10 @@
  * few broken messages are forgiven, then the peer is refused for a while; a byte budget that refills with time slows
  * down whoever asks too much.
  */
-import type { NetworkLimits } from '../defaults.ts';
-import { offencesMax, offendersMax, refusalMs } from '../defaults.ts';
+
+import { type NetworkLimits, offencesMax, offendersMax, refusalMs } from '../defaults.ts';
 import { createLog, shortName } from '../log.ts';
+import { setNewest } from '../set-newest.ts';
 
 const log = createLog('network:peers');
 
@@ -50,9 +51,7 @@ export class Conduct {
     record.offences++;
     record.lastMs = now;
     log(() => `${shortName(peer)} sent a malformed message (${record.offences} within a minute)`);
-    this.#records.delete(peer);
-    this.#records.set(peer, record);
-    evictOldest(this.#records);
+    setNewest(this.#records, peer, record, offendersMax);
     if (record.offences < offencesMax || record.refusedUntilMs > now) return;
     record.refusedUntilMs = now + refusalMs;
     log(() => `${shortName(peer)} is blocked for a minute`);
@@ -70,15 +69,7 @@ export class Conduct {
     const budget = this.#budgets.get(peer) ?? { bytes: perSecond, atMs: now };
     budget.bytes = Math.min(perSecond, budget.bytes + ((now - budget.atMs) / 1_000) * perSecond) - bytes;
     budget.atMs = now;
-    this.#budgets.delete(peer);
-    this.#budgets.set(peer, budget);
-    evictOldest(this.#budgets);
+    setNewest(this.#budgets, peer, budget, offendersMax);
     return budget.bytes >= 0 ? 0 : (-budget.bytes / perSecond) * 1_000;
   }
-}
-
-function evictOldest(map: Map<string, unknown>): void {
-  if (map.size <= offendersMax) return;
-  const oldest = map.keys().next();
-  if (!oldest.done) map.delete(oldest.value);
 }

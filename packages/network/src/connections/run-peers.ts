@@ -6,6 +6,7 @@
  * Each direction has its own stream. A subscription may arrive before ours is open, and gossipsub drops what is
  * published in between. So a peer counts as connected only once both are there.
  */
+
 import type { Address, Libp2pEvents } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { isPrivate } from '@libp2p/utils';
@@ -16,6 +17,7 @@ import { knownAddressesPerPeer, knownPeersMax, streamPollMs } from '../defaults.
 import { createLog, shortName } from '../log.ts';
 import { parseAgent } from '../node/agent.ts';
 import type { Node } from '../node/node.ts';
+import { setNewest } from '../set-newest.ts';
 
 const log = createLog('network:peers');
 
@@ -196,10 +198,7 @@ export class RunPeers {
         const text = multiaddr.toString();
         return text.includes('/p2p/') ? text : `${text}/p2p/${peer}`;
       });
-    this.#known.delete(peer);
-    this.#known.set(peer, texts);
-    const oldest = this.#known.keys().next();
-    if (this.#known.size > knownPeersMax && !oldest.done) this.#known.delete(oldest.value);
+    setNewest(this.#known, peer, texts, knownPeersMax);
   }
 
   readonly #watch = (): void => {

@@ -7,14 +7,14 @@
  *   an older murmur  names no start, and is let through
  */
 import type { Connection, Libp2pEvents } from '@libp2p/interface';
-import type { Cid, PeerId } from '@murmuration/base';
+import type { PeerId } from '@murmuration/base';
 import { closeIfDead } from '../connections/close-if-dead.ts';
 import { aliveMs, copyBytesMax, copyProtocol } from '../defaults.ts';
 import { limited } from '../limited.ts';
 import { createLog, shortName } from '../log.ts';
 import { parseStart } from '../node/agent.ts';
 import { isEarlier, type NodeStart } from '../node/node-start.ts';
-import { type AskComponents, ask } from '../streams/ask.ts';
+import { ask, type RunComponents } from '../streams/ask.ts';
 import { type CopyRequest, decodeCopyAnswer, encodeCopyRequest } from './copy-wire.ts';
 
 const log = createLog('network:peers');
@@ -25,16 +25,12 @@ interface Node {
 }
 
 export class CopyGuard {
-  readonly #runId: Cid;
-  readonly #components: AskComponents;
-  readonly #signal: AbortSignal;
+  readonly #components: RunComponents;
   readonly #starts = new WeakMap<Connection, Promise<NodeStart | undefined>>();
   readonly #wake = new WeakMap<Connection, (start: NodeStart | undefined) => void>();
 
-  constructor(runId: Cid, components: AskComponents, signal: AbortSignal) {
-    this.#runId = runId;
+  constructor(components: RunComponents) {
     this.#components = components;
-    this.#signal = signal;
     components.node.addEventListener('peer:identify', this.#onIdentify);
   }
 
@@ -88,7 +84,7 @@ export class CopyGuard {
     const ofSecond = await this.#show(second, first).catch(() => undefined);
     const ofFirst = await this.#show(first, second, ofSecond).catch(() => undefined);
     if (!ofFirst) {
-      await closeIfDead(first.connection, this.#signal);
+      await closeIfDead(first.connection, this.#components.signal);
       return false;
     }
     log(() => `two copies of ${shortName(peer)} are running: disconnecting the later one`);
@@ -105,11 +101,11 @@ export class CopyGuard {
       address: other.connection.remoteAddr,
       ...(proof && { proof }),
     };
-    return limited(aliveMs, this.#signal, (signal) =>
+    return limited(aliveMs, this.#components.signal, (signal) =>
       ask(
         {
           protocol: copyProtocol,
-          request: encodeCopyRequest(this.#runId, request),
+          request: encodeCopyRequest(this.#components.runId, request),
           answerMax: copyBytesMax,
           peer: connection.remotePeer.toString() as PeerId,
           connection,

@@ -7,8 +7,10 @@
  *   answer   { proof }  or  { refused: 'other-run' }
  *                                              proof: a signature, by the key of both, over their two starts
  */
-import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
+
+import type { Multiaddr } from '@multiformats/multiaddr';
 import { type Cid, encodeCbor } from '@murmuration/base';
+import { addressIn } from '../addresses/address.ts';
 import { NetworkError } from '../errors.ts';
 import { isStart, type NodeStart } from '../node/node-start.ts';
 import { decodeObject } from '../streams/ask.ts';
@@ -50,14 +52,12 @@ export function decodeCopyRequest(bytes: Uint8Array): CopyRequest {
   const { run, other, address, proof } = decodeObject(bytes, 'copy request');
   if (typeof run !== 'string') throw broken('a run');
   if (!isStart(other)) throw broken('the start of a node');
-  if (typeof address !== 'string' || address.length > 512) throw broken('an address');
-  let where: Multiaddr;
-  try {
-    where = multiaddr(address);
-  } catch {
-    throw broken('an address');
-  }
-  return { run, other, address: where, ...(proof !== undefined && { proof: proofOf(proof) }) };
+  return {
+    run,
+    other,
+    address: addressIn(address, 'copy'),
+    ...(proof !== undefined && { proof: proofOf(proof) }),
+  };
 }
 
 export const encodeCopyAnswer = (proof: Uint8Array): Uint8Array => encodeCbor({ proof });

@@ -9,7 +9,6 @@ import { blobChunkBytes, type Cid, hasManifest, type PeerId } from '@murmuration
 import { decode, encode } from 'it-length-prefixed';
 import { pipe } from 'it-pipe';
 import type { Uint8ArrayList } from 'uint8arraylist';
-import type { Conduct } from '../connections/conduct.ts';
 import {
   answerBytesMax,
   blobProtocol,
@@ -23,11 +22,10 @@ import {
 import { NetworkError, type NetworkErrorCode, reasonOf } from '../errors.ts';
 import { createLog, shortName } from '../log.ts';
 import type { ByteRate } from '../node/byte-rate.ts';
-import type { AskComponents } from '../streams/ask.ts';
-import { duplexOf, type StreamDuplex } from '../streams/duplex.ts';
+import { type AskComponents, judged } from '../streams/ask.ts';
+import { StreamDuplex } from '../streams/duplex.ts';
 import { openStream } from '../streams/open-stream.ts';
 import { plainBytes } from '../streams/plain-bytes.ts';
-import { isOffence } from '../streams/serve.ts';
 import { decodeAnswer, encodeRequest } from './blob-wire.ts';
 import { type ChunkSink, type Piece, Pieces } from './pieces.ts';
 import type { Turns } from './turns.ts';
@@ -99,7 +97,7 @@ export async function fetchBlob(init: FetchInit, components: FetchComponents): P
     const signal = AbortSignal.any([init.signal, done.signal, stop.signal]);
     const onOpen = (duplex: StreamDuplex): void => {
       const opened = active.get(source);
-      if (opened) opened.silentMs = duplex.silentMs;
+      if (opened) opened.silentMs = () => duplex.silentMs();
     };
     const onBytes = (bytes: number): void => {
       bytesFrom.set(source, (bytesFrom.get(source) ?? 0) + bytes);
@@ -210,7 +208,7 @@ async function pullFrom(
       });
   };
   const { stream, leave } = await enter(source, signal, { node, turns });
-  const duplex = duplexOf(stream, {
+  const duplex = new StreamDuplex(stream, {
     bufferMax: (limits.requestWindow + 1) * (answerBytesMax + framingBytesMax),
     stallMs: limits.stallMs,
     expecting: () => outstanding.length > 0,
@@ -227,7 +225,15 @@ async function pullFrom(
     if (!pieces.settled)
       throw new NetworkError(`${source} does not have all of ${init.cid}`, { code: 'unavailable', source });
   } catch (error) {
-    throw judged(error, source, answerMax, duplex.failure(), conduct);
+    // An honest source may have more than the caller allows.
+    const isTooLong = Object(error).name === 'InvalidDataLengthError' && answerMax < answerBytesMax;
+    const isEnded = ['aborted', 'timeout'].includes(duplex.failure()?.code ?? '');
+    if (isTooLong && !isEnded)
+      throw new NetworkError(`${source} announced more than ${answerMax - 1} bytes`, {
+        code: 'too-long',
+        source,
+      });
+    throw judged(error, source, duplex, conduct);
   } finally {
     over = true;
     for (const piece of outstanding) pieces.giveBack(piece, source, true);
@@ -250,31 +256,6 @@ async function enter(
     leave();
     throw error;
   }
-}
-
-/** The typed reason of a failed pull; what only a liar sends is held against the source. */
-function judged(
-  error: unknown,
-  source: PeerId,
-  answerMax: number,
-  failure: NetworkError | undefined,
-  conduct: Conduct,
-): NetworkError {
-  if (failure?.code === 'aborted' || failure?.code === 'timeout') return failure;
-  const name = error instanceof Error ? error.name : '';
-  if (name === 'InvalidDataLengthError' && answerMax < answerBytesMax)
-    return new NetworkError(`${source} announced more than ${answerMax - 1} bytes`, {
-      code: 'too-long',
-      source,
-    });
-  const lied = isOffence(error);
-  if (lied) conduct.offend(source);
-  if (error instanceof NetworkError) return error;
-  return new NetworkError(
-    `${source} sent a malformed response: ${reasonOf(error)}`,
-    { code: lied ? 'bad-message' : 'unavailable', source },
-    { cause: error },
-  );
 }
 
 function unavailable(init: FetchInit, failures: readonly Failure[]): NetworkError {

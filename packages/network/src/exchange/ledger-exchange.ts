@@ -17,7 +17,7 @@ import {
 } from '../defaults.ts';
 import { NetworkError, reasonOf } from '../errors.ts';
 import { createLog, shortName } from '../log.ts';
-import { type AskComponents, ask, decodeObject } from '../streams/ask.ts';
+import { ask, decodeObject, type RunComponents } from '../streams/ask.ts';
 import type { RequestProtocol } from '../streams/serve.ts';
 import type { AnswerSize } from './answer-size.ts';
 
@@ -166,37 +166,48 @@ export function createLedgerProtocol(
   };
 }
 
-const answerMaxOf = (limits: NetworkLimits): number => limits.entriesBytesMax + answerOverheadBytesMax;
+function askLedger<Answer>(
+  peer: PeerId,
+  wish: object,
+  read: (answer: Uint8Array) => Answer,
+  components: RunComponents,
+): Promise<Answer> {
+  const { runId: run, limits, signal } = components;
+  const answerMax = limits.entriesBytesMax + answerOverheadBytesMax;
+  return ask(
+    { protocol: ledgerProtocol, request: { run, ...wish }, answerMax, peer, signal },
+    read,
+    components,
+  );
+}
 
 export interface FetchEntriesInit {
-  readonly runId: Cid;
   readonly peer: PeerId;
   readonly from: number;
-  readonly countMax: number;
+  readonly countMax?: number | undefined;
   readonly opening?: Cid | undefined;
   /** Sizes the answer to the line; absent: as much as one answer holds. */
   readonly size?: AnswerSize | undefined;
-  readonly signal: AbortSignal;
 }
 
 /** Ledger entries from one peer. `NetworkError` `unavailable` | `bad-message` | `timeout` | `aborted`. */
 export async function fetchEntries(
   { size, ...init }: FetchEntriesInit,
-  components: AskComponents,
+  components: RunComponents,
 ): Promise<Entry[]> {
   const { limits } = components;
-  const countMax = Math.min(init.countMax, limits.entriesMax);
+  const countMax = Math.min(init.countMax ?? Number.POSITIVE_INFINITY, limits.entriesMax);
   const bytesMax = size?.bytes ?? limits.entriesBytesMax;
-  const request = {
-    run: init.runId,
+  const wish = {
     from: init.from,
     count: countMax,
     bytes: bytesMax,
     ...(init.opening && { opening: init.opening }),
   };
   const askedMs = performance.now();
-  const { entries, bytes } = await ask(
-    { protocol: ledgerProtocol, request, answerMax: answerMaxOf(limits), ...init },
+  const { entries, bytes } = await askLedger(
+    init.peer,
+    wish,
     (answer) => ({ entries: decodeEntries(answer, init.from, countMax), bytes: answer.length }),
     components,
   ).catch((error: unknown) => {
@@ -216,22 +227,11 @@ export async function fetchEntries(
 }
 
 /** The ledger state after a height's block from one peer. Rejects like `fetchEntries`. */
-export function fetchState(
-  init: {
-    readonly runId: Cid;
-    readonly peer: PeerId;
-    readonly height: number;
-    readonly signal: AbortSignal;
-  },
-  components: AskComponents,
-): Promise<Uint8Array | undefined> {
-  const request = { run: init.runId, state: init.height };
-  return ask(
-    { protocol: ledgerProtocol, request, answerMax: answerMaxOf(components.limits), ...init },
-    decodeState,
-    components,
-  );
-}
+export const fetchState = (
+  peer: PeerId,
+  height: number,
+  components: RunComponents,
+): Promise<Uint8Array | undefined> => askLedger(peer, { state: height }, decodeState, components);
 
 function decodeEpochs(answer: Uint8Array): EpochsPage | undefined {
   const { epochs, height } = decodeObject(answer, 'ledger answer');
@@ -244,14 +244,8 @@ function decodeEpochs(answer: Uint8Array): EpochsPage | undefined {
 }
 
 /** Rejects like `fetchEntries`. */
-export function fetchEpochs(
-  init: Pick<FetchEntriesInit, 'runId' | 'peer' | 'from' | 'signal'>,
-  components: AskComponents,
-): Promise<EpochsPage | undefined> {
-  const request = { run: init.runId, state: 0, epochs: init.from };
-  return ask(
-    { protocol: ledgerProtocol, request, answerMax: answerMaxOf(components.limits), ...init },
-    decodeEpochs,
-    components,
-  );
-}
+export const fetchEpochs = (
+  peer: PeerId,
+  from: number,
+  components: RunComponents,
+): Promise<EpochsPage | undefined> => askLedger(peer, { state: 0, epochs: from }, decodeEpochs, components);

@@ -7,7 +7,7 @@ import { type Cid, encodeCbor, type PeerId } from '@murmuration/base';
 import { noticeBytesMax, noticeProtocol, noticesMax } from '../defaults.ts';
 import { NetworkError } from '../errors.ts';
 import { createLog, shortName } from '../log.ts';
-import { type AskComponents, ask, decodeObject } from '../streams/ask.ts';
+import { ask, decodeObject, type RunComponents } from '../streams/ask.ts';
 import type { RequestProtocol } from '../streams/serve.ts';
 
 const log = createLog('network:notices');
@@ -77,11 +77,8 @@ export const createNoticeProtocol = (
 });
 
 /** Tells a peer our notices, and takes its own. Rejects like `ask`, for a peer that does not know the protocol, too. */
-export function exchangeNotices(
-  { runId, peer, signal }: { readonly runId: Cid; readonly peer: PeerId; readonly signal: AbortSignal },
-  notices: Notices,
-  components: AskComponents,
-): Promise<void> {
+export function exchangeNotices(peer: PeerId, notices: Notices, components: RunComponents): Promise<void> {
+  const { runId, signal } = components;
   const request = { run: runId, notices: notices.list() };
   return ask(
     { protocol: noticeProtocol, request, answerMax: noticeBytesMax, peer, signal },

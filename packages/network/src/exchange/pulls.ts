@@ -1,11 +1,13 @@
 /** What this node asks of others: blobs from whoever has them, ledger entries, states and notices from one peer. */
+
 import { type Cid, createRandom, digestOfCid, type PeerId, type Random } from '@murmuration/base';
 import { NetworkError } from '../errors.ts';
+import type { Network } from '../interface.ts';
 import type { ByteRate } from '../node/byte-rate.ts';
-import type { AskComponents } from '../streams/ask.ts';
+import type { RunComponents } from '../streams/ask.ts';
 import { AnswerSize } from './answer-size.ts';
-import { type DownloadProgress, fetchBlob } from './blob-client.ts';
-import { type Entry, type EpochsPage, fetchEntries, fetchEpochs, fetchState } from './ledger-exchange.ts';
+import { type FetchComponents, fetchBlob } from './blob-client.ts';
+import { fetchEntries, fetchEpochs, fetchState } from './ledger-exchange.ts';
 import { exchangeNotices, type Notices } from './notice-exchange.ts';
 import type { ChunkSink } from './pieces.ts';
 import { Turns } from './turns.ts';
@@ -29,24 +31,13 @@ function shuffled(peers: readonly PeerId[], random: Random): PeerId[] {
   return order;
 }
 
-interface BlobOptions {
-  readonly bytesMax: number;
-  readonly from?: readonly PeerId[];
-  readonly signal?: AbortSignal;
-  onProgress?(progress: DownloadProgress): void;
-}
+type BlobOptions = Parameters<Network['fetchBlob']>[1];
 
 /** One attempt at a blob. */
 export type PullFrom = (sources: readonly PeerId[], signal: AbortSignal) => Promise<Uint8Array>;
 
-export interface PullsInit {
-  readonly runId: Cid;
+export interface PullsComponents extends RunComponents {
   readonly notices: Notices | undefined;
-  /** Aborted when the node stops. */
-  readonly signal: AbortSignal;
-}
-
-export interface PullsComponents extends AskComponents {
   /** What requests for blobs wait for. */
   readonly rate: ByteRate;
   connected(): readonly PeerId[];
@@ -55,15 +46,13 @@ export interface PullsComponents extends AskComponents {
 }
 
 export class Pulls {
-  readonly #init: PullsInit;
   readonly #components: PullsComponents;
   readonly #answerSize: AnswerSize;
   readonly #turns: Turns;
   readonly #self: PeerId;
   readonly #random: Random;
 
-  constructor(init: PullsInit, components: PullsComponents) {
-    this.#init = init;
+  constructor(components: PullsComponents) {
     this.#components = components;
     this.#answerSize = new AnswerSize(components.limits.entriesBytesMax);
     this.#turns = new Turns(components.limits.pulledStreamsPerPeer);
@@ -76,107 +65,53 @@ export class Pulls {
     return this.#answerSize.bytesPerSecond;
   }
 
-  fetchBlob(cid: Cid, options: BlobOptions): Promise<Uint8Array> {
-    return this.#pull(cid, options);
-  }
-
-  async downloadBlob(cid: Cid, sink: ChunkSink, options: BlobOptions): Promise<void> {
-    await this.#pull(cid, options, sink);
-  }
-
-  async #pull(
-    cid: Cid,
-    { bytesMax, from = [], signal, onProgress }: BlobOptions,
-    sink?: ChunkSink,
-  ): Promise<Uint8Array> {
-    this.#assertRunning();
+  /** Into memory, unless there is a sink. */
+  async fetchBlob(cid: Cid, options: BlobOptions, sink?: ChunkSink): Promise<Uint8Array> {
+    const { bytesMax, from = [], onProgress } = options;
+    const components = { ...this.#until(options.signal), turns: this.#turns };
     digestOfCid(cid);
-    const sources = sourcesOf(from, this.#components.connected(), this.#random).filter(
+    const sources = sourcesOf(from, components.connected(), this.#random).filter(
       (peer) => peer !== this.#self,
     );
-    const components = { ...this.#components, turns: this.#turns };
     const pull: PullFrom = (sources, signal) =>
       fetchBlob({ cid, bytesMax, sources, signal, sink, onProgress }, components);
-    return this.#components.route(pull, sources, this.#signal(signal));
+    return components.route(pull, sources, components.signal);
   }
 
   /** From one peer, with the bandwidth that other downloads leave. */
-  async fetchSpare(from: PeerId, cid: Cid, { bytesMax, signal }: BlobOptions): Promise<Uint8Array> {
-    this.#assertRunning();
-    const { rate } = this.#components;
+  async fetchSpare(from: PeerId, cid: Cid, options: BlobOptions): Promise<Uint8Array> {
+    const { rate, signal, ...components } = this.#until(options.signal);
+    const spare: FetchComponents['rate'] = {
+      ready: (until) => rate.spare(until),
+      window: (usual) => (rate.bytesPerSecond === undefined ? usual : 1),
+    };
     return fetchBlob(
-      { cid, bytesMax, sources: [from], signal: this.#signal(signal) },
-      {
-        ...this.#components,
-        turns: this.#turns,
-        rate: {
-          ready: (until) => rate.spare(until),
-          window: (usual) => (rate.bytesPerSecond === undefined ? usual : 1),
-        },
-      },
+      { cid, bytesMax: options.bytesMax, sources: [from], signal },
+      { ...components, turns: this.#turns, rate: spare },
     );
   }
 
-  fetchEpochs(
-    peer: PeerId,
-    from: number,
-    options: { readonly signal?: AbortSignal } = {},
-  ): Promise<EpochsPage | undefined> {
-    this.#assertRunning();
-    return fetchEpochs(
-      { runId: this.#init.runId, peer, from, signal: this.#signal(options.signal) },
-      this.#components,
-    );
-  }
+  fetchEpochs: Network['fetchEpochs'] = (peer, from, { signal } = {}) =>
+    fetchEpochs(peer, from, this.#until(signal));
 
-  fetchState(
-    peer: PeerId,
-    height: number,
-    options: { readonly signal?: AbortSignal } = {},
-  ): Promise<Uint8Array | undefined> {
-    this.#assertRunning();
-    return fetchState(
-      { runId: this.#init.runId, peer, height, signal: this.#signal(options.signal) },
-      this.#components,
-    );
-  }
+  fetchState: Network['fetchState'] = (peer, height, { signal } = {}) =>
+    fetchState(peer, height, this.#until(signal));
 
-  async fetchEntries(
-    peer: PeerId,
-    fromHeight: number,
-    options: {
-      readonly countMax?: number;
-      readonly signal?: AbortSignal;
-      readonly opening?: Cid | undefined;
-      readonly soon?: boolean;
-    } = {},
-  ): Promise<Entry[]> {
-    this.#assertRunning();
-    return fetchEntries(
-      {
-        runId: this.#init.runId,
-        peer,
-        from: fromHeight,
-        countMax: options.countMax ?? this.#components.limits.entriesMax,
-        opening: options.opening,
-        size: options.soon ? this.#answerSize : undefined,
-        signal: this.#signal(options.signal),
-      },
-      this.#components,
+  fetchEntries: Network['fetchEntries'] = async (peer, from, { countMax, opening, soon, signal } = {}) =>
+    fetchEntries(
+      { peer, from, countMax, opening, size: soon ? this.#answerSize : undefined },
+      this.#until(signal),
     );
-  }
 
   async exchangeNotices(peer: PeerId): Promise<void> {
-    this.#assertRunning();
-    const { runId, notices, signal } = this.#init;
-    if (notices) await exchangeNotices({ runId, peer, signal }, notices, this.#components);
+    const { notices, ...components } = this.#until();
+    if (notices) await exchangeNotices(peer, notices, components);
   }
 
-  #assertRunning(): void {
-    if (this.#init.signal.aborted) throw new NetworkError('the network is stopped', { code: 'stopped' });
-  }
-
-  #signal(signal: AbortSignal | undefined): AbortSignal {
-    return signal ? AbortSignal.any([signal, this.#init.signal]) : this.#init.signal;
+  /** The components for a request that ends with the caller's signal, or when the node stops. */
+  #until(signal?: AbortSignal): PullsComponents {
+    const stopping = this.#components.signal;
+    if (stopping.aborted) throw new NetworkError('the network is stopped', { code: 'stopped' });
+    return { ...this.#components, signal: signal ? AbortSignal.any([signal, stopping]) : stopping };
   }
 }

@@ -12,7 +12,7 @@ import {
 } from '../defaults.ts';
 import { NetworkError, reasonOf } from '../errors.ts';
 import { createLog, shortName } from '../log.ts';
-import { type Bytes, duplexOf } from '../streams/duplex.ts';
+import { type Bytes, StreamDuplex } from '../streams/duplex.ts';
 import { openStream } from '../streams/open-stream.ts';
 import { plainBytes } from '../streams/plain-bytes.ts';
 import { isOffence } from '../streams/serve.ts';
@@ -81,7 +81,7 @@ export class FeedFollower {
     const stream = await openStream(node, peer, feedProtocol, signal, connection);
     try {
       // A feed may idle for hours. The connection's pings detect a dead peer.
-      const { source, sink } = duplexOf(stream, {
+      const { source, sink } = new StreamDuplex(stream, {
         bufferMax: streamBufferBytes,
         stallMs: feedStallMs,
         expecting: () => false,

@@ -4,7 +4,7 @@ import { decode, encode } from 'it-length-prefixed';
 import { feedProtocol, feedRequestBytesMax, feedStallMs, framingBytesMax } from '../defaults.ts';
 import { NetworkError } from '../errors.ts';
 import { decodeObject } from '../streams/ask.ts';
-import { type Bytes, duplexOf } from '../streams/duplex.ts';
+import { type Bytes, StreamDuplex } from '../streams/duplex.ts';
 import { plainBytes } from '../streams/plain-bytes.ts';
 import { isOffence, paced } from '../streams/serve.ts';
 import { waitAtMost } from '../wait-at-most.ts';
@@ -66,7 +66,7 @@ export class FeedServer {
     const { runId, limits, signal } = this.#components;
     const { sites } = this.#feeds;
     let request: Uint8Array | undefined;
-    const { source, sink } = duplexOf(stream, {
+    const { source, sink } = new StreamDuplex(stream, {
       bufferMax: feedRequestBytesMax + framingBytesMax,
       stallMs: feedStallMs,
       expecting: () => !request,

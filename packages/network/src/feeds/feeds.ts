@@ -3,11 +3,11 @@
  * other side sends each statement once, length-prefixed, or ends the stream. A node has one `FeedServer`, and one
  * `FeedFollower` for each other site. Only a site's neighbors relay it, and they follow nobody but the site: there are no cycles.
  */
-import type { Cid, PeerId } from '@murmuration/base';
+import type { PeerId } from '@murmuration/base';
 import type { RunPeers } from '../connections/run-peers.ts';
 import type { Network } from '../interface.ts';
 import type { TrafficMeter } from '../node/traffic.ts';
-import type { AskComponents } from '../streams/ask.ts';
+import type { RunComponents } from '../streams/ask.ts';
 
 /** The statements that a node holds. */
 export interface Feeds {
@@ -23,11 +23,9 @@ export interface Feeds {
   changed(): Promise<void>;
 }
 
-export interface FeedComponents extends AskComponents {
-  readonly runId: Cid;
+export interface FeedComponents extends RunComponents {
   readonly peers: Pick<RunPeers, 'has' | 'connected'>;
   readonly meter: Pick<TrafficMeter, 'up' | 'down'>;
-  readonly signal: AbortSignal;
 }
 
 /** What `createNetwork` returns, beyond its public interface. */

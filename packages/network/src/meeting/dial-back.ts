@@ -9,37 +9,26 @@ import { dial } from '../connections/dial.ts';
 import { dialBackMs, dialBacksAtOnce } from '../defaults.ts';
 import type { Node } from '../node/node.ts';
 
-export class DialBack {
-  readonly #node: Node;
-  readonly #signal: AbortSignal;
-  #running = 0;
+/** Addresses of another host are left out, and so is everything while too many others ask. */
+type DialBack = (peer: string, observed: Multiaddr, addresses: readonly Multiaddr[]) => Promise<Tried[]>;
 
-  constructor(node: Node, signal: AbortSignal) {
-    this.#node = node;
-    this.#signal = signal;
-  }
-
-  /** Addresses of another host are left out, and so is everything while too many others ask. */
-  async try(peer: string, observed: Multiaddr, addresses: readonly Multiaddr[]): Promise<Tried[]> {
+export function createDialBack(node: Node, signal: AbortSignal): DialBack {
+  let running = 0;
+  return async (peer, observed, addresses) => {
     const own = addresses.filter((address) => hostOf(address) === hostOf(observed));
-    if (own.length === 0 || this.#running >= dialBacksAtOnce) return [];
-    this.#running++;
+    if (own.length === 0 || running >= dialBacksAtOnce) return [];
+    running++;
     try {
       const tried: Tried[] = [];
       for (const address of own) {
         const to = multiaddr(`${bare(address)}/p2p/${peer}`);
-        const dialled = await dial(this.#node, {
-          to,
-          kind: 'back',
-          timeoutMs: dialBackMs,
-          signal: this.#signal,
-        });
+        const dialled = await dial(node, { to, kind: 'back', timeoutMs: dialBackMs, signal });
         if (dialled) tried.push({ address, outcome: dialled.outcome });
         await dialled?.connection?.close().catch(() => undefined);
       }
       return tried;
     } finally {
-      this.#running--;
+      running--;
     }
-  }
+  };
 }

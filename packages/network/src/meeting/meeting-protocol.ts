@@ -2,6 +2,7 @@
  * The answering side of `/murmuration/meet/1`: tells a peer who else is in the run, how it looks from here, and whether
  * it can be dialled. Private addresses go only to peers that come from a private address themselves.
  */
+
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import type { Cid } from '@murmuration/base';
@@ -11,8 +12,9 @@ import { meetingBytesMax, metPeersMax, nearPeersMax } from '../defaults.ts';
 import { NetworkError } from '../errors.ts';
 import { createLog, shortName } from '../log.ts';
 import type { Node } from '../node/node.ts';
+import { setNewest } from '../set-newest.ts';
 import type { RequestProtocol } from '../streams/serve.ts';
-import type { DialBack } from './dial-back.ts';
+import { createDialBack } from './dial-back.ts';
 import { decodeMeetingRequest, encodeMeetingAnswer, encodeOtherRun } from './meeting-wire.ts';
 
 const log = createLog('network:meeting');
@@ -21,23 +23,12 @@ export interface MeetingProtocolInit {
   readonly runId: Cid;
   readonly node: Node;
   readonly peers: RunPeers;
-  readonly dialBack: DialBack;
+  readonly signal: AbortSignal;
 }
 
-export function createMeetingProtocol({
-  runId,
-  node,
-  peers,
-  dialBack,
-}: MeetingProtocolInit): RequestProtocol {
+export function createMeetingProtocol({ runId, node, peers, signal }: MeetingProtocolInit): RequestProtocol {
+  const dialBack = createDialBack(node, signal);
   const nearOf = new Map<string, readonly Multiaddr[]>();
-
-  const noteNear = (peer: string, addresses: readonly Multiaddr[]): void => {
-    nearOf.delete(peer);
-    nearOf.set(peer, addresses);
-    const [oldest] = nearOf.keys();
-    if (nearOf.size > nearPeersMax && oldest !== undefined) nearOf.delete(oldest);
-  };
 
   const othersFor = (asker: string, isNear: boolean): Multiaddr[] =>
     peers
@@ -60,12 +51,12 @@ export function createMeetingProtocol({
       if (!connection) throw new NetworkError(`${peer} disconnected`, { code: 'unavailable', peer });
       const observed = connection.remoteAddr;
       const isNear = !isFromAfar(connection);
-      if (isNear) noteNear(peer, near);
+      if (isNear) setNewest(nearOf, peer, near, nearPeersMax);
       return encodeMeetingAnswer({
         timeMs: Date.now(),
         observed,
         peers: othersFor(peer, isNear),
-        reached: await dialBack.try(peer, observed, reach),
+        reached: await dialBack(peer, observed, reach),
       });
     },
   };

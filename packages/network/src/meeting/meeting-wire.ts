@@ -9,8 +9,9 @@
  *                                          reached: [address, outcome], for those of `reach` that were tried
  */
 
-import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
+import type { Multiaddr } from '@multiformats/multiaddr';
 import { type Cid, encodeCbor } from '@murmuration/base';
+import { addressIn } from '../addresses/address.ts';
 import type { DialOutcome } from '../addresses/dial-outcome.ts';
 import type { Tried } from '../addresses/reachability.ts';
 import { meetingAddressesMax, metPeersMax } from '../defaults.ts';
@@ -47,25 +48,16 @@ const outcomes = {
 const broken = (what: string): NetworkError =>
   new NetworkError(`meeting: expected ${what}`, { code: 'bad-message' });
 
-function addressOf(text: unknown): Multiaddr {
-  if (typeof text !== 'string' || text.length > 512) throw broken('an address');
-  try {
-    return multiaddr(text);
-  } catch {
-    throw broken('an address');
-  }
-}
-
 function addressesOf(list: unknown, countMax: number): Multiaddr[] {
   if (!Array.isArray(list) || list.length > countMax) throw broken(`at most ${countMax} addresses`);
-  return list.map(addressOf);
+  return list.map((text) => addressIn(text, 'meeting'));
 }
 
 function triedOf(pair: unknown): Tried {
   const [address, outcome] = Array.isArray(pair) ? (pair as unknown[]) : [];
   // A later version may tell apart what this one does not.
   const known = typeof outcome === 'string' && outcome in outcomes ? (outcome as DialOutcome) : 'failed';
-  return { address: addressOf(address), outcome: known };
+  return { address: addressIn(address, 'meeting'), outcome: known };
 }
 
 export const encodeMeetingRequest = (run: Cid, near: readonly Multiaddr[], reach: readonly Multiaddr[]) => ({
@@ -103,7 +95,7 @@ export function decodeMeetingAnswer(bytes: Uint8Array): MeetingAnswer | undefine
     throw broken('a time and what was reached');
   return {
     timeMs: time,
-    observed: addressOf(observed),
+    observed: addressIn(observed, 'meeting'),
     peers: addressesOf(peers, metPeersMax),
     reached: reached.map(triedOf),
   };

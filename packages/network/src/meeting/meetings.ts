@@ -6,7 +6,7 @@
 import type { PeerInfo } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Multiaddr } from '@multiformats/multiaddr';
-import type { Cid, PeerId, Random } from '@murmuration/base';
+import type { PeerId, Random } from '@murmuration/base';
 import { isFromAfar, isPublic, isPunched } from '../addresses/address.ts';
 import type { NearAddresses } from '../addresses/near-addresses.ts';
 import type { OwnAddresses } from '../addresses/own-addresses.ts';
@@ -17,18 +17,13 @@ import { meetingBytesMax, meetingProtocol, otherRunMs } from '../defaults.ts';
 import { reasonOf } from '../errors.ts';
 import { limited } from '../limited.ts';
 import { createLog, shortName } from '../log.ts';
-import { type AskComponents, ask } from '../streams/ask.ts';
+import { ask, type RunComponents } from '../streams/ask.ts';
 import { decodeMeetingAnswer, encodeMeetingRequest, type MeetingAnswer } from './meeting-wire.ts';
 
 const log = createLog('network:meeting');
 
-export interface MeetingsInit {
-  readonly runId: Cid;
-  readonly signal: AbortSignal;
+export interface MeetingsComponents extends RunComponents {
   readonly random: Random;
-}
-
-export interface MeetingsComponents extends AskComponents {
   readonly own: OwnAddresses;
   readonly near: NearAddresses;
   readonly reachability: ReachabilityWatch;
@@ -42,12 +37,10 @@ const inWords = ({ observed, peers, reached }: MeetingAnswer): string => {
 };
 
 export class Meetings {
-  readonly #init: MeetingsInit;
   readonly #components: MeetingsComponents;
   #isAsking = false;
 
-  constructor(init: MeetingsInit, components: MeetingsComponents) {
-    this.#init = init;
+  constructor(components: MeetingsComponents) {
     this.#components = components;
   }
 
@@ -65,7 +58,7 @@ export class Meetings {
   /** Whether a peer says that it follows another run; one that does not answer soon has not said so. */
   async isOfOtherRun(peer: PeerId): Promise<boolean> {
     if (this.#components.peers.has(peer)) return false;
-    const answer = limited(otherRunMs, this.#init.signal, (signal) => this.#ask(peer, [], signal));
+    const answer = limited(otherRunMs, this.#components.signal, (signal) => this.#ask(peer, [], signal));
     return answer.then(
       (met) => met === undefined,
       () => false,
@@ -77,7 +70,7 @@ export class Meetings {
     const { peers, reachability } = this.#components;
     if (!reachability.isDue || this.#isAsking) return;
     const judges = peers.connected().filter((peer) => !this.#isNear(peer) && this.#seesUs(peer));
-    const judge = judges[this.#init.random.below(Math.max(1, judges.length))];
+    const judge = judges[this.#components.random.below(Math.max(1, judges.length))];
     if (!judge) return;
     const answer = await this.#ask(judge, []).catch(() => undefined);
     if (answer) await this.#checkBy(judge, answer.observed);
@@ -112,11 +105,10 @@ export class Meetings {
   async #ask(
     peer: PeerId,
     reach: readonly Multiaddr[],
-    signal: AbortSignal = this.#init.signal,
+    signal: AbortSignal = this.#components.signal,
   ): Promise<MeetingAnswer | undefined> {
     const near = this.#isNear(peer) ? this.#components.own.near() : [];
-    const { runId } = this.#init;
-    const request = encodeMeetingRequest(runId, near, reach);
+    const request = encodeMeetingRequest(this.#components.runId, near, reach);
     const answerMax = meetingBytesMax;
     try {
       const answer = await ask(

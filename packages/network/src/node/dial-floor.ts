@@ -2,8 +2,10 @@
  * The least time between two dials of an address. It sits in the transports, because requests, DHT walks and libp2p's
  * reconnect queue dial too. A dial that comes too early opens no socket, and fails as the last one did.
  */
+
 import { type Connection, ConnectionClosedError, type Transport } from '@libp2p/interface';
 import { backOffFactor, dialFloor, excludedDialMs, type NetworkLimits } from '../defaults.ts';
+import { setNewest } from '../set-newest.ts';
 import { isAccepted, type NodeEvents } from './acceptance.ts';
 
 interface LastDial {
@@ -47,10 +49,7 @@ export class DialFloor {
     if (last && atMs - last.atMs < this.#floorMs(last))
       throw last.error ?? new ConnectionClosedError('the peer has just closed a connection');
     const attempt = { atMs, inRow: last && atMs - last.atMs < dialFloor.rowMs ? last.inRow + 1 : 1 };
-    this.#last.delete(address);
-    this.#last.set(address, attempt);
-    const [oldest = address] = this.#last.keys();
-    if (this.#last.size > dialFloor.addressesMax) this.#last.delete(oldest);
+    setNewest(this.#last, address, attempt, dialFloor.addressesMax);
     return attempt;
   }
 

@@ -1,5 +1,5 @@
 import type { Connection } from '@libp2p/interface';
-import { DigestError, decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
+import { type Cid, DigestError, decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
 import { decode, encode } from 'it-length-prefixed';
 import { pipe } from 'it-pipe';
 import type { Uint8ArrayList } from 'uint8arraylist';
@@ -8,7 +8,7 @@ import { framingBytesMax, type NetworkLimits } from '../defaults.ts';
 import { NetworkError, reasonOf } from '../errors.ts';
 import type { Node } from '../node/node.ts';
 import type { OnSend } from '../outgoing.ts';
-import { duplexOf } from './duplex.ts';
+import { StreamDuplex } from './duplex.ts';
 import { openStream } from './open-stream.ts';
 import { plainBytes } from './plain-bytes.ts';
 import { isOffence } from './serve.ts';
@@ -31,6 +31,12 @@ export interface AskComponents {
   readonly onSend?: OnSend | undefined;
 }
 
+export interface RunComponents extends AskComponents {
+  readonly runId: Cid;
+  /** Aborted when the node stops, or earlier. */
+  readonly signal: AbortSignal;
+}
+
 /** The map that a request or an answer is. `NetworkError` `bad-message` on anything else. */
 export function decodeObject(bytes: Uint8Array, what: string): { readonly [key: string]: unknown } {
   let value: unknown;
@@ -45,6 +51,19 @@ export function decodeObject(bytes: Uint8Array, what: string): { readonly [key: 
   return value as { readonly [key: string]: unknown };
 }
 
+/** The typed reason of a failed request; what only a liar sends is held against the peer. */
+export function judged(error: unknown, peer: PeerId, duplex: StreamDuplex, conduct: Conduct): NetworkError {
+  const failure = duplex.failure();
+  if (failure?.code === 'aborted' || failure?.code === 'timeout') return failure;
+  if (isOffence(error)) conduct.offend(peer);
+  if (error instanceof NetworkError) return error;
+  return new NetworkError(
+    `${peer} sent a malformed response: ${reasonOf(error)}`,
+    { code: isOffence(error) ? 'bad-message' : 'unavailable', peer },
+    { cause: error },
+  );
+}
+
 /**
  * One request to one peer, one answer: both length-prefixed canonical dag-cbor. `NetworkError` `unavailable` |
  * `bad-message` | `timeout` | `aborted`.
@@ -55,7 +74,7 @@ export async function ask<Answer>(
   { node, conduct, limits, onSend }: AskComponents,
 ): Promise<Answer> {
   const stream = await openStream(node, peer, protocol, signal, connection);
-  const duplex = duplexOf(stream, {
+  const duplex = new StreamDuplex(stream, {
     bufferMax: answerMax + framingBytesMax,
     stallMs: limits.stallMs,
     signal,
@@ -76,15 +95,7 @@ export async function ask<Answer>(
       },
     );
   } catch (error) {
-    const failure = duplex.failure();
-    if (failure?.code === 'aborted' || failure?.code === 'timeout') throw failure;
-    if (isOffence(error)) conduct.offend(peer);
-    if (error instanceof NetworkError) throw error;
-    throw new NetworkError(
-      `${peer} sent a malformed response: ${reasonOf(error)}`,
-      { code: isOffence(error) ? 'bad-message' : 'unavailable', peer },
-      { cause: error },
-    );
+    throw judged(error, peer, duplex, conduct);
   } finally {
     stream.abort(new NetworkError('the transfer is over', { code: 'aborted' }));
   }

@@ -20,16 +20,9 @@ export interface DuplexOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface StreamDuplex {
-  readonly source: AsyncGenerator<Uint8ArrayList>;
-  readonly sink: (source: AsyncIterable<Bytes> | Iterable<Bytes>) => Promise<void>;
-  /** For how long next to nothing has moved in either direction, in ms. */
-  silentMs(): number;
-  /** Why the stream failed, once it has. */
-  failure(): NetworkError | undefined;
-}
-
-class Flow {
+/** Takes over a stream: from now on only this duplex reads and writes it. */
+export class StreamDuplex {
+  readonly source: AsyncGenerator<Uint8ArrayList> = this.#read();
   readonly #stream: Stream;
   readonly #options: DuplexOptions;
   readonly #buffer = new Uint8ArrayList();
@@ -55,15 +48,17 @@ class Flow {
     if (stream.status !== 'open' && stream.status !== 'closing') this.#release();
   }
 
+  /** For how long next to nothing has moved in either direction, in ms. */
   silentMs(): number {
     return performance.now() - this.#lastProgress;
   }
 
+  /** Why the stream failed, once it has. */
   failure(): NetworkError | undefined {
     return this.#failure;
   }
 
-  async *read(): AsyncGenerator<Uint8ArrayList> {
+  async *#read(): AsyncGenerator<Uint8ArrayList> {
     for (;;) {
       if (this.#buffer.byteLength > 0) {
         const bytes = this.#buffer.sublist();
@@ -75,7 +70,7 @@ class Flow {
     }
   }
 
-  async write(source: AsyncIterable<Bytes> | Iterable<Bytes>): Promise<void> {
+  readonly sink = async (source: AsyncIterable<Bytes> | Iterable<Bytes>): Promise<void> => {
     for await (const bytes of source) {
       if (this.#failure) throw this.#failure;
       if (this.#stream.writeStatus !== 'writable') break;
@@ -86,7 +81,7 @@ class Flow {
     }
     if (this.#failure) throw this.#failure;
     await this.#stream.close();
-  }
+  };
 
   #markProgress(): void {
     this.#lastProgress = performance.now();
@@ -173,16 +168,5 @@ class Flow {
       this.#fail(
         new NetworkError(`no progress for ${Math.round(silentMs)} ms`, { code: 'timeout', silentMs }),
       );
-  };
-}
-
-/** Takes over a stream: from now on only this duplex reads and writes it. */
-export function duplexOf(stream: Stream, options: DuplexOptions): StreamDuplex {
-  const flow = new Flow(stream, options);
-  return {
-    source: flow.read(),
-    sink: (source) => flow.write(source),
-    silentMs: () => flow.silentMs(),
-    failure: () => flow.failure(),
   };
 }

@@ -9,7 +9,7 @@ import { framingBytesMax, type NetworkLimits, poolPlacesMax, servedIdleMs } from
 import { NetworkError } from '../errors.ts';
 import type { ByteRate } from '../node/byte-rate.ts';
 import type { OnSend } from '../outgoing.ts';
-import { type Bytes, duplexOf } from './duplex.ts';
+import { type Bytes, StreamDuplex } from './duplex.ts';
 import { plainBytes } from './plain-bytes.ts';
 import type { ServedTransfer } from './uplink.ts';
 
@@ -117,7 +117,7 @@ async function answer(
   { signal, rate, onSend }: ServeComponents,
 ): Promise<void> {
   let isResponding = false;
-  const duplex = duplexOf(stream, {
+  const duplex = new StreamDuplex(stream, {
     bufferMax: protocol.backlogBytesMax,
     stallMs: servedIdleMs,
     expecting: () => !isResponding,
