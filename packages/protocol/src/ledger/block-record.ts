@@ -95,6 +95,17 @@ export function genesisRecord({ run, runId, hash }: Rules): BlockRecord {
   };
 }
 
+/** What an entry says of its block. */
+export function blockOf(
+  id: BlockId,
+  header: Header,
+  announcements: readonly Announcement[],
+): Omit<Block, 'execution'> {
+  const { height, epoch, view, parent, proposer, tensors, root } = header;
+  const contributions = announcements.map(({ contribution }) => contribution);
+  return { id, height, epoch, view, parent, proposer, contributions, tensors, stateRoot: root };
+}
+
 /** Whether two records are of one block: the fork of a recovery is known under two. */
 export const isSameBlock = (a: BlockRecord | undefined, b: BlockRecord | undefined): boolean =>
   a?.block.id === b?.block.id;
@@ -253,21 +264,10 @@ export function buildRecord(
     return { problem: 'block whose state root does not follow from its parent' };
   if (contributions.length === 0 && header.tensors !== parent.block.tensors)
     return { problem: 'block that changes the parameters without contributions' };
-  const block: Block = {
-    id,
-    height,
-    epoch: header.epoch,
-    view: header.view,
-    parent: header.parent,
-    proposer: header.proposer,
-    contributions,
-    tensors: header.tensors,
-    stateRoot: header.root,
-    execution: executionOf(weightContext(run, parent.state), header.parent, height, contributions),
-  };
+  const execution = executionOf(weightContext(run, parent.state), header.parent, height, contributions);
   return {
     record: {
-      block,
+      block: { ...blockOf(id, header, announcements), execution },
       headerBytes,
       announcements,
       changes,

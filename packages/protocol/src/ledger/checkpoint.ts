@@ -23,7 +23,7 @@ import { endOf, type LedgerState, weightContext } from '../state.ts';
 import { checkFinality } from '../statements/certificate.ts';
 import { bytesField, bytesListField, cidField, readFields, reading } from '../statements/fields.ts';
 import { executionOf } from '../weights.ts';
-import { type BlockRecord, buildRecord, genesisRecord } from './block-record.ts';
+import { type BlockRecord, blockOf, buildRecord, genesisRecord } from './block-record.ts';
 import { type DecodedEntry, decodeEntry } from './entry.ts';
 import { stateRootOf } from './next-state.ts';
 import { decodeState } from './state-bytes.ts';
@@ -60,18 +60,10 @@ export const firstEntryAt = (run: RunConfig, height: number): number =>
 /** A record of which only the block counts: its state is that of the checkpoint. */
 function recordOf(rules: Rules, entry: DecodedEntry, state: LedgerState, opened: BlockId): BlockRecord {
   const { header, headerBytes, announcements, id } = entry;
-  const { height, parent, tensors, root } = header;
+  const { height, parent } = header;
   return {
     block: {
-      id,
-      height,
-      epoch: header.epoch,
-      view: header.view,
-      parent,
-      proposer: header.proposer,
-      contributions: announcements.map(({ contribution }) => contribution),
-      tensors,
-      stateRoot: root,
+      ...blockOf(id, header, announcements),
       execution: executionOf(weightContext(rules.run, state), parent, height, []),
     },
     headerBytes,

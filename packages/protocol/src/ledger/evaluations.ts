@@ -3,8 +3,7 @@ import type { PeerId, RunConfig } from '@murmuration/base';
 import type { Contribution } from '../block.ts';
 import { agreedKept, reportsKept, resultTolerance } from '../defaults.ts';
 import type { AgreedResults } from '../results.ts';
-import type { Membership } from '../roster.ts';
-import { quorumOf } from '../roster.ts';
+import { type Membership, quorumOf } from '../roster.ts';
 import { lowerMedian } from '../weights.ts';
 
 interface Report extends AgreedResults {

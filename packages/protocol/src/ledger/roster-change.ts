@@ -11,7 +11,7 @@
  *   convict a member signed what an honest one does not sign; it never comes back
  *   end     founders say that the run ends at another height
  */
-import { DigestError, decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
+import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
 import { changesBytesMax, convictedMax, endingsAhead, membersMax, rekeyEvery } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
 import { mayGrowTo, memberOf } from '../roster.ts';
@@ -19,7 +19,7 @@ import type { Rules } from '../rules.ts';
 import { endOf, keepGuests, type LedgerState, recentAuthors } from '../state.ts';
 import { type AgreedEnding, checkAgreedEnding, parseAgreedEnding } from '../statements/ending.ts';
 import { checkEvidence, type Evidence, parseEvidence } from '../statements/evidence.ts';
-import { bytesField, type Fields, peerField, readFields, wordField } from '../statements/fields.ts';
+import { bytesField, decoding, type Fields, peerField, readFields, wordField } from '../statements/fields.ts';
 import {
   checkInvitation,
   type Invitation,
@@ -35,40 +35,16 @@ import {
 } from '../statements/request.ts';
 
 /** `value` is what the block carries: signed bytes, or the peer where the ledger itself is the proof. */
-export type Change =
-  | {
-      readonly kind: 'admit';
-      readonly peer: PeerId;
-      readonly value: Uint8Array;
-      readonly invitation: Invitation;
-    }
-  | { readonly kind: 'earned'; readonly peer: PeerId; readonly value: PeerId }
-  | {
-      readonly kind: 'leave';
-      readonly peer: PeerId;
-      readonly value: Uint8Array;
-      readonly request: LeaveRequest;
-    }
-  | { readonly kind: 'silent'; readonly peer: PeerId; readonly value: PeerId }
-  | {
-      readonly kind: 'rekey';
-      readonly peer: PeerId;
-      readonly value: Uint8Array;
-      readonly request: RekeyRequest;
-    }
-  | {
-      readonly kind: 'convict';
-      readonly peer: PeerId;
-      readonly value: Uint8Array;
-      readonly evidence: Evidence;
-    }
+export type Change = { readonly peer: PeerId } & (
+  | { readonly kind: 'admit'; readonly value: Uint8Array; readonly invitation: Invitation }
+  | { readonly kind: 'earned'; readonly value: PeerId }
+  | { readonly kind: 'leave'; readonly value: Uint8Array; readonly request: LeaveRequest }
+  | { readonly kind: 'silent'; readonly value: PeerId }
+  | { readonly kind: 'rekey'; readonly value: Uint8Array; readonly request: RekeyRequest }
+  | { readonly kind: 'convict'; readonly value: Uint8Array; readonly evidence: Evidence }
   /** It is about no peer: so a block carries one at most. */
-  | {
-      readonly kind: 'end';
-      readonly peer: PeerId;
-      readonly value: Uint8Array;
-      readonly ending: AgreedEnding;
-    };
+  | { readonly kind: 'end'; readonly value: Uint8Array; readonly ending: AgreedEnding }
+);
 export type ChangeKind = Change['kind'];
 type Of<Kind extends ChangeKind> = Extract<Change, { readonly kind: Kind }>;
 
@@ -288,13 +264,10 @@ export const encodeChange = ({ kind, value }: Change): Uint8Array => encodeCbor(
 
 /** Reads a change's structure. Throws `ProtocolError`. */
 export function decodeChange(bytes: Uint8Array): Change {
-  try {
+  return decoding('change', () => {
     const fields = readFields(decodeCbor(bytes), 'change', ['kind', 'value']);
     return changeRules[wordField(fields, 'kind', kinds)].read(fields);
-  } catch (cause) {
-    if (!(cause instanceof DigestError)) throw cause;
-    throw new ProtocolError(`change: ${cause.message}`, { code: 'bad-message' }, { cause });
-  }
+  });
 }
 
 /** Reads the change that a statement asks for. */

@@ -26,8 +26,7 @@ import {
   trustGrowth,
   workTrace,
 } from '../defaults.ts';
-import type { Membership } from '../roster.ts';
-import { memberOf } from '../roster.ts';
+import { type Membership, memberOf } from '../roster.ts';
 import { type Scores, scoresMax } from '../statements/testimony.ts';
 
 export interface Standing {

@@ -1,11 +1,11 @@
 /**
  * The ledger state as bytes, for those who begin at a block and not at genesis. Its Merkle root is the authority on it.
  */
-import { type Cid, DigestError, decodeCbor, digestOfCid, encodeCbor, publicKeyOf } from '@murmuration/base';
+import { type Cid, decodeCbor, digestOfCid, encodeCbor, publicKeyOf } from '@murmuration/base';
 import { stateBytesMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
 import type { LedgerState } from '../state.ts';
-import { readFields } from '../statements/fields.ts';
+import { decoding, readFields } from '../statements/fields.ts';
 import { laterParts, type StatePart } from './next-state.ts';
 
 type Leaf = 'peer' | 'cid' | 'number' | 'flag' | 'text';
@@ -108,12 +108,9 @@ export function decodeState(bytes: Uint8Array): LedgerState {
     throw new ProtocolError(`ledger state: expected at most ${stateBytesMax} bytes, got ${bytes.length}`, {
       code: 'bad-message',
     });
-  try {
+  return decoding('ledger state', () => {
     const value = decodeCbor(bytes, stateBytesMax);
     check(value, shapeOf(Object(value)), 'state');
     return value as LedgerState;
-  } catch (cause) {
-    if (!(cause instanceof DigestError)) throw cause;
-    throw new ProtocolError(`ledger state: ${cause.message}`, { code: 'bad-message' }, { cause });
-  }
+  });
 }

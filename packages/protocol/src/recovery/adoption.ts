@@ -20,8 +20,7 @@ import { quorumOf } from '../roster.ts';
 import { openEpoch } from '../state.ts';
 import type { Header } from '../statements/header.ts';
 import { hasQuorum, isAtFork } from './collect-survivors.ts';
-import type { Dormancy } from './state.ts';
-import { writable } from './state.ts';
+import { type Dormancy, writable } from './state.ts';
 
 /**
  * R441: The views of the regular epoch run while a quorum of it is there, until another block above the fork is final

@@ -40,6 +40,10 @@ import { inRecovery, type Pair, translate } from './two-machines.ts';
 
 type Start = Extract<ReplicaEvent, { kind: 'start' }>;
 
+export function makeDormant(regular: Machine, opening: Opening, adoptable: BlockRecord): void {
+  writable(regular).dormant = { opening, adoptable, isCalm: true, quorumSince: undefined };
+}
+
 /** The engine goes over to a recovery: a new one, or one that the records tell of, in which it may stand already. */
 export function begin(
   pair: Pair,
@@ -47,12 +51,7 @@ export function begin(
   stored: StoredRecovery | undefined,
   applied: Start | undefined,
 ): void {
-  writable(pair.regular).dormant = {
-    opening,
-    adoptable: pair.regular.chain.settled,
-    isCalm: true,
-    quorumSince: undefined,
-  };
+  makeDormant(pair.regular, opening, pair.regular.chain.settled);
   undoAll(pair.regular);
   pair.emit(...pair.door.turn(pair.regular, pair.now));
   const fork = pair.regular.chain.settled;
@@ -68,12 +67,7 @@ export function begin(
   stopWaitingForPeers(machine);
   noteRekeys(machine, machine.genesis);
   countRequestsOn(machine, pair.regular);
-  writable(pair.regular).dormant = {
-    opening,
-    adoptable: machine.genesis,
-    isCalm: true,
-    quorumSince: undefined,
-  };
+  makeDormant(pair.regular, opening, machine.genesis);
   keepOpening(pair.regular, opening);
   beReady(pair.regular, undefined);
   keepPlan(pair.regular, undefined);
@@ -209,7 +203,7 @@ function leave(pair: Pair, machine: Machine, opening: Opening, chain: readonly C
   writable(pair.regular).leftOpenings.add(name);
   if (chain.length === 0) return;
   const record = passedRecord(name, chain, end, carries(pair, opening));
-  pair.emit({ kind: 'persist', record: record });
+  pair.emit({ kind: 'persist', record });
   restoreLeft([record], writable(pair.regular).leftOpenings, pair.passed);
 }
 

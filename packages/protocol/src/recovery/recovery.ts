@@ -1,6 +1,6 @@
 /**
  * A replica is one machine, and during a recovery two. The regular machine stands at the fork, the newest final block
- * of the epoch that stalled; it is *dormant* (adopt.ts): it has no engine. The provisional machine begins at the fork
+ * of the epoch that stalled; it is *dormant* (adoption.ts): it has no engine. The provisional machine begins at the fork
  * as if it were settled there, with the listed peers as voters, and has the engine: it trains, votes, certifies by the
  * same code. Messages and connections reach both; what only one can have asked for reaches that one.
  *
@@ -31,6 +31,7 @@ import {
   hasParted,
   isAdopted,
   isHopeless,
+  makeDormant,
   onRewound,
   rewind,
   shareOwn,
@@ -107,15 +108,12 @@ function deliver(pair: Pair, event: ReplicaEvent): void {
       if (event.opening === undefined) pair.emit(...pair.door.handle(pair.regular, event, pair.now));
       else if (machine?.genesis.next.opened === event.opening) inRecovery(pair, machine, event);
       return;
-    case 'contributed': {
-      if (!machine) {
-        pair.emit(...pair.door.handle(pair.regular, event, pair.now));
-        return;
-      }
-      inRecovery(pair, machine, event);
-      shareOwn(pair, machine);
+    case 'contributed':
+      if (machine) {
+        inRecovery(pair, machine, event);
+        shareOwn(pair, machine);
+      } else pair.emit(...pair.door.handle(pair.regular, event, pair.now));
       return;
-    }
     default:
       pair.emit(...pair.door.handle(pair.regular, event, pair.now));
       if (machine && !asked.has(event.kind)) inRecovery(pair, machine, event);
@@ -225,12 +223,7 @@ function start(pair: Pair, event: Start): void {
     return;
   }
   const applied = height === 0 ? undefined : { block: fork, height };
-  writable(pair.regular).dormant = {
-    opening,
-    adoptable: pair.regular.chain.settled,
-    isCalm: true,
-    quorumSince: undefined,
-  };
+  makeDormant(pair.regular, opening, pair.regular.chain.settled);
   const ledger = event.ledger.filter((entry) => entry.height <= height);
   pair.emit(
     ...pair.door.handle(pair.regular, { kind: 'start', records, ledger, applied, undoable: [] }, pair.now),

@@ -14,13 +14,13 @@
  * Bytes: dag-cbor `{ body: { first, peer, rekey, run, second }, kind }`; `first` and `second` are `{ body, kind,
  * signature }` without attachments, in the order of their bytes; `rekey` is the renewal's bytes or null.
  */
-import { DigestError, decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
+import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
 import { equals } from 'uint8arrays/equals';
 import type { BlockId } from '../block.ts';
 import { rekeyBytesMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
 import type { Rules } from '../rules.ts';
-import { bytesField, cidField, integerField, peerField, readFields, wordField } from './fields.ts';
+import { bytesField, cidField, decoding, integerField, peerField, readFields, wordField } from './fields.ts';
 import { checkRequest, parseRekey, type RekeyRequest } from './request.ts';
 import { signedBytes } from './signing.ts';
 import { type Choice, type EpochId, isSameEpoch, readVote } from './vote.ts';
@@ -51,7 +51,7 @@ export interface Evidence {
   readonly bytes: Uint8Array;
 }
 
-const proposalKeys = ['run', 'epoch', 'opened', 'view', 'after', 'block', 'names', 'proposer'];
+export const proposalKeys = ['run', 'epoch', 'opened', 'view', 'after', 'block', 'names', 'proposer'];
 
 /**
  * Reads a vote or a proposal; attachments beside body and signature are dropped. Throws `ProtocolError` or
@@ -116,7 +116,7 @@ export function createEvidence(a: Deed, b: Deed, rekey: RekeyRequest | undefined
 
 /** Reads evidence; two statements that do not conflict are none. Throws `ProtocolError` `bad-message`. */
 export function parseEvidence(bytes: Uint8Array): Evidence {
-  try {
+  return decoding('evidence', () => {
     const envelope = readFields(decodeCbor(bytes), 'statement', ['kind', 'body']);
     wordField(envelope, 'kind', ['evidence']);
     const keys = ['run', 'peer', 'first', 'second', 'rekey'];
@@ -127,7 +127,8 @@ export function parseEvidence(bytes: Uint8Array): Evidence {
     const peer = peerField(fields, 'peer');
     const first = deedOf(fields.values.first);
     const second = deedOf(fields.values.second);
-    const rekey = fields.values.rekey === null ? undefined : parseRekey(rekeyBytes(fields.values.rekey));
+    const rekey =
+      fields.values.rekey === null ? undefined : parseRekey(bytesField(fields, 'rekey', 1, rekeyBytesMax));
     if (first.peer !== peer || !equals(first.run, run) || !conflict(first, second))
       throw new ProtocolError('evidence: expected two conflicting statements of its peer', {
         code: 'bad-message',
@@ -135,14 +136,8 @@ export function parseEvidence(bytes: Uint8Array): Evidence {
     if (!precedes(first.bytes, second.bytes))
       throw new ProtocolError('evidence: expected its statements in order', { code: 'bad-message' });
     return { run, peer, first, second, rekey, bytes };
-  } catch (cause) {
-    if (!(cause instanceof DigestError)) throw cause;
-    throw new ProtocolError(`evidence: ${cause.message}`, { code: 'bad-message' }, { cause });
-  }
+  });
 }
-
-const rekeyBytes = (value: unknown): Uint8Array =>
-  bytesField({ where: 'evidence', values: { rekey: value } }, 'rekey', 1, rekeyBytesMax);
 
 /** Why evidence convicts nobody in this run, or `undefined` when it does: its signatures. */
 export function checkEvidence(

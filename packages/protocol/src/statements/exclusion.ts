@@ -7,7 +7,15 @@ import { decodeCbor, encodeCbor, type PeerId, runDigest } from '@murmuration/bas
 import { exclusionsMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
 import type { Rules } from '../rules.ts';
-import { bytesField, integerField, peerField, readFields, reading, wordField } from './fields.ts';
+import {
+  digestField,
+  peerField,
+  positiveField,
+  reading,
+  readMap,
+  signatureField,
+  wordField,
+} from './fields.ts';
 import { signedBytes } from './signing.ts';
 
 /** What a founder signs. */
@@ -31,19 +39,16 @@ export const signExclusion = (terms: ExclusionTerms, sign: (message: Uint8Array)
 
 /** Reads a statement's structure. Throws `ProtocolError` `bad-exclusion`. */
 export const parseExclusion = (bytes: Uint8Array): Exclusion =>
-  reading('exclusion', 'bad-exclusion', () => {
-    const fields = readFields(decodeCbor(bytes), 'exclusion', [
-      ...['run', 'founder', 'peer', 'state', 'number', 'signature'],
-    ]);
-    return {
-      run: bytesField(fields, 'run', 32),
-      founder: peerField(fields, 'founder'),
-      peer: peerField(fields, 'peer'),
-      state: wordField(fields, 'state', ['excluded', 'readmitted']),
-      number: integerField(fields, 'number', 1),
-      signature: bytesField(fields, 'signature', 64),
-    };
-  });
+  reading('exclusion', 'bad-exclusion', () =>
+    readMap(decodeCbor(bytes), 'exclusion', {
+      run: digestField,
+      founder: peerField,
+      peer: peerField,
+      state: (fields, key) => wordField(fields, key, ['excluded', 'readmitted']),
+      number: positiveField,
+      signature: signatureField,
+    }),
+  );
 
 export interface ExclusionsInit extends Pick<Rules, 'run' | 'runId' | 'verify'> {}
 

@@ -26,6 +26,16 @@ export function reading<Read>(what: string, code: ProtocolError['code'], read: (
   }
 }
 
+/** Like `reading` with `bad-message`, but a `ProtocolError` stays as it is. */
+export function decoding<Read>(what: string, read: () => Read): Read {
+  try {
+    return read();
+  } catch (cause) {
+    if (!(cause instanceof DigestError)) throw cause;
+    throw new ProtocolError(`${what}: ${cause.message}`, { code: 'bad-message' }, { cause });
+  }
+}
+
 /** Throws `ProtocolError` unless `value` is a map with exactly these keys. */
 export function readFields(value: unknown, where: string, keys: readonly string[]): Fields {
   const isMap =
@@ -38,6 +48,19 @@ export function readFields(value: unknown, where: string, keys: readonly string[
     });
   return { where, values: value as Readonly<Record<string, unknown>> };
 }
+
+type Readers<Read> = { readonly [Key in keyof Read]: (fields: Fields, key: string) => Read[Key] };
+
+/** Reads a map with exactly the keys of `readers`, each by its own, in their order. */
+export function readMap<Read>(value: unknown, where: string, readers: Readers<Read>): Read {
+  const keys = Object.keys(readers) as (keyof Read & string)[];
+  const fields = readFields(value, where, keys);
+  return Object.fromEntries(keys.map((key) => [key, readers[key](fields, key)])) as Read;
+}
+
+export const digestField = (fields: Fields, key: string): Uint8Array => bytesField(fields, key, 32);
+export const signatureField = (fields: Fields, key: string): Uint8Array => bytesField(fields, key, 64);
+export const positiveField = (fields: Fields, key: string): number => integerField(fields, key, 1);
 
 /** A safe integer in [min, max]. */
 export function integerField(fields: Fields, key: string, min = 0, max = Number.MAX_SAFE_INTEGER): number {

@@ -11,13 +11,14 @@ import {
 import type { BlockId } from '../block.ts';
 import { changesBytesMax, changesMax, listBytesMax } from '../defaults.ts';
 import {
-  bytesField,
   bytesListField,
   cidField,
+  digestField,
   integerField,
   peerField,
-  readFields,
+  positiveField,
   reading,
+  readMap,
 } from './fields.ts';
 
 export interface Header {
@@ -42,40 +43,25 @@ export interface Header {
 /** A header without changes has about 500 bytes. */
 export const headerBytesMax: number = 1_000 + changesBytesMax;
 
-const headerKeys = [
-  'run',
-  'epoch',
-  'view',
-  'height',
-  'parent',
-  'proposer',
-  'list',
-  'listBytes',
-  'tensors',
-  'root',
-  'changes',
-];
-
 export const encodeHeader = (header: Header): Uint8Array => encodeCbor({ ...header });
 
 /** Throws `ProtocolError` `bad-header`. */
 export const decodeHeader = (bytes: Uint8Array): Header =>
-  reading('block header', 'bad-header', () => {
-    const fields = readFields(decodeCbor(bytes), 'header', headerKeys);
-    return {
-      run: bytesField(fields, 'run', 32),
-      epoch: integerField(fields, 'epoch'),
-      view: integerField(fields, 'view'),
-      height: integerField(fields, 'height', 1),
-      parent: cidField(fields, 'parent'),
-      proposer: peerField(fields, 'proposer'),
-      list: cidField(fields, 'list'),
-      listBytes: integerField(fields, 'listBytes', 1, listBytesMax),
-      tensors: cidField(fields, 'tensors'),
-      root: bytesField(fields, 'root', 32),
-      changes: bytesListField(fields, 'changes', changesMax),
-    };
-  });
+  reading('block header', 'bad-header', () =>
+    readMap(decodeCbor(bytes), 'header', {
+      run: digestField,
+      epoch: integerField,
+      view: integerField,
+      height: positiveField,
+      parent: cidField,
+      proposer: peerField,
+      list: cidField,
+      listBytes: (fields, key) => integerField(fields, key, 1, listBytesMax),
+      tensors: cidField,
+      root: digestField,
+      changes: (fields, key) => bytesListField(fields, key, changesMax),
+    }),
+  );
 
 /** The name of the block before the first one: what the first deltas of a run start from. */
 export const genesisBlockId = (runId: Cid): BlockId =>

@@ -19,11 +19,12 @@ import {
 } from '@murmuration/base';
 import { foundersMax } from '../defaults.ts';
 import {
-  bytesField,
+  digestField,
   integerField,
   peerField,
-  readFields,
+  positiveField,
   reading,
+  readMap,
   signaturesField,
   wordField,
 } from './fields.ts';
@@ -85,19 +86,16 @@ export function signInvitation(
 
 /** Reads an invitation's structure; `checkInvitation` judges it. Throws `ProtocolError` `bad-invitation`. */
 export const parseInvitation = (bytes: Uint8Array): Invitation =>
-  reading('invitation', 'bad-invitation', () => readInvitation(decodeCbor(bytes)));
-
-function readInvitation(value: unknown): Invitation {
-  const fields = readFields(value, 'invitation', ['run', 'guest', 'role', 'expires', 'uses', 'signatures']);
-  return {
-    run: bytesField(fields, 'run', 32),
-    guest: peerField(fields, 'guest'),
-    role: wordField(fields, 'role', ['member', 'guest']),
-    expires: integerField(fields, 'expires', 1),
-    uses: integerField(fields, 'uses', 1, usesMax),
-    signatures: signaturesField(fields, 'founder', foundersMax),
-  };
-}
+  reading('invitation', 'bad-invitation', () =>
+    readMap(decodeCbor(bytes), 'invitation', {
+      run: digestField,
+      guest: peerField,
+      role: (fields, key) => wordField(fields, key, ['member', 'guest']),
+      expires: positiveField,
+      uses: (fields, key) => integerField(fields, key, 1, usesMax),
+      signatures: (fields) => signaturesField(fields, 'founder', foundersMax),
+    }),
+  );
 
 /**
  * Why an invitation admits nobody in this run, or `undefined` when enough founders signed it. Expiry and roster are the

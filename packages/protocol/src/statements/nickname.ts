@@ -1,7 +1,15 @@
 /** A peer names itself for people, by a signed statement outside the ledger. No rule of the protocol reads it. */
 import { decodeCbor, encodeCbor, nicknameLengthMax, type PeerId } from '@murmuration/base';
 import { equals } from 'uint8arrays/equals';
-import { bytesField, integerField, peerField, readFields, reading, textField } from './fields.ts';
+import {
+  digestField,
+  peerField,
+  positiveField,
+  reading,
+  readMap,
+  signatureField,
+  textField,
+} from './fields.ts';
 import { signedBytes } from './signing.ts';
 
 /** What the peer signs. */
@@ -25,22 +33,15 @@ export const signNickname = (terms: NicknameTerms, sign: (message: Uint8Array) =
 
 /** Reads a statement's structure. Throws `ProtocolError` `bad-message`. */
 export const parseNickname = (bytes: Uint8Array): Nickname =>
-  reading('nickname', 'bad-message', () => {
-    const fields = readFields(decodeCbor(bytes), 'nickname', [
-      'run',
-      'peer',
-      'nickname',
-      'number',
-      'signature',
-    ]);
-    return {
-      run: bytesField(fields, 'run', 32),
-      peer: peerField(fields, 'peer'),
-      nickname: textField(fields, 'nickname', 4 * nicknameLengthMax),
-      number: integerField(fields, 'number', 1),
-      signature: bytesField(fields, 'signature', 64),
-    };
-  });
+  reading('nickname', 'bad-message', () =>
+    readMap(decodeCbor(bytes), 'nickname', {
+      run: digestField,
+      peer: peerField,
+      nickname: (fields, key) => textField(fields, key, 4 * nicknameLengthMax),
+      number: positiveField,
+      signature: signatureField,
+    }),
+  );
 
 /** Whether the named peer signed the statement, for the run with this digest. */
 export const isNicknameAuthentic = (

@@ -28,8 +28,7 @@ import { equals } from 'uint8arrays/equals';
 import type { BlockId } from '../block.ts';
 import { attemptsMax, listedMax, openingPlacesMax } from '../defaults.ts';
 import { ProtocolError } from '../errors.ts';
-import type { Member } from '../roster.ts';
-import { quorumOf } from '../roster.ts';
+import { type Member, quorumOf } from '../roster.ts';
 import type { Rules } from '../rules.ts';
 import type { LedgerState } from '../state.ts';
 import {

@@ -1,6 +1,6 @@
 /** Statements from bytes: structure and bounds, no signature. */
 
-import { cidOfDigest, DigestError, decodeCbor, encodeCbor } from '@murmuration/base';
+import { cidOfDigest, decodeCbor, encodeCbor } from '@murmuration/base';
 import { equals } from 'uint8arrays/equals';
 import type { Contribution } from '../block.ts';
 import {
@@ -15,11 +15,12 @@ import type { Hash } from '../rules.ts';
 import { readCertificate } from './certificate.ts';
 import { claimField } from './claim.ts';
 import { parseEnding } from './ending.ts';
-import { parseEvidence } from './evidence.ts';
+import { parseEvidence, proposalKeys } from './evidence.ts';
 import {
   bytesField,
   bytesListField,
   cidField,
+  decoding,
   type Fields,
   integerField,
   peerField,
@@ -66,14 +67,8 @@ export function decodeMessage(bytes: Uint8Array): readonly Uint8Array[] {
 }
 
 /** Reads one statement's structure and bounds; no signature is checked. Throws `ProtocolError` `bad-message`. */
-export function decodeStatement(bytes: Uint8Array, hash: Hash): Statement {
-  try {
-    return readStatement(bytes, hash);
-  } catch (cause) {
-    if (!(cause instanceof DigestError)) throw cause;
-    throw new ProtocolError(`statement: ${cause.message}`, { code: 'bad-message' }, { cause });
-  }
-}
+export const decodeStatement = (bytes: Uint8Array, hash: Hash): Statement =>
+  decoding('statement', () => readStatement(bytes, hash));
 
 function readStatement(bytes: Uint8Array, hash: Hash): Statement {
   const value = decodeCbor(bytes);
@@ -192,16 +187,7 @@ function readPresence(body: unknown) {
 }
 
 function readProposal(envelope: Fields, hash: Hash) {
-  const fields = readFields(envelope.values.body, 'proposal', [
-    'run',
-    'epoch',
-    'opened',
-    'view',
-    'after',
-    'block',
-    'names',
-    'proposer',
-  ]);
+  const fields = readFields(envelope.values.body, 'proposal', proposalKeys);
   const headerBytes = bytesField(envelope, 'header', 1, headerBytesMax);
   const header = decodeHeader(headerBytes);
   const block = cidField(fields, 'block');

@@ -1,6 +1,6 @@
 /** R707: A host's signed statement of all that it has merged of one volunteer's work. No rule of the ledger reads it. */
 import { type Cid, decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
-import { bytesField, cidField, integerField, peerField, readFields, reading } from './fields.ts';
+import { cidField, peerField, positiveField, reading, readMap, signatureField } from './fields.ts';
 import { signedBytes } from './signing.ts';
 
 export interface ReceiptTerms {
@@ -23,19 +23,17 @@ export const signReceipt = (terms: ReceiptTerms, sign: (message: Uint8Array) => 
 
 /** Reads a receipt's structure. Throws `ProtocolError` `bad-message`. */
 export const parseReceipt = (bytes: Uint8Array): Receipt =>
-  reading('receipt', 'bad-message', () => {
-    const keys = ['run', 'host', 'volunteer', 'round', 'deltas', 'tokens', 'signature'];
-    const fields = readFields(decodeCbor(bytes), 'receipt', keys);
-    return {
-      run: cidField(fields, 'run'),
-      host: peerField(fields, 'host'),
-      volunteer: peerField(fields, 'volunteer'),
-      round: integerField(fields, 'round', 1),
-      deltas: integerField(fields, 'deltas', 1),
-      tokens: integerField(fields, 'tokens', 1),
-      signature: bytesField(fields, 'signature', 64),
-    };
-  });
+  reading('receipt', 'bad-message', () =>
+    readMap(decodeCbor(bytes), 'receipt', {
+      run: cidField,
+      host: peerField,
+      volunteer: peerField,
+      round: positiveField,
+      deltas: positiveField,
+      tokens: positiveField,
+      signature: signatureField,
+    }),
+  );
 
 /** Whether the named host signed it. */
 export const isReceiptAuthentic = (

@@ -16,13 +16,15 @@ import { ProtocolError } from '../errors.ts';
 import { nameResults } from '../results.ts';
 import type { Rules } from '../rules.ts';
 import {
-  bytesField,
   cidField,
+  digestField,
   integerField,
   integersField,
   peerField,
-  readFields,
+  positiveField,
   reading,
+  readMap,
+  signatureField,
   textField,
   wordField,
 } from './fields.ts';
@@ -70,25 +72,21 @@ export const signRelease = (terms: ReleaseTerms, sign: (message: Uint8Array) => 
 
 /** Reads a statement's structure. Throws `ProtocolError` `bad-release`. */
 export const parseRelease = (bytes: Uint8Array): SignedRelease =>
-  reading('release', 'bad-release', () => {
-    const fields = readFields(decodeCbor(bytes), 'release', [
-      ...['run', 'founder', 'height', 'block', 'tensors', 'values'],
-      ...['state', 'reviewed', 'note', 'number', 'signature'],
-    ]);
-    return {
-      run: bytesField(fields, 'run', 32),
-      founder: peerField(fields, 'founder'),
-      height: integerField(fields, 'height', 1, 2 ** 31),
-      block: cidField(fields, 'block'),
-      tensors: cidField(fields, 'tensors'),
-      values: integersField(fields, 'values', { lengthMax: evaluationSetsMax, max: resultMax }),
-      state: wordField(fields, 'state', ['released', 'withdrawn']),
-      reviewed: textField(fields, 'reviewed', releaseTextBytesMax),
-      note: textField(fields, 'note', releaseTextBytesMax),
-      number: integerField(fields, 'number', 1),
-      signature: bytesField(fields, 'signature', 64),
-    };
-  });
+  reading('release', 'bad-release', () =>
+    readMap(decodeCbor(bytes), 'release', {
+      run: digestField,
+      founder: peerField,
+      height: (fields, key) => integerField(fields, key, 1, 2 ** 31),
+      block: cidField,
+      tensors: cidField,
+      values: (fields, key) => integersField(fields, key, { lengthMax: evaluationSetsMax, max: resultMax }),
+      state: (fields, key) => wordField(fields, key, ['released', 'withdrawn']),
+      reviewed: (fields, key) => textField(fields, key, releaseTextBytesMax),
+      note: (fields, key) => textField(fields, key, releaseTextBytesMax),
+      number: positiveField,
+      signature: signatureField,
+    }),
+  );
 
 export interface ReleasedStatesInit extends Pick<Rules, 'run' | 'runId' | 'verify'> {}
 

@@ -3,13 +3,13 @@
  * statement, `{ body, kind, signature }`. Each is bound to the height of its admission (a renewal to their number,
  * too), so that it works once.
  */
-import { DigestError, decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
+import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
 import { equals } from 'uint8arrays/equals';
 import { ProtocolError } from '../errors.ts';
 import { memberOf } from '../roster.ts';
 import type { Rules } from '../rules.ts';
 import type { LedgerState } from '../state.ts';
-import { bytesField, integerField, peerField, readFields, wordField } from './fields.ts';
+import { bytesField, decoding, integerField, peerField, readFields, wordField } from './fields.ts';
 import { signedBytes } from './signing.ts';
 
 interface Request {
@@ -58,7 +58,7 @@ export function encodeRekey(
 
 /** Reads a request's structure. Throws `ProtocolError` `bad-message`. */
 export function parseRequest(bytes: Uint8Array): RosterRequest {
-  try {
+  return decoding('request', () => {
     const fields = readFields(decodeCbor(bytes), 'request', ['kind', 'body', 'signature']);
     bytesField(fields, 'signature', 64);
     const kind = wordField(fields, 'kind', ['leave', 'rekey']);
@@ -74,10 +74,7 @@ export function parseRequest(bytes: Uint8Array): RosterRequest {
     if (kind === 'leave') return { kind, ...common };
     bytesField(body, 'proof', 64);
     return { kind, ...common, renewed: integerField(body, 'renewed', 1), key: peerField(body, 'key') };
-  } catch (cause) {
-    if (!(cause instanceof DigestError)) throw cause;
-    throw new ProtocolError(`request: ${cause.message}`, { code: 'bad-message' }, { cause });
-  }
+  });
 }
 
 /** Reads a renewal's structure. Throws `ProtocolError` `bad-message`. */

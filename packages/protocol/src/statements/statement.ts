@@ -75,44 +75,16 @@ export type SignedStatement = Signed &
     | { readonly kind: 'vote'; readonly vote: Vote }
   );
 
-export type Statement =
-  | SignedStatement
-  | {
-      readonly kind: 'certificate';
-      readonly run: Uint8Array;
-      readonly certificate: Certificate;
-      readonly bytes: Uint8Array;
-    }
-  | {
-      readonly kind: 'invitation';
-      readonly run: Uint8Array;
-      readonly invitation: Invitation;
-      readonly bytes: Uint8Array;
-    }
-  | {
-      readonly kind: 'evidence';
-      readonly run: Uint8Array;
-      readonly evidence: Evidence;
-      readonly bytes: Uint8Array;
-    }
-  | {
-      readonly kind: 'opening';
-      readonly run: Uint8Array;
-      readonly opening: Opening;
-      readonly bytes: Uint8Array;
-    }
-  | {
-      readonly kind: 'ending';
-      readonly run: Uint8Array;
-      readonly ending: Ending;
-      readonly bytes: Uint8Array;
-    }
-  | {
-      readonly kind: 'leave' | 'rekey';
-      readonly run: Uint8Array;
-      readonly request: RosterRequest;
-      readonly bytes: Uint8Array;
-    };
+export type Statement = Pick<Signed, 'run' | 'bytes'> &
+  (
+    | SignedStatement
+    | { readonly kind: 'certificate'; readonly certificate: Certificate }
+    | { readonly kind: 'invitation'; readonly invitation: Invitation }
+    | { readonly kind: 'evidence'; readonly evidence: Evidence }
+    | { readonly kind: 'opening'; readonly opening: Opening }
+    | { readonly kind: 'ending'; readonly ending: Ending }
+    | { readonly kind: 'leave' | 'rekey'; readonly request: RosterRequest }
+  );
 
 /** Bytes of a digest by which presences name a contribution. */
 export const prefixBytes = 8;

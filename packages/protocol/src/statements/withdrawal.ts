@@ -1,7 +1,7 @@
 /** A peer asks the others not to replay its text, by a signed statement outside the ledger. It is final, so it has no number. */
 import { decodeCbor, encodeCbor, type PeerId } from '@murmuration/base';
 import { equals } from 'uint8arrays/equals';
-import { bytesField, peerField, readFields, reading, wordField } from './fields.ts';
+import { digestField, peerField, reading, readMap, signatureField, wordField } from './fields.ts';
 import { signedBytes } from './signing.ts';
 
 export interface Withdrawal {
@@ -22,15 +22,14 @@ export function signWithdrawal(
 
 /** Reads a statement's structure. Throws `ProtocolError` `bad-message`. */
 export const parseWithdrawal = (bytes: Uint8Array): Withdrawal =>
-  reading('withdrawal', 'bad-message', () => {
-    const fields = readFields(decodeCbor(bytes), 'withdrawal', ['run', 'peer', 'withdraws', 'signature']);
-    return {
-      run: bytesField(fields, 'run', 32),
-      peer: peerField(fields, 'peer'),
-      withdraws: wordField(fields, 'withdraws', ['replay']),
-      signature: bytesField(fields, 'signature', 64),
-    };
-  });
+  reading('withdrawal', 'bad-message', () =>
+    readMap(decodeCbor(bytes), 'withdrawal', {
+      run: digestField,
+      peer: peerField,
+      withdraws: (fields, key) => wordField(fields, key, ['replay']),
+      signature: signatureField,
+    }),
+  );
 
 export const isWithdrawalAuthentic = (
   { signature, ...terms }: Withdrawal,
