@@ -6,8 +6,7 @@
  * and has the loop perform the effects. Those that need the engine join the lane; their answers come back as events.
  */
 
-import type { Cid, PeerId, RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base';
+import { type Cid, genesisHeightOf, type PeerId, type RunConfig } from '@murmuration/base';
 import type { EncodedDelta } from '@murmuration/delta';
 import type { EngineState } from '@murmuration/engine';
 import { type Effect, problemOfClaim, type ReplicaEvent, type Verdict } from '@murmuration/protocol';

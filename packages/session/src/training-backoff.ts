@@ -4,8 +4,7 @@
  * with the next try.
  */
 import type { RunConfig } from '@murmuration/base';
-import type { Block, Effect, ReplicaView } from '@murmuration/protocol';
-import { isBlockFull } from '@murmuration/protocol';
+import { type Block, type Effect, isBlockFull, type ReplicaView } from '@murmuration/protocol';
 import type { Cancellation } from './cancellation.ts';
 import type { Clock } from './clock.ts';
 import { backoffExpiries, backoffMaxMs, backoffMinMs, backoffRoomBlocks } from './defaults.ts';

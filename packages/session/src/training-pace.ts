@@ -13,8 +13,7 @@ import type { Uplink } from '@murmuration/network';
 import type { ReplicaView } from '@murmuration/protocol';
 import type { TrainProgress } from '@murmuration/training';
 import { Cancellation } from './cancellation.ts';
-import type { Clock } from './clock.ts';
-import { sleep } from './clock.ts';
+import { type Clock, sleep } from './clock.ts';
 import {
   engineStepsPerOrder,
   heldRetryMs,

@@ -1,5 +1,4 @@
-import type { RunConfig } from '@murmuration/base';
-import { originOf } from '@murmuration/base';
+import { originOf, type RunConfig } from '@murmuration/base';
 import {
   type Amendment,
   differencesOf,

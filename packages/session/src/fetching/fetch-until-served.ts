@@ -1,6 +1,5 @@
 import type { Cancellation } from '../cancellation.ts';
-import type { Clock } from '../clock.ts';
-import { sleep } from '../clock.ts';
+import { type Clock, sleep } from '../clock.ts';
 import { fetchRetryMaxMs, fetchRetryMs } from '../defaults.ts';
 import { type Pending, type Task, wait } from '../task.ts';
 

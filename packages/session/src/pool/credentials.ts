@@ -1,6 +1,5 @@
 /** The signed statements that hosts and volunteers show each other. Invalid ones count as absent. */
-import type { PeerId } from '@murmuration/base';
-import { originOf } from '@murmuration/base';
+import { originOf, type PeerId } from '@murmuration/base';
 import {
   checkInvitation,
   isReceiptAuthentic,

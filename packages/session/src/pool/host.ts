@@ -7,13 +7,11 @@ import {
   runDigest,
   tokensPerStep,
 } from '@murmuration/base';
-import type { EncodedDelta } from '@murmuration/delta';
-import { DeltaError, deltaLimits, indexDelta } from '@murmuration/delta';
+import { DeltaError, deltaLimits, type EncodedDelta, indexDelta } from '@murmuration/delta';
 import type { Effect, ReplicaView } from '@murmuration/protocol';
 import { Cancellation } from '../cancellation.ts';
 import { type Clock, sleep, within } from '../clock.ts';
-import type { Pending, Runner, Task } from '../task.ts';
-import { wait } from '../task.ts';
+import { type Pending, type Runner, type Task, wait } from '../task.ts';
 import { Accounts } from './accounts.ts';
 import { placesWithin } from './capacity.ts';
 import {
