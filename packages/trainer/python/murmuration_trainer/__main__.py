@@ -1,7 +1,5 @@
 """The program that a peer starts: `python -m murmuration_trainer`, or `torchrun … -m murmuration_trainer`."""
 
-from __future__ import annotations
-
 import gc
 import os
 import signal

@@ -1,8 +1,7 @@
 """A run that began with a Hugging Face checkpoint, as the library `transformers` has its model."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
+from typing import Self
 
 import torch
 import torch.nn.functional as F  # noqa: N812
@@ -31,7 +30,7 @@ class CheckpointModel(nn.Module):
         self.ignored = ignored
         self.smoothing = smoothing
 
-    def train(self, mode: bool = True) -> CheckpointModel:
+    def train(self, mode: bool = True) -> Self:
         """Runs have no dropout in such models, whatever the checkpoint's settings say."""
         super().train(mode)
         self.decoder.eval()

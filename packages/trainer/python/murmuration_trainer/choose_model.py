@@ -4,16 +4,13 @@ The models are compared one after another, on the devices that will train, and s
 ranks take part.
 """
 
-from __future__ import annotations
-
 import gc
-import sys
 from dataclasses import replace
 from math import isfinite
 
 import torch
 
-from .errors import TrainerError, summary_of
+from .errors import TrainerError, log, summary_of
 from .exchange import local_values
 from .loss_module import LossModule
 from .made_up import fill_made_up, made_up_samples
@@ -111,5 +108,5 @@ def _trial_losses(
 def _any_problem(name: str, own: str | None, ranks: Ranks) -> bool:
     problem = next(filter(None, ranks.gather(own)), None)
     if problem and ranks.is_first:
-        print(f"Not using the model code '{name}' ({problem})", file=sys.stderr, flush=True)
+        log(f"Not using the model code '{name}' ({problem})")
     return problem is not None

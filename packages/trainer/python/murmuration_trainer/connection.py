@@ -1,17 +1,14 @@
 """The socket between peer and trainer: lines of JSON both ways."""
 
-from __future__ import annotations
-
 import json
 import os
 import socket
-import sys
 from contextlib import suppress
 from pathlib import Path
 from queue import Empty, SimpleQueue
 from threading import Thread
 
-from .errors import TrainerError
+from .errors import TrainerError, log
 
 ADDRESS = "MURMURATION_TRAINER"
 """The variable that names the peer's socket."""
@@ -79,5 +76,5 @@ class Connection:
                 if self._is_closing:
                     return
         except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
-            print(f"Cannot read a message from the peer: {error}", file=sys.stderr, flush=True)
+            log(f"Cannot read a message from the peer: {error}")
         os._exit(1)

@@ -4,8 +4,6 @@ Each file is decided by itself: a cluster may share the peer's data directory, b
 travel in pieces, from disk to disk.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager

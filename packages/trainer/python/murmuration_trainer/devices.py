@@ -1,7 +1,5 @@
 """The device of a rank, and what the ranks must know about each other's."""
 
-from __future__ import annotations
-
 import os
 import socket
 from collections import Counter

@@ -2,10 +2,17 @@
 
 import re
 import sys
+from contextlib import suppress
 
 
 class TrainerError(Exception):
     """A message for the user: the problem, its cause and the remedy."""
+
+
+def log(text: str) -> None:
+    """Writes a line to the trainer's output, which may be closed."""
+    with suppress(OSError):
+        print(text, file=sys.stderr, flush=True)
 
 
 _SOURCE_PLACE = re.compile(r"\[[^\]]*\.(?:cc|cpp|h):\d+\] ?|(?<=NCCL error) in: \S+:\d+")

@@ -1,8 +1,5 @@
 """Forward passes for the peer's validation and evaluation. All ranks call the same methods in the same order."""
 
-from __future__ import annotations
-
-import sys
 from collections.abc import Mapping, Sequence
 from math import ceil
 
@@ -10,6 +7,7 @@ import torch
 from torch import Tensor
 from torch.distributed.fsdp import FSDPModule
 
+from .errors import log
 from .exchange import read_tensors
 from .loss_module import LossModule
 from .orders import Evaluate
@@ -94,4 +92,4 @@ class Evaluator:
 
 def _log_refusal(error: Exception) -> None:
     """Without the message, which may quote private samples."""
-    print(f"Evaluation falls back to the peer's CPU: {type(error).__name__}", file=sys.stderr, flush=True)
+    log(f"Evaluation falls back to the peer's CPU: {type(error).__name__}")

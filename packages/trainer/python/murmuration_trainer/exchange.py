@@ -7,8 +7,6 @@ several machines to one file apart. A replicated tensor is read and written by r
 Files are not memory-mapped: that costs a page fault per 4 KiB, and a full disk would kill the process.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
@@ -17,6 +15,7 @@ from math import ceil
 from pathlib import Path
 
 import torch
+import torch.distributed as dist
 from torch import Tensor
 from torch.distributed.tensor import DTensor
 
@@ -85,14 +84,14 @@ class ValueFile:
         if is_sharded:
             for rank, at, piece in self._relayed_pieces(slot, _shards_of(tensor), ranks.count):
                 self._transfer(at, piece, writes=False)
-                ranks.send(piece, rank)
+                dist.send(piece, rank)
         if is_sharded or ranks.is_first:
             for at, piece in pieces_of(slot.offset + start, values):
                 staged = piece if piece.is_cpu else torch.empty(len(piece))
                 if self._file:
                     self._transfer(at, staged, writes=False)
                 else:
-                    ranks.receive(staged, 0)
+                    dist.recv(staged, 0)
                 if staged is not piece:
                     piece.copy_(staged)
         if not is_sharded:
@@ -110,9 +109,9 @@ class ValueFile:
             if self._file:
                 self._transfer(at, piece.cpu(), writes=True)
             else:
-                ranks.send(piece.cpu(), 0)
+                dist.send(piece.cpu(), 0)
         for rank, at, piece in self._relayed_pieces(slot, shards, shards):
-            ranks.receive(piece, rank)
+            dist.recv(piece, rank)
             self._transfer(at, piece, writes=True)
 
     def _relayed_pieces(self, slot: TensorSlot, shards: int, end: int) -> Iterator[tuple[int, int, Tensor]]:

@@ -6,13 +6,10 @@ while the rank waits in gloo or NCCL. Rank 0 passes the message to the peer. All
 or when the store is gone, so that their nodes are free for the next start.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re
 import socket
-import sys
 import traceback
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -24,7 +21,7 @@ import torch
 import torch.distributed as dist
 
 from .connection import Connection
-from .errors import TrainerError, not_installed, summary_of
+from .errors import TrainerError, log, not_installed, summary_of
 
 POLL_SECONDS = 0.5
 
@@ -45,11 +42,6 @@ def _explained(error: BaseException) -> str | None:
     if isinstance(error, torch.OutOfMemoryError):
         return OUT_OF_MEMORY
     return str(error) if isinstance(error, TrainerError) else None
-
-
-def _log(text: str) -> None:
-    with suppress(OSError):
-        print(text, file=sys.stderr, flush=True)
 
 
 class Failures:
@@ -98,7 +90,7 @@ class Failures:
         else:
             message = f"{place}: {explained or summary_of(error)}" if self._store else summary_of(error)
         if not is_lost and (error.__cause__ or not explained or isinstance(error, RuntimeError)):
-            _log("".join(traceback.format_exception(error)))
+            log("".join(traceback.format_exception(error)))
         if not self._store and not explained:
             os._exit(1)  # The peer quotes the traceback's last line.
         failure = json.dumps([message, is_lost])
@@ -126,7 +118,7 @@ class Failures:
 
     def _report(self, message: str, is_lost: bool) -> NoReturn:
         """A lost rank is only logged: `torchrun` may know the signal that ended it, which explains more."""
-        _log(message if is_lost else f"murmuration_trainer: {message}")
+        log(message if is_lost else f"murmuration_trainer: {message}")
         if self._connection and not is_lost:
             self._connection.say("failed", message=message)
         if self._connection and self._store:

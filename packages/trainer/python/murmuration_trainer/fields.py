@@ -1,14 +1,9 @@
 """Typed reading of JSON that another program wrote."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
-from typing import TypeVar
 
 from .errors import TrainerError
-
-Value = TypeVar("Value")
 
 
 class Fields:
@@ -40,11 +35,11 @@ class Fields:
         """A number."""
         return float(self._read(name, (int, float), "a number"))
 
-    def object(self, name: str) -> Fields:
+    def object(self, name: str) -> "Fields":
         """An object."""
         return Fields(self.values.get(name), f"{self.path}.{name}")
 
-    def objects(self, name: str) -> list[Fields]:
+    def objects(self, name: str) -> list["Fields"]:
         """A list of objects."""
         return [Fields(item, f"{self.path}.{name}[{index}]") for index, item in enumerate(self._list(name))]
 
@@ -73,7 +68,7 @@ class Fields:
     def _list(self, name: str) -> list[int]:
         return self._read(name, list, "a list")
 
-    def _read(self, name: str, kind: type[Value] | tuple[type[Value], ...], expected: str) -> Value:
+    def _read[Value](self, name: str, kind: type[Value] | tuple[type[Value], ...], expected: str) -> Value:
         value = self.values.get(name)
         if isinstance(value, kind) and (kind is bool or not isinstance(value, bool)):
             return value

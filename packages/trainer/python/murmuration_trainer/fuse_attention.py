@@ -3,8 +3,6 @@
 PyTorch's own function computes the same, keeps no scores in memory and skips what a causal mask hides.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

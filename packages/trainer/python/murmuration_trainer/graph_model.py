@@ -4,9 +4,8 @@ Importers such as onnx2torch end at older operator sets than those of runs, and 
 normalizations nor onnxruntime's operators.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
+from typing import Self
 
 import numpy as np
 import onnx
@@ -90,7 +89,7 @@ class GraphModel(nn.Module):
         read_quantized(traced.graph, {self.names[name] for name in self.quantized})
         return split_graph(traced, {self.names[name] for name in self.shapes}, batch[self.samples[0]].device)
 
-    def _apply(self, function: Callable[[Tensor], Tensor], recurse: bool = True) -> GraphModel:
+    def _apply(self, function: Callable[[Tensor], Tensor], recurse: bool = True) -> Self:
         """Constants go where the parameters go."""
         for step in (step for steps in self.programs.values() for step in steps):
             step.program._apply(function)  # type: ignore[no-untyped-call]

@@ -4,8 +4,6 @@ A transformer's layers are parts of their own, found by what repeats. So their p
 over machines, and their activations computed again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Attaches a Hugging Face `Trainer` to a peer: `Trainer(…, callbacks=[MurmurationCallback()])`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from transformers import TrainerCallback

@@ -1,7 +1,5 @@
 """Finds the network interface that leads to a host."""
 
-from __future__ import annotations
-
 import fcntl
 import socket
 import struct

@@ -4,11 +4,8 @@
 is written for every order. Each file takes the place of the last one when it is whole.
 """
 
-from __future__ import annotations
-
 import json
 import os
-import sys
 from collections.abc import Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
@@ -19,7 +16,7 @@ from time import monotonic, time
 
 from torch import Tensor
 
-from .errors import TrainerError
+from .errors import TrainerError, log
 from .exchange import VALUE_BYTES, open_values, read_tensors
 from .optimizer import Optimizer
 from .ranks import Ranks
@@ -101,7 +98,7 @@ class KeptState:
             unfinished.write_text(json.dumps(asdict(position)))
             unfinished.replace(self._position_file)
         except OSError as error:
-            print(f"Cannot save the data position: {error}", file=sys.stderr, flush=True)
+            log(f"Cannot save the data position: {error}")
 
     def keep(self, optimizer: Optimizer, position: int) -> bool:
         """Writes the optimizer's states and where the text stands. On a full disk, logs and returns false."""
@@ -123,7 +120,7 @@ class KeptState:
         except TrainerError as error:
             problem = str(error)
         if self._ranks.is_first and problem:
-            print(f"Cannot save the optimizer state: {problem}", file=sys.stderr, flush=True)
+            log(f"Cannot save the optimizer state: {problem}")
             with suppress(OSError):
                 self._unfinished.unlink()
         elif self._ranks.is_first:
@@ -191,7 +188,7 @@ class KeptState:
 
     def _report_damage(self, error: Exception) -> None:
         if self._ranks.is_first:
-            print(f"{self._file} is damaged, so the optimizer is reset: {error}", file=sys.stderr, flush=True)
+            log(f"{self._file} is damaged, so the optimizer is reset: {error}")
 
 
 def _finish(unfinished: Path, file: Path) -> None:

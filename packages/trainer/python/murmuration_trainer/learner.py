@@ -1,7 +1,5 @@
 """The model on its device, shared among the processes: parameters in and out, and gradients of its loss."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
 from typing import Any

@@ -1,7 +1,5 @@
 """Attaches a Lightning `Trainer` to a peer: `Trainer(…, callbacks=[MurmurationCallback()])`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from lightning.pytorch import Callback

@@ -1,7 +1,5 @@
 """A run's model as one module whose `forward` is the loss."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from contextlib import nullcontext, suppress
 from typing import Any

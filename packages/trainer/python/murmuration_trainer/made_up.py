@@ -1,7 +1,5 @@
 """Weights and samples for a trial of a model, before there are any of the run."""
 
-from __future__ import annotations
-
 from functools import cache
 from hashlib import sha256
 from math import sqrt

@@ -5,8 +5,6 @@ again one by one: `blocks(module) -> Sequence[nn.Module]`. Replay and token weig
 `logits(module, tokens)`. Code that sets `ANY_LENGTH = True` gets rows without the padding that they share.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Mapping
 from importlib.util import module_from_spec, spec_from_file_location

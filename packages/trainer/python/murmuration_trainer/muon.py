@@ -1,7 +1,5 @@
 """Muon (Jordan et al. 2024), also for kernels of convolutions and for matrices in parts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from math import sqrt
 

@@ -4,8 +4,6 @@ The norm of a step's gradient is cut, weight decay is decoupled and only where t
 steps of a fresh optimizer are smaller. Running statistics of batches move by their own rule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from math import sqrt
 from typing import Any

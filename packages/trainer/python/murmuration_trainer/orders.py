@@ -1,7 +1,5 @@
 """What the peer asks for after the run."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from math import prod
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Rows arrive padded to the run's context. The padding is neither computed nor counted."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from math import ceil
 

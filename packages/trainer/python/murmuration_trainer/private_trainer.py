@@ -4,8 +4,6 @@ The peer adds the noise and has the optimizer, so nothing is kept here between o
 model and computes a share of the samples. All processes call the same methods in the same order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from math import ceil
 

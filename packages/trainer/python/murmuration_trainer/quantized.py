@@ -4,10 +4,8 @@ A product dequantizes its matrix, uses it and frees it, and its backward pass do
 time is float32. Each rank holds all quantized weights.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
-from typing import Any
+from typing import Any, Self
 
 import numpy as np
 import torch
@@ -48,7 +46,7 @@ class QuantizedWeight(nn.Module):
         self.shape = shape
         self.parts = parts
 
-    def _apply(self, function: Callable[[Tensor], Tensor], recurse: bool = True) -> QuantizedWeight:
+    def _apply(self, function: Callable[[Tensor], Tensor], recurse: bool = True) -> Self:
         self.parts = [function(part) for part in self.parts]
         return self
 

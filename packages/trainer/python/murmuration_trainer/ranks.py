@@ -4,19 +4,15 @@ The first one (rank 0) runs beside the peer, and alone talks to it. Small things
 (gloo, the default group), so that no GPU waits for them; gradients and parameters go from GPU to GPU (NCCL).
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from datetime import timedelta
-from typing import TypeVar, cast
+from typing import cast
 
 import torch
 import torch.distributed as dist
 
 from .devices import check_alike, choose_device, facts_of, find_gpus
-
-Value = TypeVar("Value")
 
 SILENCE = timedelta(minutes=30)
 """A process that waits for another one so long gives up; the first one says something every minute."""
@@ -67,22 +63,14 @@ class Ranks:
         """Whether this one runs beside the peer."""
         return self.rank == self.local_rank
 
-    def gather(self, value: Value) -> list[Value]:
+    def gather[Value](self, value: Value) -> list[Value]:
         """The value of each rank, in all ranks."""
         values = [value] * self.count
         if self.count > 1:
             dist.all_gather_object(values, value)
         return values
 
-    def send(self, tensor: torch.Tensor, rank: int) -> None:
-        """Sends a CPU tensor to a rank that calls `receive`."""
-        dist.send(tensor, rank)
-
-    def receive(self, tensor: torch.Tensor, rank: int) -> None:
-        """Overwrites a CPU tensor with the one that a rank sends."""
-        dist.recv(tensor, rank)
-
-    def share(self, value: Value | None) -> Value:
+    def share[Value](self, value: Value | None) -> Value:
         """Gives everybody what the first one has; `value` of the others does not count."""
         values: list[Value | None] = [value]
         if self.count > 1:

@@ -1,7 +1,5 @@
 """Connects the ranks: a roll call through the rendezvous store, then gloo on the right interface."""
 
-from __future__ import annotations
-
 import json
 import os
 import socket

@@ -3,8 +3,6 @@
 The base model is the same module with its first parameters swapped in, so frozen weights are held once.
 """
 
-from __future__ import annotations
-
 import torch
 
 from .exchange import read_tensors

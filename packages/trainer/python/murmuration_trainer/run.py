@@ -1,7 +1,5 @@
 """What the peer says first: the run, its model's parameters, and where everything lies."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from math import prod

@@ -5,15 +5,14 @@ many such batches at once. It refuses models that draw random numbers, as dropou
 at a time, each with its own seed, so that a sample's masks do not depend on the samples before it.
 """
 
-from __future__ import annotations
-
-import sys
 from collections.abc import Mapping, Sequence
 from hashlib import sha256
 
 import torch
 from torch import Tensor, nn
 from torch.func import functional_call, grad_and_value, vmap
+
+from .errors import log
 
 
 class SampleGradients:
@@ -33,7 +32,7 @@ class SampleGradients:
                 self._of_many(trial)
         except Exception as error:  # Whatever vmap cannot do, autograd has just done.
             reason = str(error).partition("\n")[0]
-            print(f"per-sample gradients are computed one at a time: {reason}", file=sys.stderr, flush=True)
+            log(f"per-sample gradients are computed one at a time: {reason}")
             self.size = 1
 
     def __call__(self, inputs: Mapping[str, Tensor], seeds: Sequence[str]) -> tuple[list[Tensor], Tensor]:

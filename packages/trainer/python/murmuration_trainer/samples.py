@@ -1,7 +1,5 @@
 """What a step is fed with: the first process reads it, and each one gets its share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """What `murmur doctor --trainer torch` learns from the ranks themselves."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from time import perf_counter

@@ -1,7 +1,5 @@
 """The talk with the peer: the first process hears what to do, and all do it."""
 
-from __future__ import annotations
-
 import signal
 from dataclasses import replace
 from time import monotonic
@@ -51,7 +49,7 @@ class _Talk:
         """What to do next; none for now."""
         message = self._connection.next(WAITING_SECONDS) if self._connection else None
         self._told_at = monotonic()
-        return self._ranks.share([parse_order(message) if message else None])[0]
+        return self._ranks.share(parse_order(message) if message else None)
 
     def say(self, kind: str, **values: object) -> None:
         """Tells the peer."""

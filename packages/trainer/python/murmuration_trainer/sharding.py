@@ -1,8 +1,5 @@
 """FSDP: whether to shard a model, and how, so that no rank ever holds all of it."""
 
-from __future__ import annotations
-
-import sys
 from collections.abc import Sequence
 from typing import cast
 
@@ -13,7 +10,7 @@ from torch.distributed.fsdp import MixedPrecisionPolicy, fully_shard
 from torch.distributed.tensor import DTensor
 
 from .devices import DeviceFacts
-from .errors import TrainerError
+from .errors import TrainerError, log
 from .loss_module import LossModule
 from .place import META, place, reallocate
 from .ranks import Ranks
@@ -78,11 +75,9 @@ def shard(loss: LossModule, ranks: Ranks, parallel: str) -> None:
     if reduce_unused := getattr(loss, "set_reduce_scatter_unused_params", None):
         reduce_unused(True)
     elif ranks.is_first and loss.training:
-        print(
+        log(
             f"FSDP in PyTorch {torch.__version__} gives wrong gradients if ranks skip different parameters. "
-            "For a mixture of experts, upgrade PyTorch or pass --parallel ddp.",
-            file=sys.stderr,
-            flush=True,
+            "For a mixture of experts, upgrade PyTorch or pass --parallel ddp."
         )
     place(loss, ranks.device)
     for name, values in frozen.items():

@@ -1,7 +1,5 @@
 """The life of one rank: connect to the peer and the other ranks, serve orders, and exit."""
 
-from __future__ import annotations
-
 import atexit
 import gc
 import os

@@ -1,7 +1,5 @@
 """The peer's text as its token files hold it, cut into windows."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from hashlib import sha256
 

@@ -6,8 +6,6 @@ integers, and loops are unrolled. So a step computes what depends on samples and
 waits for the device.
 """
 
-from __future__ import annotations
-
 import operator
 import re
 from collections.abc import Callable, Mapping, Sequence

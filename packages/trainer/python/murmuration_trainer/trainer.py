@@ -4,9 +4,6 @@ All processes call the same methods in the same order. Only the first one has fi
 it something; what it alone knows (time, `stop`) is agreed on after each step.
 """
 
-from __future__ import annotations
-
-import sys
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from hashlib import sha256
@@ -20,7 +17,7 @@ from torch.nn.utils import get_total_norm
 
 from .choose_model import choose_model
 from .copies import files_everywhere
-from .errors import TrainerError
+from .errors import TrainerError, log
 from .exchange import open_values, read_tensors, whole_of
 from .kept_state import KeptState
 from .learner import Learner
@@ -99,11 +96,9 @@ class Trainer:
         shares = 1 if run.normalizes_batches else ranks.count
         micro_batch = min(options.micro_batch or run.batch, ceil(samples / shares))
         if run.normalizes_batches and ranks.is_first and (busy := ceil(samples / micro_batch)) < ranks.count:
-            print(
+            log(
                 f"Batch normalization needs whole micro-batches, and a step has {busy}: "
-                f"{ranks.count} ranks are no faster than {busy}.",
-                file=sys.stderr,
-                flush=True,
+                f"{ranks.count} ranks are no faster than {busy}."
             )
         torch.manual_seed(int.from_bytes(sha256(f"{run.seed}/{ranks.rank}".encode()).digest()[:4], "little"))
         with files_everywhere(run, options, ranks) as (local, local_options):

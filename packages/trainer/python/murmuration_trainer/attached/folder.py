@@ -1,7 +1,5 @@
 """The job's side of the shared folder. A file has one writer, is named when it is whole, and may appear late."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterable

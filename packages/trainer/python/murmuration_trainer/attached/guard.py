@@ -3,8 +3,6 @@
 PyTorch's version counter would miss them: it does not count writes through `.data`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 import torch

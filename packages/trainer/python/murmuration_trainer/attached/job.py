@@ -5,8 +5,6 @@ A *push* copies the weights to the host, and a thread writes their change. In a 
 parameters, to which the loop's unsent progress is then added. Only one of them is under way at a time.
 """
 
-from __future__ import annotations
-
 import atexit
 import os
 import sys
@@ -18,7 +16,7 @@ from pathlib import Path
 from shutil import rmtree
 from threading import Event, main_thread
 from time import monotonic, sleep
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 from uuid import uuid4
 
 import torch
@@ -32,8 +30,6 @@ from .folder import POLL_SECONDS, Heartbeat, read_run, refresh, write_whole
 from .guard import Guard
 from .names import Rename, find_places
 from .shard import Shard, deal_boxes
-
-Value = TypeVar("Value")
 
 VARIABLE = "MURMURATION_ATTACH"
 
@@ -149,7 +145,7 @@ class Job:
             self._detach()
             raise TrainerError(problem)
 
-    def _on_first(self, work: Callable[[], Value]) -> Value:
+    def _on_first[Value](self, work: Callable[[], Value]) -> Value:
         result: list[Any] = [None]
         self._on_all(lambda: self._rank == 0 and result.__setitem__(0, work()))
         if self._group:

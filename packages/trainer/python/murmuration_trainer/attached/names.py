@@ -1,7 +1,5 @@
 """Finds the run's tensors in a model, through wrappers, PEFT, and the renaming and fusing of `transformers`."""
 
-from __future__ import annotations
-
 import re
 import sys
 from bisect import bisect_right

@@ -4,8 +4,6 @@ Beside each weight the host keeps an *anchor*: its value when the peer and this 
 what the job has trained since. A thread reads into a second copy, the *buffer*, or writes from it, while steps go on.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

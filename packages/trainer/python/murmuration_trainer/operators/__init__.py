@@ -17,7 +17,7 @@ from .reductions import reductions
 from .resizing import resizing
 from .windows import windows
 
-operators: dict[str, Operator] = {
+_entries = {
     **activations,
     **arithmetic,
     **attentions,
@@ -34,6 +34,4 @@ operators: dict[str, Operator] = {
     **resizing,
     **windows,
 }
-"""By their names in ONNX, those of onnxruntime as `com.microsoft:NAME`."""
-
-__all__ = ["Operator", "operators"]
+operators = {name: each if isinstance(each, Operator) else Operator(each) for name, each in _entries.items()}

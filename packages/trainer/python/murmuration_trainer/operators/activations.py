@@ -1,12 +1,10 @@
 """Activation functions, and softmax."""
 
-from __future__ import annotations
-
 import torch
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor
 
-from .operator import Operator, each, in_full
+from .operator import Operators, in_full
 
 
 def gelu(x: Tensor, *, approximate: str = "none") -> Tensor:
@@ -84,30 +82,27 @@ def hardmax(x: Tensor, *, axis: int = -1) -> Tensor:
     return torch.zeros_like(x).scatter(axis, x.argmax(axis, keepdim=True), 1.0)
 
 
-activations: dict[str, Operator] = each(
-    {
-        "Celu": celu,
-        "Elu": elu,
-        "Gelu": gelu,
-        "HardSigmoid": hard_sigmoid,
-        "HardSwish": F.hardswish,
-        "Hardmax": hardmax,
-        "LeakyRelu": leaky_relu,
-        "LogSoftmax": log_softmax,
-        "Mish": F.mish,
-        "PRelu": prelu,
-        "Relu": torch.relu,
-        "Selu": selu,
-        "Shrink": shrink,
-        "Sigmoid": torch.sigmoid,
-        "Softmax": softmax,
-        "Softplus": F.softplus,
-        "Softsign": F.softsign,
-        "ThresholdedRelu": thresholded_relu,
-        "com.microsoft:BiasGelu": bias_gelu,
-        "com.microsoft:FastGelu": fast_gelu,
-        "com.microsoft:Gelu": gelu,
-        "com.microsoft:QuickGelu": quick_gelu,
-    }
-)
-"""By their names in ONNX, those of onnxruntime with their domain."""
+activations: Operators = {
+    "Celu": celu,
+    "Elu": elu,
+    "Gelu": gelu,
+    "HardSigmoid": hard_sigmoid,
+    "HardSwish": F.hardswish,
+    "Hardmax": hardmax,
+    "LeakyRelu": leaky_relu,
+    "LogSoftmax": log_softmax,
+    "Mish": F.mish,
+    "PRelu": prelu,
+    "Relu": torch.relu,
+    "Selu": selu,
+    "Shrink": shrink,
+    "Sigmoid": torch.sigmoid,
+    "Softmax": softmax,
+    "Softplus": F.softplus,
+    "Softsign": F.softsign,
+    "ThresholdedRelu": thresholded_relu,
+    "com.microsoft:BiasGelu": bias_gelu,
+    "com.microsoft:FastGelu": fast_gelu,
+    "com.microsoft:Gelu": gelu,
+    "com.microsoft:QuickGelu": quick_gelu,
+}

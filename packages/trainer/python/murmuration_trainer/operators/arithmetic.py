@@ -1,14 +1,12 @@
 """Operators that compute element by element."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import torch
 from torch import Tensor
 
 from .element_types import element_types
-from .operator import Operator, each
+from .operator import Operator, Operators
 
 
 def _of_all(function: Callable[[Tensor, Tensor], Tensor]) -> Callable[..., Tensor]:
@@ -113,63 +111,59 @@ def fourier(
     return torch.view_as_real(kept)
 
 
-arithmetic = {
-    **each(
-        {
-            "Abs": torch.abs,
-            "Acos": torch.acos,
-            "Acosh": torch.acosh,
-            "Add": torch.add,
-            "And": torch.logical_and,
-            "Asin": torch.asin,
-            "Asinh": torch.asinh,
-            "Atan": torch.atan,
-            "Atanh": torch.atanh,
-            "BitShift": bit_shift,
-            "BitwiseAnd": torch.bitwise_and,
-            "BitwiseNot": torch.bitwise_not,
-            "BitwiseOr": torch.bitwise_or,
-            "BitwiseXor": torch.bitwise_xor,
-            "Cast": cast,
-            "CastLike": cast_like,
-            "Ceil": torch.ceil,
-            "Cos": torch.cos,
-            "Cosh": torch.cosh,
-            "Div": divide,
-            "Equal": torch.eq,
-            "Erf": torch.erf,
-            "Exp": torch.exp,
-            "Floor": torch.floor,
-            "Greater": torch.gt,
-            "GreaterOrEqual": torch.ge,
-            "IsInf": is_infinite,
-            "IsNaN": torch.isnan,
-            "Less": torch.lt,
-            "LessOrEqual": torch.le,
-            "Log": torch.log,
-            "Max": _of_all(torch.maximum),
-            "Mean": mean,
-            "Min": _of_all(torch.minimum),
-            "Mod": modulo,
-            "Mul": torch.mul,
-            "Neg": torch.neg,
-            "Not": torch.logical_not,
-            "Or": torch.logical_or,
-            "Pow": power,
-            "Reciprocal": torch.reciprocal,
-            "Round": torch.round,
-            "Sign": torch.sign,
-            "Sin": torch.sin,
-            "Sinh": torch.sinh,
-            "Sqrt": torch.sqrt,
-            "Sub": torch.sub,
-            "Sum": _of_all(torch.add),
-            "Tan": torch.tan,
-            "Tanh": torch.tanh,
-            "Where": torch.where,
-            "Xor": torch.logical_xor,
-        }
-    ),
+arithmetic: Operators = {
+    "Abs": torch.abs,
+    "Acos": torch.acos,
+    "Acosh": torch.acosh,
+    "Add": torch.add,
+    "And": torch.logical_and,
+    "Asin": torch.asin,
+    "Asinh": torch.asinh,
+    "Atan": torch.atan,
+    "Atanh": torch.atanh,
+    "BitShift": bit_shift,
+    "BitwiseAnd": torch.bitwise_and,
+    "BitwiseNot": torch.bitwise_not,
+    "BitwiseOr": torch.bitwise_or,
+    "BitwiseXor": torch.bitwise_xor,
+    "Cast": cast,
+    "CastLike": cast_like,
+    "Ceil": torch.ceil,
+    "Cos": torch.cos,
+    "Cosh": torch.cosh,
+    "Div": divide,
+    "Equal": torch.eq,
+    "Erf": torch.erf,
+    "Exp": torch.exp,
+    "Floor": torch.floor,
+    "Greater": torch.gt,
+    "GreaterOrEqual": torch.ge,
+    "IsInf": is_infinite,
+    "IsNaN": torch.isnan,
+    "Less": torch.lt,
+    "LessOrEqual": torch.le,
+    "Log": torch.log,
+    "Max": _of_all(torch.maximum),
+    "Mean": mean,
+    "Min": _of_all(torch.minimum),
+    "Mod": modulo,
+    "Mul": torch.mul,
+    "Neg": torch.neg,
+    "Not": torch.logical_not,
+    "Or": torch.logical_or,
+    "Pow": power,
+    "Reciprocal": torch.reciprocal,
+    "Round": torch.round,
+    "Sign": torch.sign,
+    "Sin": torch.sin,
+    "Sinh": torch.sinh,
+    "Sqrt": torch.sqrt,
+    "Sub": torch.sub,
+    "Sum": _of_all(torch.add),
+    "Tan": torch.tan,
+    "Tanh": torch.tanh,
+    "Where": torch.where,
+    "Xor": torch.logical_xor,
     "Bernoulli": Operator(bernoulli, draws=True),
     "Clip": Operator(clip, numbers=(1, 2)),
     "DFT": Operator(fourier, numbers=(1, 2)),
@@ -177,4 +171,3 @@ arithmetic = {
     "RandomNormalLike": Operator(normal_like, draws=True),
     "RandomUniformLike": Operator(uniform_like, draws=True),
 }
-"""By their names in ONNX."""

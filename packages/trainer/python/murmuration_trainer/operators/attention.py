@@ -1,14 +1,12 @@
 """Attention and rotary embeddings that are single operators."""
 
-from __future__ import annotations
-
 import math
 
 import torch
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor
 
-from .operator import Operator, each
+from .operator import Operators
 
 
 def attend(
@@ -145,10 +143,7 @@ def rotate(
     return join_heads(y) if x.dim() == 3 else y
 
 
-attentions: dict[str, Operator] = each(
-    {
-        "Attention": attention,
-        "RotaryEmbedding": rotate,
-    }
-)
-"""By their names in ONNX."""
+attentions: Operators = {
+    "Attention": attention,
+    "RotaryEmbedding": rotate,
+}

@@ -1,7 +1,5 @@
 """Operators that make values of nothing, or of shapes."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 
@@ -9,7 +7,7 @@ import torch
 from torch import Tensor
 
 from .element_types import element_types
-from .operator import Operator, each
+from .operator import Operator, Operators
 
 
 def constant(
@@ -56,11 +54,12 @@ def _cosines(*terms: float) -> Operator:
     return Operator(compute, numbers=(0,))
 
 
-constants: dict[str, Operator] = {
-    **each({"Constant": constant, "EyeLike": identity_matrix, "Range": progression}),
+constants: Operators = {
+    "Constant": constant,
+    "EyeLike": identity_matrix,
+    "Range": progression,
     "BlackmanWindow": _cosines(0.42, -0.5, 0.08),
     "ConstantOfShape": Operator(constant_of_shape, numbers=(0,)),
     "HammingWindow": _cosines(25 / 46, -21 / 46),
     "HannWindow": _cosines(0.5, -0.5),
 }
-"""By their names in ONNX."""

@@ -1,7 +1,5 @@
 """ONNX's codes of element types."""
 
-from __future__ import annotations
-
 import torch
 
 element_types: dict[int, torch.dtype] = {

@@ -1,7 +1,5 @@
 """What onnxruntime's optimizer makes of several operators."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 
@@ -11,7 +9,7 @@ from torch import Tensor
 from .indexing import gather
 from .inner_activations import inner_activations
 from .normalizations import layer_normalization
-from .operator import Operator, each
+from .operator import Operators
 from .products import gemm
 from .windows import convolution
 
@@ -74,11 +72,8 @@ def embed_layer_normalization(
     return layer_normalization(total, scale, shift, epsilon=epsilon), lengths, total
 
 
-fused: dict[str, Operator] = each(
-    {
-        "com.microsoft:EmbedLayerNormalization": embed_layer_normalization,
-        "com.microsoft:FusedConv": fused_convolution,
-        "com.microsoft:FusedGemm": fused_gemm,
-    }
-)
-"""By their names, with their domain."""
+fused: Operators = {
+    "com.microsoft:EmbedLayerNormalization": embed_layer_normalization,
+    "com.microsoft:FusedConv": fused_convolution,
+    "com.microsoft:FusedGemm": fused_gemm,
+}

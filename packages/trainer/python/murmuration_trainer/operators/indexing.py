@@ -1,14 +1,12 @@
 """Operators that choose values by their places, or put them there."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import torch
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor
 
-from .operator import Operator, each
+from .operator import Operator, Operators
 
 _reductions = {"add": "sum", "mul": "prod", "max": "amax", "min": "amin"}
 
@@ -125,21 +123,16 @@ def non_zero(x: Tensor) -> Tensor:
     return x.nonzero().t()
 
 
-indexing: dict[str, Operator] = {
-    **each(
-        {
-            "Gather": gather,
-            "GatherElements": gather_elements,
-            "GatherND": gather_nd,
-            "NonZero": non_zero,
-            "ReverseSequence": reverse_sequence,
-            "ScatterElements": scatter_elements,
-            "ScatterND": scatter_nd,
-        }
-    ),
+indexing: Operators = {
+    "Gather": gather,
+    "GatherElements": gather_elements,
+    "GatherND": gather_nd,
+    "NonZero": non_zero,
+    "ReverseSequence": reverse_sequence,
+    "ScatterElements": scatter_elements,
+    "ScatterND": scatter_nd,
     "Compress": Operator(compress, numbers=(1,)),
     "CumSum": Operator(cumulative_sum, numbers=(1,)),
     "OneHot": Operator(one_hot, numbers=(1,)),
     "TopK": Operator(top_k, numbers=(1,)),
 }
-"""By their names in ONNX."""

@@ -1,7 +1,5 @@
 """Activations inside recurrent layers and fused operators, which name them and list their settings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 import torch

@@ -1,7 +1,5 @@
 """Operators that move values without changing them."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 
@@ -9,7 +7,7 @@ import torch
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor
 
-from .operator import Operator, each
+from .operator import Operator, Operators
 
 
 def identity(x: Tensor) -> Tensor:
@@ -171,17 +169,13 @@ def center_crop_pad(x: Tensor, shape: Sequence[int], *, axes: Sequence[int] | No
     return x
 
 
-layout: dict[str, Operator] = {
-    **each(
-        {
-            "Concat": concat,
-            "DepthToSpace": depth_to_space,
-            "Flatten": flatten,
-            "Identity": identity,
-            "SpaceToDepth": space_to_depth,
-            "Transpose": transpose,
-        }
-    ),
+layout: Operators = {
+    "Concat": concat,
+    "DepthToSpace": depth_to_space,
+    "Flatten": flatten,
+    "Identity": identity,
+    "SpaceToDepth": space_to_depth,
+    "Transpose": transpose,
     "CenterCropPad": Operator(center_crop_pad, numbers=(1,)),
     "Expand": Operator(expand, numbers=(1,)),
     "Pad": Operator(pad, numbers=(1, 2, 3)),
@@ -194,4 +188,3 @@ layout: dict[str, Operator] = {
     "Unsqueeze": Operator(unsqueeze, numbers=(1,)),
     "com.microsoft:Trilu": Operator(triangle, numbers=(1,)),
 }
-"""By their names in ONNX, those of onnxruntime with their domain."""

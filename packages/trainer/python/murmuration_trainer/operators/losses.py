@@ -1,11 +1,9 @@
 """Losses that are single operators."""
 
-from __future__ import annotations
-
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor
 
-from .operator import Operator, each, in_full
+from .operator import Operators, in_full
 
 _ignored = -100
 
@@ -38,7 +36,4 @@ def likelihood(
     )
 
 
-losses: dict[str, Operator] = each(
-    {"NegativeLogLikelihoodLoss": likelihood, "SoftmaxCrossEntropyLoss": cross_entropy}
-)
-"""By their names in ONNX."""
+losses: Operators = {"NegativeLogLikelihoodLoss": likelihood, "SoftmaxCrossEntropyLoss": cross_entropy}

@@ -1,14 +1,12 @@
 """Attention as onnxruntime has it, in single operators of its own. None of them takes keys of earlier runs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import torch
 from torch import Tensor
 
 from .attention import attend, attend_capped, hides, hides_later, join_heads, split_heads, turned
-from .operator import Operator, each
+from .operator import Operators
 
 
 def rotate_from(
@@ -128,9 +126,7 @@ def multi_head_attention(
         terms.append(_padding(mask, key.shape[2], mask_filter_value))
     if unidirectional:
         terms.append(hides_later(query, key))
-    whole = terms[0] if terms else None
-    for term in terms[1:]:
-        whole = term if whole is None else whole + term
+    whole = sum(terms[1:], terms[0]) if terms else None
     return join_heads(attend(query, key, value, mask=whole, scale=scale or None)), key, value
 
 
@@ -166,12 +162,9 @@ def packed_attention(
     )[:1]
 
 
-microsoft_attentions: dict[str, Operator] = each(
-    {
-        "com.microsoft:Attention": packed_attention,
-        "com.microsoft:GroupQueryAttention": group_query_attention,
-        "com.microsoft:MultiHeadAttention": multi_head_attention,
-        "com.microsoft:RotaryEmbedding": rotate_from,
-    }
-)
-"""By their names, with their domain."""
+microsoft_attentions: Operators = {
+    "com.microsoft:Attention": packed_attention,
+    "com.microsoft:GroupQueryAttention": group_query_attention,
+    "com.microsoft:MultiHeadAttention": multi_head_attention,
+    "com.microsoft:RotaryEmbedding": rotate_from,
+}

@@ -1,14 +1,12 @@
 """Operators that bring values to a common mean and size."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import torch
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor
 
-from .operator import Operator, each
+from .operator import Operators
 
 
 def _of_shape(factors: Tensor | None, shape: Sequence[int]) -> Tensor | None:
@@ -137,19 +135,16 @@ def lp_normalization(x: Tensor, *, axis: int = -1, p: int = 2) -> Tensor:
     return x / torch.where(length == 0, 1, length)
 
 
-normalizations: dict[str, Operator] = each(
-    {
-        "BatchNormalization": batch_normalization,
-        "GroupNormalization": group_normalization,
-        "InstanceNormalization": instance_normalization,
-        "LRN": local_response_normalization,
-        "LayerNormalization": layer_normalization,
-        "LpNormalization": lp_normalization,
-        "MeanVarianceNormalization": mean_variance_normalization,
-        "RMSNormalization": rms_normalization,
-        "SimplifiedLayerNormalization": rms_normalization,
-        "com.microsoft:SkipLayerNormalization": skip_layer_normalization,
-        "com.microsoft:SkipSimplifiedLayerNormalization": skip_rms_normalization,
-    }
-)
-"""By their names in ONNX, those of onnxruntime with their domain."""
+normalizations: Operators = {
+    "BatchNormalization": batch_normalization,
+    "GroupNormalization": group_normalization,
+    "InstanceNormalization": instance_normalization,
+    "LRN": local_response_normalization,
+    "LayerNormalization": layer_normalization,
+    "LpNormalization": lp_normalization,
+    "MeanVarianceNormalization": mean_variance_normalization,
+    "RMSNormalization": rms_normalization,
+    "SimplifiedLayerNormalization": rms_normalization,
+    "com.microsoft:SkipLayerNormalization": skip_layer_normalization,
+    "com.microsoft:SkipSimplifiedLayerNormalization": skip_rms_normalization,
+}

@@ -1,15 +1,11 @@
 """What an entry of the operators' table is."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
 import torch
 from torch import Tensor
-
-type Outputs = "Tensor | tuple[Tensor | None, ...]"
 
 
 @dataclass(frozen=True)
@@ -27,11 +23,10 @@ class Operator:
     """Whether it draws by chance, so that constant inputs do not make it a constant."""
 
 
+type Operators = dict[str, Operator | Callable[..., Any]]
+"""By their names in ONNX, those of onnxruntime as `com.microsoft:NAME`. A function alone takes only tensors."""
+
+
 def in_full(x: Tensor) -> Tensor:
     """As float32 at least: for what loses too much in half precision."""
     return x.float() if x.dtype in (torch.bfloat16, torch.float16) else x
-
-
-def each(functions: dict[str, Callable[..., Any]]) -> dict[str, Operator]:
-    """Operators whose inputs are all tensors."""
-    return {name: Operator(function) for name, function in functions.items()}

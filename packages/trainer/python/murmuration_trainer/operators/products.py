@@ -1,12 +1,10 @@
 """Products of matrices."""
 
-from __future__ import annotations
-
 import torch
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor
 
-from .operator import Operator, each
+from .operator import Operators
 
 
 def gemm(
@@ -51,14 +49,11 @@ def einsum(*factors: Tensor, equation: str) -> Tensor:
     return torch.einsum(equation, *factors)
 
 
-products: dict[str, Operator] = each(
-    {
-        "Det": torch.linalg.det,
-        "Einsum": einsum,
-        "Gemm": gemm,
-        "MatMul": torch.matmul,
-        "com.microsoft:FusedMatMul": fused_matmul,
-        "com.microsoft:TransposeMatMul": fused_matmul,
-    }
-)
-"""By their names in ONNX, those of onnxruntime with their domain."""
+products: Operators = {
+    "Det": torch.linalg.det,
+    "Einsum": einsum,
+    "Gemm": gemm,
+    "MatMul": torch.matmul,
+    "com.microsoft:FusedMatMul": fused_matmul,
+    "com.microsoft:TransposeMatMul": fused_matmul,
+}

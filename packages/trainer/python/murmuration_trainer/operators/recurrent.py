@@ -9,7 +9,7 @@ import torch
 from torch import Tensor
 
 from .inner_activations import Activation, inner_activations
-from .operator import Operator, each
+from .operator import Operators
 
 _usual = {"LSTM": ["sigmoid", "tanh", "tanh"], "GRU": ["sigmoid", "tanh"], "RNN": ["tanh"]}
 _gates = {"LSTM": [0, 2, 3, 1], "GRU": [1, 0, 2], "RNN": [0]}
@@ -182,5 +182,4 @@ def _step_of(
     return {"RNN": rnn, "GRU": gru, "LSTM": lstm}[layer.kind]
 
 
-recurrent: dict[str, Operator] = each({kind: _layer_of(kind) for kind in _usual})
-"""By their names in ONNX."""
+recurrent: Operators = {kind: _layer_of(kind) for kind in _usual}

@@ -1,13 +1,11 @@
 """Operators that make one number of many."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 import torch
 from torch import Tensor
 
-from .operator import Operator, in_full
+from .operator import Operator, Operators, in_full
 
 type Reduce = "Callable[[Tensor, list[int], bool], Tensor]"
 
@@ -44,7 +42,7 @@ def _over_one(function: Callable[..., Tensor]) -> Operator:
     return Operator(compute)
 
 
-reductions: dict[str, Operator] = {
+reductions: Operators = {
     "ArgMax": _over_one(torch.argmax),
     "ArgMin": _over_one(torch.argmin),
     "ReduceL1": _over_axes(lambda x, axes, keep: x.abs().sum(axes, keep)),
@@ -58,4 +56,3 @@ reductions: dict[str, Operator] = {
     "ReduceSum": _over_axes(lambda x, axes, keep: x.sum(axes, keep)),
     "ReduceSumSquare": _over_axes(lambda x, axes, keep: x.square().sum(axes, keep)),
 }
-"""By their names in ONNX."""

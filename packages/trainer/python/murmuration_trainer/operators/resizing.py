@@ -1,7 +1,5 @@
 """Pictures in other sizes."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Sequence
 
@@ -9,7 +7,7 @@ import torch
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor
 
-from .operator import Operator
+from .operator import Operator, Operators
 
 _roundings: dict[str, Callable[[Tensor], Tensor]] = {
     "ceil": torch.ceil,
@@ -120,10 +118,9 @@ def sample_grid(
     return F.grid_sample(x, grid, known.get(mode, mode), padding_mode, bool(align_corners))
 
 
-resizing: dict[str, Operator] = {
+resizing: Operators = {
     "AffineGrid": Operator(affine_grid, numbers=(1,)),
-    "GridSample": Operator(sample_grid),
+    "GridSample": sample_grid,
     "Resize": Operator(resize, numbers=(1, 2, 3)),
-    "com.microsoft:GridSample": Operator(sample_grid),
+    "com.microsoft:GridSample": sample_grid,
 }
-"""By their names in ONNX, those of onnxruntime with their domain."""

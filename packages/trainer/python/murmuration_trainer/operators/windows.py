@@ -1,7 +1,5 @@
 """Convolutions and pooling: what slides a window over pictures, sounds or volumes."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 
@@ -9,7 +7,7 @@ import torch
 import torch.nn.functional as F  # noqa: N812
 from torch import Tensor
 
-from .operator import Operator, each
+from .operator import Operator, Operators
 
 _convolutions = (F.conv1d, F.conv2d, F.conv3d)
 _transposed = (F.conv_transpose1d, F.conv_transpose2d, F.conv_transpose3d)
@@ -114,8 +112,7 @@ def transposed_convolution(
         pads = pads or [0] * 2 * rank
         before, after = list(pads[:rank]), list(pads[rank:])
     cut = [more - last for more, last in zip(extra, after, strict=True)]
-    pairs = [size for pair in zip(before[::-1], cut[::-1], strict=True) for size in (-pair[0], pair[1])]
-    y = F.pad(whole, pairs)
+    y = _padded(whole, [-first for first in before], cut)
     return y if bias is None else y + bias.reshape(-1, *[1] * rank)
 
 
@@ -282,20 +279,15 @@ def global_lp_pool(x: Tensor, *, p: int = 2) -> Tensor:
     return length
 
 
-windows: dict[str, Operator] = {
-    **each(
-        {
-            "AveragePool": average_pool,
-            "Conv": convolution,
-            "ConvTranspose": transposed_convolution,
-            "GlobalAveragePool": global_average_pool,
-            "GlobalLpPool": global_lp_pool,
-            "GlobalMaxPool": global_max_pool,
-            "LpPool": lp_pool,
-            "MaxPool": max_pool,
-        }
-    ),
+windows: Operators = {
+    "AveragePool": average_pool,
+    "Conv": convolution,
+    "ConvTranspose": transposed_convolution,
+    "GlobalAveragePool": global_average_pool,
+    "GlobalLpPool": global_lp_pool,
+    "GlobalMaxPool": global_max_pool,
+    "LpPool": lp_pool,
+    "MaxPool": max_pool,
     "Col2Im": Operator(from_columns, numbers=(1, 2)),
     "MaxUnpool": Operator(max_unpool, numbers=(2,)),
 }
-"""By their names in ONNX."""
