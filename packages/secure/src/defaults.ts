@@ -10,7 +10,6 @@ export const queryBytesMax = 16_384;
 export const statementBytesMax: number = 8 * valuesMax + queryBytesMax + 1_024;
 /** Each vector ends in 128 masked zero bits, so masks that do not cancel cause an error and not a wrong sum. */
 export const checkValues = 2;
-export { maskedParametersMax } from '@murmuration/base';
 /** After a step's gradient: the loss, and how many sites improve and have no privacy budget left. */
 export const stepExtras = 3;
 /** A site remembers so many sets of keys, and then takes a new key. */

@@ -1,12 +1,5 @@
 /** Secure aggregation: sums over a fixed list of sites, of which nobody sees one site's part. */
-export {
-  maskedParametersMax,
-  sitesMax,
-  statementBytesMax,
-  stepExtras,
-  sumsMax,
-  valuesMax,
-} from './defaults.ts';
+export { sitesMax, statementBytesMax, stepExtras, sumsMax, valuesMax } from './defaults.ts';
 export { SecureError } from './errors.ts';
 export type { Cohort } from './queries/cohort.ts';
 export { familyOf } from './queries/design.ts';

@@ -1,5 +1,4 @@
-import type { SettingsOf } from '@murmuration/base';
-import { type Scaling, type StudySettings, usualCellMin } from '@murmuration/base';
+import { type Scaling, type SettingsOf, type StudySettings, usualCellMin } from '@murmuration/base';
 import { sumClip } from './defaults.ts';
 import { within } from './fixed-point.ts';
 

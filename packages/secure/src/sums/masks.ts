@@ -1,5 +1,4 @@
 /** Pairwise masks (Bonawitz et al. 2017, without dropouts): X25519, HKDF-SHA-256 and ChaCha20. */
-import { Buffer } from 'node:buffer';
 import {
   createCipheriv,
   createPrivateKey,
@@ -10,18 +9,6 @@ import {
   randomBytes,
 } from 'node:crypto';
 import type { PeerId } from '@murmuration/base';
-
-/** What precedes a raw X25519 key in DER (RFC 8410). */
-const prefixes = { pkcs8: '302e020100300506032b656e04220420', spki: '302a300506032b656e032100' } as const;
-
-const inDer = <Type extends keyof typeof prefixes>(
-  type: Type,
-  raw: Uint8Array,
-): { key: Buffer; format: 'der'; type: Type } => ({
-  key: Buffer.concat([Buffer.from(prefixes[type], 'hex'), raw]),
-  format: 'der',
-  type,
-});
 
 /** Little-endian, like every platform that onnxruntime supports. */
 export const valuesIn = (bytes: Uint8Array): BigInt64Array => new BigInt64Array(new Uint8Array(bytes).buffer);
@@ -37,19 +24,15 @@ export class MaskKey {
   readonly #privateKey: KeyObject;
 
   constructor(secret: Uint8Array = randomBytes(32)) {
-    this.#privateKey = createPrivateKey(inDer('pkcs8', secret));
-    this.publicKey = new Uint8Array(
-      createPublicKey(this.#privateKey).export({ format: 'der', type: 'spki' }).subarray(-32),
-    );
+    this.#privateKey = createPrivateKey({ key: secret, format: 'raw-private', asymmetricKeyType: 'x25519' });
+    this.publicKey = new Uint8Array(createPublicKey(this.#privateKey).export({ format: 'raw-public' }));
   }
 
   /** `undefined` for a key of low order, with which anybody would know the secret. */
   secretWith(key: Uint8Array): Uint8Array | undefined {
     try {
-      const secret = diffieHellman({
-        privateKey: this.#privateKey,
-        publicKey: createPublicKey(inDer('spki', key)),
-      });
+      const publicKey = createPublicKey({ key, format: 'raw-public', asymmetricKeyType: 'x25519' });
+      const secret = diffieHellman({ privateKey: this.#privateKey, publicKey });
       return secret.some(Boolean) ? secret : undefined;
     } catch {
       return undefined;

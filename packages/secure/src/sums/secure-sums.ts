@@ -135,9 +135,6 @@ export class SecureSums {
     if (!self) return;
     const serial = 1 + (after ?? this.#statements.get(self.peer)?.serial ?? 0);
     const terms = { run: this.#consortium.run, site: self.peer, serial, key: this.#key.publicKey, answer };
-    this.#statements.set(
-      self.peer,
-      signStatement(terms, (bytes) => self.sign(bytes)),
-    );
+    this.#statements.set(self.peer, signStatement(terms, self));
   }
 }

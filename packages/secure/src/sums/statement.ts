@@ -72,9 +72,9 @@ export const supersedes = (one: Version, other: Version): boolean =>
 const signedBytes = (terms: Terms): Uint8Array =>
   Buffer.concat([Buffer.from('murmuration/1/masked\0'), encodeCbor(terms)]);
 
-export const signStatement = (terms: Terms, sign: (bytes: Uint8Array) => Uint8Array): Statement => ({
+export const signStatement = (terms: Terms, self: Site): Statement => ({
   ...terms,
-  bytes: encodeCbor({ ...terms, signature: sign(signedBytes(terms)) }),
+  bytes: encodeCbor({ ...terms, signature: self.sign(signedBytes(terms)) }),
 });
 
 /** More CBOR items than a statement or a transcript has. */

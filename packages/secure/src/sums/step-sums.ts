@@ -177,7 +177,7 @@ export class StepSums {
     if (!self) return;
     const serial = 1 + (this.#held.get(self.peer)?.at(-1)?.serial ?? 0);
     const terms = { run: this.#consortium.run, site: self.peer, serial, key: this.#key.publicKey, answer };
-    this.#hold(signStatement(terms, (bytes) => self.sign(bytes)));
+    this.#hold(signStatement(terms, self));
   }
 
   #hold(statement: Statement): void {

@@ -28,7 +28,7 @@ function assertSums(study: Simulation, steps: number, message?: string) {
 }
 
 const forged = ({ bytes: _, ...terms }, change: object, signer = terms.site) =>
-  signStatement({ ...terms, ...change }, signerOf(signer).sign).bytes;
+  signStatement({ ...terms, ...change }, signerOf(signer)).bytes;
 
 test('20 sites get their sum through a coordinator, and 18 of them learn no vector', () => {
   const study = answered(20);

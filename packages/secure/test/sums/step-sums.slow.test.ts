@@ -35,7 +35,7 @@ function sitesOf(count: number, keyOf = (_site: number) => new MaskKey()) {
   }
   function forged(site: number, change, signer = site) {
     const { signature: _, ...terms } = decodeCbor(newest(site));
-    return signStatement({ ...terms, ...change(terms) }, signerOf(`site ${signer}`).sign).bytes;
+    return signStatement({ ...terms, ...change(terms) }, signerOf(`site ${signer}`)).bytes;
   }
   for (const site of peers.keys()) send(site);
   return { checker, peers, newest, send, answer, forged };

@@ -1,4 +1,5 @@
 /** Which new runs can have secure aggregation, and what it changes. Sites add their gradients at every step, so no client drift needs correcting. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
