@@ -1,6 +1,5 @@
-import { closeSync, openSync, writeSync } from 'node:fs';
-import { readInto } from '@murmuration/system';
-import { pieceBytes } from './defaults.ts';
+import { closeSync, openSync } from 'node:fs';
+import { readInto, writeAll } from '@murmuration/system';
 import { diskError } from './errors.ts';
 
 const bytesOf = ({ buffer, byteOffset, byteLength }: ArrayBufferView): Buffer =>
@@ -19,13 +18,6 @@ function withFile(path: string, flags: 'r' | 'r+' | 'w', use: (file: number) => 
   }
 }
 
-function writeAt(file: number, array: ArrayBufferView, position: number): number {
-  const bytes = bytesOf(array);
-  for (let at = 0; at < bytes.length;)
-    at += writeSync(file, bytes, at, Math.min(pieceBytes, bytes.length - at), position + at);
-  return bytes.length;
-}
-
 /**
  * Writes arrays one after another, as many as come, over what a file has; gives their bytes. Throws `TrainerError`
  * `disk-full`, `disk`.
@@ -35,16 +27,19 @@ export function writeArrays(
   arrays: Iterable<ArrayBufferView>,
   flags: 'r+' | 'w' = 'r+',
 ): number {
-  let position = 0;
+  let bytes = 0;
   withFile(path, flags, (file) => {
-    for (const array of arrays) position += writeAt(file, array, position);
+    for (const array of arrays) {
+      writeAll(file, bytesOf(array));
+      bytes += array.byteLength;
+    }
   });
-  return position;
+  return bytes;
 }
 
 /** Overwrites a file from a byte on. Throws as `writeArrays`. */
 export function writeArray(path: string, array: ArrayBufferView, start: number): void {
-  withFile(path, 'r+', (file) => writeAt(file, array, start));
+  withFile(path, 'r+', (file) => writeAll(file, bytesOf(array), start));
 }
 
 /** Makes a file of so many zeros, so that its room is taken now. Throws as `writeArrays`. */

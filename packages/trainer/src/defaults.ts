@@ -1,4 +1,4 @@
-import { GiB, KiB, MiB, minute, second } from '@murmuration/base';
+import { KiB, MiB, minute, second } from '@murmuration/base';
 
 export interface TrainerLimits {
   /** From the start to `ready`: programs load the model, and compile it. */
@@ -59,9 +59,6 @@ export const tailBytes: number = 64 * KiB;
 
 /** Longer names and explanations are cut. An error of NCCL with its remedy has about 500 characters. */
 export const wordsMax = 600;
-
-/** Arrays are written in pieces: Node's functions take less than 2 GiB at once. */
-export const pieceBytes: number = GiB;
 
 /** A socket's path may be so long on all systems: 104 bytes on macOS, its end included. */
 export const socketPathMax = 103;

@@ -17,11 +17,24 @@ const sharedMemory = '/dev/shm';
 const nameOf = (directory: string): string =>
   `murmuration-${nameBlob(new TextEncoder().encode(resolve(directory))).cid.slice(-16)}`;
 
-/** A new folder for nobody else. Throws where somebody else has one of that name. */
-function makeAnew(path: string): string {
-  removeTree(path);
-  mkdirSync(path, { mode: 0o700 });
-  return path;
+/** Makes a folder for this user alone, if it is missing. Throws `TrainerError` `disk`, `disk-full`. */
+export function makeOwnFolder(path: string): void {
+  try {
+    mkdirSync(path, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    throw diskError(error, 'create the folder', path);
+  }
+}
+
+/** A new folder for nobody else. Throws as `makeOwnFolder`, also where somebody else has one of that name. */
+export function makeAnew(path: string): string {
+  try {
+    removeTree(path);
+    mkdirSync(path, { mode: 0o700 });
+    return path;
+  } catch (error) {
+    throw diskError(error, 'create the folder', path);
+  }
 }
 
 function hasRoom(bytes: number): boolean {
@@ -40,16 +53,6 @@ export function socketPathOf(directory: string): string {
   return Buffer.byteLength(path) > socketPathMax ? join('/tmp', nameOf(directory), 'socket') : path;
 }
 
-/** Makes the folder of a socket anew. Throws `TrainerError` `disk`. */
-export function makeSocketFolder(socket: string): string {
-  const folder = dirname(socket);
-  try {
-    return makeAnew(folder);
-  } catch (error) {
-    throw diskError(error, 'create the folder', folder);
-  }
-}
-
 /**
  * A new folder for arrays of so many bytes: in shared memory if there is room, else in the trainer's folder. Throws
  * `TrainerError` `disk`, `disk-full`.
@@ -64,12 +67,8 @@ export function makeArrayFolder(directory: string, bytes: number): string {
   } catch {
     // Whoever has a folder of that name there keeps it.
   }
-  try {
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
-    return makeAnew(onDisk);
-  } catch (error) {
-    throw diskError(error, 'create the folder', onDisk);
-  }
+  makeOwnFolder(directory);
+  return makeAnew(onDisk);
 }
 
 /** Whether the trainer has announced, before it connected, that it reads quantized weights. */
@@ -79,12 +78,7 @@ export const readsQuantized = (directory: string): boolean =>
 /** The array folder if it has room for so many more bytes, else one on disk. Throws `TrainerError` `disk`. */
 export function folderWithRoom(folder: string, directory: string, bytes: number): string {
   const onDisk = diskFolderOf(directory);
-  if (folder === onDisk || hasRoom(bytes)) return folder;
-  try {
-    return makeAnew(onDisk);
-  } catch (error) {
-    throw diskError(error, 'create the folder', onDisk);
-  }
+  return folder === onDisk || hasRoom(bytes) ? folder : makeAnew(onDisk);
 }
 
 /** Opens an empty file without a name: in the array folder if that has room for so many bytes, else in the trainer's. */

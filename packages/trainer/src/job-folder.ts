@@ -3,12 +3,15 @@
  * It relies only on what NFS and Lustre document: each file has one writer, gets its name when it is whole, and may
  * become visible late. No lock, notification or clock is shared.
  */
-import { mkdirSync, readdirSync, readFileSync, renameSync, statSync } from 'node:fs';
+
+import { readFileSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree, writeWholeFile } from '@murmuration/system';
+import { vectorBytes } from '@murmuration/base';
+import { answerOf, namesIn, removeTree, writeWholeFile } from '@murmuration/system';
 import * as z from 'zod';
-import { jobSilenceMs, pieceBytes } from './defaults.ts';
+import { jobSilenceMs } from './defaults.ts';
 import { diskError, TrainerError } from './errors.ts';
+import { makeOwnFolder } from './exchange-folder.ts';
 import { addChange, type Change } from './job-change.ts';
 import { nextPace, squaresOf } from './job-pace.ts';
 import { onOneLine, type TensorPlace } from './messages.ts';
@@ -60,33 +63,15 @@ type Status = z.infer<typeof statusSchema>;
 const stateName = 'peer.json';
 
 /** Nothing for a file that is not visible, or not what it should be. */
-function readJson<Value>(path: string, schema: z.ZodType<Value>): Value | undefined {
-  try {
-    return schema.parse(JSON.parse(readFileSync(path, 'utf8')));
-  } catch {
-    return undefined;
-  }
-}
-
-/** Listing a folder also makes an NFS client drop the names that it has cached of it. */
-function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
+const readJson = <Value>(path: string, schema: z.ZodType<Value>): Value | undefined =>
+  answerOf(() => schema.parse(JSON.parse(readFileSync(path, 'utf8'))));
 
 /** Makes the folder, or checks that it is this peer's. Returns the state that an earlier life has left. */
 function claim({ folder, peer }: JobFolderInit): State | undefined {
   const refuse = (problem: string): never => {
     throw new TrainerError(`Cannot use ${folder} for attached jobs: ${problem}`, { code: 'not-started' });
   };
-  try {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
-  } catch (error) {
-    throw diskError(error, 'create the folder', folder);
-  }
+  makeOwnFolder(folder);
   const { uid, mode } = statSync(folder);
   const state = readJson(join(folder, stateName), stateSchema);
   if (!state && namesIn(folder).some((name) => !name.startsWith(stateName)))
@@ -96,11 +81,6 @@ function claim({ folder, peer }: JobFolderInit): State | undefined {
   if ((mode & 0o077) !== 0)
     refuse('other users have access, and its files reveal the training data. Run `chmod 700` on it.');
   return state;
-}
-
-function* piecesOf({ buffer, byteOffset, byteLength }: Float32Array): Generator<Uint8Array> {
-  for (let at = 0; at < byteLength; at += pieceBytes)
-    yield new Uint8Array(buffer, byteOffset + at, Math.min(pieceBytes, byteLength - at));
 }
 
 /** Methods throw `TrainerError` `disk`, `disk-full`, and may be called again. */
@@ -139,6 +119,7 @@ export class JobFolder {
     this.#jobs = new Map();
     for (const id of namesIn(folder).filter((name) => /^job-\w+$/.test(name))) {
       const earlier = before.get(id);
+      // Listing a folder makes an NFS client drop the names that it has cached of it.
       const status =
         (namesIn(join(folder, id)).length > 0 && readJson(join(folder, id, 'status.json'), statusSchema)) ||
         earlier;
@@ -185,7 +166,7 @@ export class JobFolder {
     if (this.job && this.#isAhead && !this.#isOffered(taken)) {
       const file = `parameters-${crypto.randomUUID()}`;
       this.#removeParameters();
-      this.#write(file, piecesOf(local));
+      this.#write(file, vectorBytes(local));
       this.#state = { ...this.#state, parameters: { file, taken } };
       this.#isAhead = false;
     }
@@ -241,7 +222,7 @@ export class JobFolder {
     [this.#state, this.#written] = [state, text];
   }
 
-  #write(name: string, contents: string | Iterable<Uint8Array>): void {
+  #write(name: string, contents: string | Uint8Array): void {
     const path = join(this.#init.folder, name);
     try {
       writeWholeFile(path, contents, { temporary: `${path}.unfinished`, mode: 0o600 });

@@ -156,15 +156,17 @@ export interface EvaluateOrder {
   readonly results: string;
 }
 
+/** What a trainer answers. */
+export type Request =
+  | ({ readonly kind: 'train' } & TrainOrder)
+  | ({ readonly kind: 'gradient' } & GradientOrder)
+  | ({ readonly kind: 'clip' } & ClipOrder)
+  | ({ readonly kind: 'evaluate' } & EvaluateOrder);
+
 export type Told =
   | ({ readonly kind: 'run'; readonly version: 1; readonly directory: string } & RunMessage)
-  | ({ readonly kind: 'train'; readonly id: number } & TrainOrder)
-  | ({ readonly kind: 'gradient'; readonly id: number } & GradientOrder)
-  | ({ readonly kind: 'clip'; readonly id: number } & ClipOrder)
-  | ({ readonly kind: 'evaluate'; readonly id: number } & EvaluateOrder)
-  | { readonly kind: 'stop' }
-  | { readonly kind: 'save' }
-  | { readonly kind: 'close' };
+  | (Request & { readonly id: number })
+  | { readonly kind: 'stop' | 'save' | 'close' };
 
 const count = z.int().min(0);
 
@@ -172,41 +174,45 @@ const count = z.int().min(0);
 const words = z.string().transform(onOneLine);
 
 /** What the ranks of the PyTorch trainer report about themselves in a self-test. */
-export interface SelfTest {
-  readonly nodes: readonly {
-    readonly host: string;
-    readonly device: string;
-    readonly ranks: number;
-    /** The GPUs that PyTorch finds there. */
-    readonly gpus: number;
-    /** The network interface of gloo; null for a single rank, or if gloo chooses. */
-    readonly interface: string | null;
-  }[];
-  readonly precision: 'float32' | 'bf16';
-  /** Null for a single rank. */
-  readonly allReduceBytesPerSecond: number | null;
-}
-
-const selfTestSchema: z.ZodType<SelfTest> = z.object({
+const selfTestSchema = z.object({
   nodes: z.array(
-    z.object({ host: words, device: words, ranks: count, gpus: count, interface: words.nullable() }),
+    z.object({
+      host: words,
+      device: words,
+      ranks: count,
+      /** The GPUs that PyTorch finds there. */
+      gpus: count,
+      /** The network interface of gloo; null for a single rank, or if gloo chooses. */
+      interface: words.nullable(),
+    }),
   ),
   precision: z.enum(['float32', 'bf16']),
+  /** Null for a single rank. */
   allReduceBytesPerSecond: z.number().nullable(),
 });
+
+export type SelfTest = z.infer<typeof selfTestSchema>;
 
 const saidSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('ready'),
+    /** What it says that it is. */
     name: words,
+    /** `given`: each order comes with its samples. */
     samples: z.enum(['own', 'given']),
+    /** Whether it answers `gradient`. */
     gradients: z.boolean().default(false),
+    /** Whether it answers `clip`. */
     clips: z.boolean().default(false),
     evaluates: z.boolean().optional(),
+    /** Whether its steps add the run's `replay` loss. */
     replays: z.boolean().optional(),
+    /** Whether it applies token weights, and writes `scores`. */
     weighs: z.boolean().optional(),
+    /** Whether it follows `warmupSteps`. */
     warmsUp: z.boolean().optional(),
     saves: z.boolean().optional(),
+    /** Present if the run is a self-test. */
     selfTest: selfTestSchema.optional(),
   }),
   z.object({ kind: z.literal('failed'), message: words }),
@@ -232,6 +238,7 @@ const saidSchema = z.discriminatedUnion('kind', [
 ]);
 
 export type Said = z.infer<typeof saidSchema>;
+export type Ready = Extract<Said, { kind: 'ready' }>;
 
 /** What a program wrote, without line ends and codes for terminals. */
 export function onOneLine(text: string): string {

@@ -3,12 +3,16 @@
  * them all. But they inherit the environment, in which our socket's path is: whoever has it there belongs to us, also what
  * an earlier life has left that was killed.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { accessSync, constants, existsSync, readdirSync, readFileSync } from 'node:fs';
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
+import { answerOf, namesIn } from '@murmuration/system';
 import { endMs, goneEveryMs, lastWordsMs, trainerLimits } from './defaults.ts';
 import { TrainerError } from './errors.ts';
 import type { OutputLog } from './output-log.ts';
+import type { TrainerCommand } from './trainer-command.ts';
 
 /** The variable that says where the peer listens. */
 const socketVariable = 'MURMURATION_TRAINER';
@@ -18,20 +22,11 @@ const outsideSlurmStep = { SLURM_STEP_NUM_TASKS: undefined };
 
 /** Processes that were started with this socket; only Linux tells. */
 function processesWith(socket: string): number[] {
-  let ids: number[];
-  try {
-    ids = readdirSync('/proc').map(Number).filter(Number.isInteger);
-  } catch {
-    return [];
-  }
-  const entry = `${socketVariable}=${socket}`;
-  return ids.filter((id) => {
-    try {
-      return id !== process.pid && readFileSync(`/proc/${id}/environ`, 'utf8').split('\0').includes(entry);
-    } catch {
-      return false;
-    }
-  });
+  const hasSocket = (id: number): boolean =>
+    readFileSync(`/proc/${id}/environ`, 'utf8').split('\0').includes(`${socketVariable}=${socket}`);
+  return namesIn('/proc')
+    .map(Number)
+    .filter((id) => Number.isInteger(id) && id !== process.pid && answerOf(() => hasSocket(id)));
 }
 
 /** Nothing happens to one that is gone. */
@@ -57,35 +52,25 @@ export interface Program {
   kill(): void;
 }
 
-export interface ProgramInit {
-  /** The program, then its arguments. */
-  readonly command: readonly string[];
-  readonly environment?: Readonly<Record<string, string>> | undefined;
+export interface ProgramInit extends TrainerCommand {
   readonly socket: string;
   readonly log: OutputLog;
 }
 
 const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-function started(child: ChildProcess, program: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    child.once('spawn', resolve);
-    child.once('error', (cause: NodeJS.ErrnoException) => {
-      const why =
-        cause.code === 'ENOENT'
-          ? `program not found. ${/^pytorch$/i.test(program) ? 'The bundled trainer is named torch.' : 'Install it, or check its name and path.'}`
-          : cause.code === 'EACCES'
-            ? 'permission denied. Make it executable with chmod +x'
-            : cause.message;
-      reject(
-        new TrainerError(
-          `The peer cannot start ${program}: ${why}`,
-          { code: 'not-started', program },
-          { cause },
-        ),
-      );
-    });
-  });
+function notStarted(program: string, cause: NodeJS.ErrnoException): never {
+  const why =
+    cause.code === 'ENOENT'
+      ? `program not found. ${/^pytorch$/i.test(program) ? 'The bundled trainer is named torch.' : 'Install it, or check its name and path.'}`
+      : cause.code === 'EACCES'
+        ? 'permission denied. Make it executable with chmod +x'
+        : cause.message;
+  throw new TrainerError(
+    `The peer cannot start ${program}: ${why}`,
+    { code: 'not-started', program },
+    { cause },
+  );
 }
 
 const isExecutable = (program: string): boolean =>
@@ -121,7 +106,6 @@ export async function startProgram(init: ProgramInit): Promise<Program> {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', log.take);
-  const failure = started(child, program);
   let isOver = false;
   const killGroup = (): void => signalTo(-(child.pid as number), 'SIGKILL');
   const whileRunning = async (ms: number, isRunning = (): boolean => false): Promise<void> => {
@@ -142,11 +126,11 @@ export async function startProgram(init: ProgramInit): Promise<Program> {
       setTimeout(end, lastWordsMs).unref();
     });
   });
-  await failure;
+  await once(child, 'spawn').catch((error) => notStarted(program, error));
   /** A group may have a new owner once all in it are gone. */
   const kill = (): void => {
     if (!isOver) killGroup();
-    for (const id of processesWith(socket)) signalTo(id, 'SIGKILL');
+    endLeftProcesses(socket);
   };
   process.once('exit', kill);
   return {

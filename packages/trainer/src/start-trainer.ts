@@ -3,7 +3,6 @@
  * Then it gets one order at a time. Whatever ends it first (its own end, silence, nonsense) settles what is under way,
  * and every later order: whoever wants to go on starts another one.
  */
-import { mkdirSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { removeTree, startWatchdog, type Watchdog } from '@murmuration/system';
@@ -18,7 +17,7 @@ import {
   transferMsPerParameter,
 } from './defaults.ts';
 import { diskError, TrainerError } from './errors.ts';
-import { makeSocketFolder, readsQuantized, socketPathOf } from './exchange-folder.ts';
+import { makeAnew, makeOwnFolder, readsQuantized, socketPathOf } from './exchange-folder.ts';
 import {
   type ClipOrder,
   createLineReader,
@@ -26,6 +25,8 @@ import {
   type GradientOrder,
   nonsense,
   parseSaid,
+  type Ready,
+  type Request,
   type Said,
   type Told,
   type TrainOrder,
@@ -38,14 +39,13 @@ import type { Progress, Trained, Trainer, TrainerInit } from './trainer.ts';
 import { bytesWrittenSince } from './written-bytes.ts';
 
 type Answer = Extract<Said, { kind: 'trained' | 'gradient' | 'clipped' | 'evaluated' }>;
-type Ready = Extract<Said, { kind: 'ready' }>;
 
 /** What is under way. */
 interface Order {
   readonly id: number;
   readonly answer: PromiseWithResolvers<Answer>;
   readonly stepsMax: number;
-  onProgress?(progress: Progress): void;
+  readonly onProgress: ((progress: Progress) => void) | undefined;
 }
 
 /** Counts and losses as they can be. */
@@ -66,7 +66,7 @@ interface Door {
 }
 
 function openDoor(path: string): Promise<Door> {
-  makeSocketFolder(path);
+  makeAnew(dirname(path));
   const server = createServer();
   const close = (): void => {
     server.close();
@@ -235,58 +235,47 @@ class TrainerLife {
     this.#init.door.close();
   }
 
-  /** Gives an order, and waits for its answer. */
-  #give(order: Omit<Order, 'answer' | 'id'>, seconds: number, toldAs: (id: number) => Told): Promise<Answer> {
-    if (this.#over) return Promise.reject(this.#over);
-    if (this.#order) return Promise.reject(new Error('expected no order under way'));
+  /** Gives an order, and waits for its answer, which must be of the `expected` kind. */
+  async #give<Kind extends Answer['kind']>(
+    request: Request,
+    expected: Kind,
+    seconds: number,
+    onProgress?: Order['onProgress'],
+  ): Promise<Extract<Answer, { kind: Kind }>> {
+    if (this.#over) throw this.#over;
+    if (this.#order) throw new Error('expected no order under way');
     const id = this.#nextId++;
-    const answer = Promise.withResolvers<Answer>();
-    this.#order = { ...order, id, answer };
+    const stepsMax = request.kind === 'train' ? request.steps : 0;
+    const answering = Promise.withResolvers<Answer>();
+    this.#order = { id, answer: answering, stepsMax, onProgress };
     this.#expectAnswer(seconds * 1_000 + this.#limits.lateMs);
-    const told = toldAs(id);
     // The time of a forward pass is no measure for that of a step.
-    if (told.kind !== 'evaluate') this.#silence.begin();
-    this.#tell(told);
-    return answer.promise;
+    if (request.kind !== 'evaluate') this.#silence.begin();
+    this.#tell({ ...request, id });
+    const answer = await answering.promise;
+    if (answer.kind !== expected) throw this.#refuse(nonsense(expected, answer.kind));
+    return answer as Extract<Answer, { kind: Kind }>;
   }
 
-  async train(order: TrainOrder, onProgress?: (progress: Progress) => void): Promise<Trained> {
-    const { steps: stepsMax, seconds } = order;
-    const wanted = { stepsMax, ...(onProgress && { onProgress }) };
-    const answer = await this.#give(wanted, seconds, (id) => ({ kind: 'train', id, ...order }));
-    if (answer.kind === 'trained')
-      return {
-        ...progressOf(answer, stepsMax),
-        skipped: answer.skipped,
-        ...(answer.movable && { movable: true }),
-      };
-    throw this.#refuse(nonsense('trained', answer.kind));
+  async train(order: TrainOrder, onProgress?: Order['onProgress']): Promise<Trained> {
+    const answer = await this.#give({ kind: 'train', ...order }, 'trained', order.seconds, onProgress);
+    const { skipped, movable } = answer;
+    return { ...progressOf(answer, order.steps), skipped, ...(movable && { movable }) };
   }
 
   async gradient(order: GradientOrder): Promise<number> {
-    const answer = await this.#give({ stepsMax: 0 }, 0, (id) => ({ kind: 'gradient', id, ...order }));
-    if (answer.kind === 'gradient') return answer.loss;
-    throw this.#refuse(nonsense('gradient', answer.kind));
+    return (await this.#give({ kind: 'gradient', ...order }, 'gradient', 0)).loss;
   }
 
   async clip(order: ClipOrder): Promise<number> {
     const onProgress = (): void => {
       if (!this.#isClosing) this.#expectAnswer(clipSilenceSeconds * 1_000 + this.#limits.lateMs);
     };
-    const toldAs = (id: number): Told => ({ kind: 'clip', id, ...order });
-    const answer = await this.#give({ stepsMax: 0, onProgress }, clipSilenceSeconds, toldAs);
-    if (answer.kind === 'clipped') return answer.loss;
-    throw this.#refuse(nonsense('clipped', answer.kind));
+    return (await this.#give({ kind: 'clip', ...order }, 'clipped', clipSilenceSeconds, onProgress)).loss;
   }
 
   async evaluate(order: EvaluateOrder): Promise<readonly number[] | undefined> {
-    const answer = await this.#give({ stepsMax: 0 }, forwardSeconds, (id) => ({
-      kind: 'evaluate',
-      id,
-      ...order,
-    }));
-    if (answer.kind !== 'evaluated') throw this.#refuse(nonsense('evaluated', answer.kind));
-    const { lengths } = answer;
+    const { lengths } = await this.#give({ kind: 'evaluate', ...order }, 'evaluated', forwardSeconds);
     if (!lengths || lengths.length === order.outputs.length) return lengths ?? undefined;
     throw this.#refuse(nonsense(`${order.outputs.length} lengths`, `${lengths.length}`));
   }
@@ -342,22 +331,15 @@ export async function startTrainer(init: TrainerInit): Promise<Trainer> {
       'External trainers require Linux or macOS, not Windows. Start the peer in WSL 2, or without a trainer.',
       { code: 'wrong-system', platform },
     );
-  try {
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
-  } catch (error) {
-    throw diskError(error, 'create the folder', directory);
-  }
+  makeOwnFolder(directory);
   const socket = socketPathOf(directory);
   endLeftProcesses(socket);
   const log = openOutputLog(join(directory, 'output.log'));
   const door = await openDoor(socket);
-  let program: Program;
-  try {
-    program = await startProgram({ ...init, socket, log });
-  } catch (error) {
+  const program = await startProgram({ ...init, socket, log }).catch((error) => {
     door.close();
     throw error;
-  }
+  });
   const life = new TrainerLife({ ...init, program, log, door });
   const abort = (): void => life.abort();
   if (signal?.aborted) abort();

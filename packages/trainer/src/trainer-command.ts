@@ -11,9 +11,10 @@ export interface TrainerChoice {
 
 /** What a process is started with. */
 export interface TrainerCommand {
+  /** The program, then its arguments: no shell reads them. */
   readonly command: readonly string[];
   /** Added to that of the process which starts it. */
-  readonly environment?: Readonly<Record<string, string>>;
+  readonly environment?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Lets Python find the package that comes along, before others of that name. */

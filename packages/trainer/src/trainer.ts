@@ -4,18 +4,15 @@ import type {
   EvaluateOrder,
   FrozenPlace,
   GradientOrder,
+  Ready,
   RunMessage,
-  SelfTest,
   TensorFile,
   TrainOrder,
 } from './messages.ts';
+import type { TrainerCommand } from './trainer-command.ts';
 
 /** Which program, and what it trains. */
-export interface TrainerInit {
-  /** The program, then its arguments: no shell reads them. */
-  readonly command: readonly string[];
-  /** Added to the environment of this process. */
-  readonly environment?: Readonly<Record<string, string>> | undefined;
+export interface TrainerInit extends TrainerCommand {
   /** The trainer's own folder, with the file `output.log` of what it writes. Made if missing. */
   readonly directory: string;
   readonly run: RunMessage;
@@ -58,23 +55,7 @@ export interface Trained extends Progress {
 }
 
 /** One life of a program that trains. After any `TrainerError` it is over. */
-export interface Trainer {
-  /** What it says that it is. */
-  readonly name: string;
-  /** `given`: each order comes with its samples. */
-  readonly samples: 'own' | 'given';
-  /** Whether it answers `gradient`. */
-  readonly gradients: boolean;
-  /** Whether it answers `clip`. */
-  readonly clips: boolean;
-  /** Whether its steps add the run's `replay` loss. */
-  readonly replays?: boolean | undefined;
-  /** Whether it applies token weights, and writes `scores`. */
-  readonly weighs?: boolean | undefined;
-  /** Whether it follows `warmupSteps`. */
-  readonly warmsUp?: boolean | undefined;
-  /** Present if the run is a self-test. */
-  readonly selfTest?: SelfTest | undefined;
+export interface Trainer extends Omit<Ready, 'kind' | 'evaluates' | 'saves'> {
   /** One order at a time. Throws `TrainerError` `ended`, `silent`, `nonsense`, `refused`, `closed`. */
   train(order: TrainOrder, onProgress?: (progress: Progress) => void): Promise<Trained>;
   /** The loss of some samples; the gradient is where an order's parameters are. Throws as `train`. */

@@ -2,18 +2,12 @@
  * Many file systems ignore letter case and Unicode normalization. Only a folder's listing shows the true name on all of
  * them: on Linux, `realpath` keeps the typed one, and FUSE gives each spelling its own inode number.
  */
-import { existsSync, readdirSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { namesIn } from './file-names.ts';
 
 const fold = (name: string): string => name.normalize('NFD').toLowerCase().toUpperCase().normalize('NFD');
-
-function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
 
 /**
  * Returns a function that gives all spellings of an absolute path the same key, as far as the path exists. It lists each

@@ -1,6 +1,7 @@
-import { closeSync, fsyncSync, writeFileSync } from 'node:fs';
+import { closeSync, fsyncSync } from 'node:fs';
 import { type FileSystem, fileSystem } from './file-system.ts';
 import { openWhenFree, whenFreeSync } from './held-files.ts';
+import { writeAll } from './large-buffers.ts';
 import { removeFile } from './remove.ts';
 
 export interface WholeFileInit {
@@ -21,8 +22,8 @@ export function writeWholeFile(
   try {
     const file = openWhenFree(temporary, 'w', mode);
     try {
-      const isWhole = typeof contents === 'string' || contents instanceof Uint8Array;
-      for (const piece of isWhole ? [contents] : contents) writeFileSync(file, piece);
+      const bytes = typeof contents === 'string' ? Buffer.from(contents) : contents;
+      for (const piece of bytes instanceof Uint8Array ? [bytes] : bytes) writeAll(file, piece);
       if (isFlushed) fsyncSync(file);
     } finally {
       closeSync(file);

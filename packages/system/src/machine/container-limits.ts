@@ -2,8 +2,10 @@
  * What a container, or a service, may take of its machine, as Linux' control groups say it. A group has what is left by
  * all groups around it, of which a container may see only the innermost.
  */
+
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { answerOf } from './systems/system.ts';
 
 /** Absent: as much as the machine has. */
 export interface ContainerLimits {
@@ -21,13 +23,7 @@ interface ControlGroups {
 
 const system: ControlGroups = { folder: '/sys/fs/cgroup', own: '/proc/self/cgroup' };
 
-function textOf(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8').trim();
-  } catch {
-    return undefined;
-  }
-}
+const textOf = (path: string): string | undefined => answerOf(() => readFileSync(path, 'utf8').trim());
 
 /** The folders of a group and of all around it, those first that may not be visible here. */
 function foldersOf(root: string, group: string): string[] {
