@@ -1,5 +1,7 @@
 /** What the page and its server say to each other. */
+
 import type { LearningCurves, SetCurves } from '@murmuration/run';
+import type { ChatMessage, ChatPiece } from '../src/actions.ts';
 import type { ShownPicture, Update } from '../src/updates.ts';
 
 /** Why something was not done, for people; `param`: the field that is wrong, where one is. */
@@ -17,19 +19,6 @@ export class ActionError extends Error {
 
 /** `base`: the model before round 1. */
 export type ChatModel = 'newest' | 'base';
-
-export interface ChatMessage {
-  readonly role: 'user' | 'assistant';
-  readonly content: string;
-}
-
-/** A part of an answer, and the round of the model that generated it. */
-export interface ChatPiece {
-  /** In a piece without text, while the personal model is being fine-tuned. */
-  readonly progress?: number;
-  readonly text: string;
-  readonly round: number;
-}
 
 export interface Connection {
   /** Asks for an action; rejects with `ActionError`. */

@@ -1,23 +1,39 @@
 import type { ComponentChildren } from 'preact';
 import { isolated, type Words } from './words.ts';
 
+type Fact = readonly [name: string, value: ComponentChildren];
+
 /** Names and values, one below the other. */
-export function Facts({
+export const Facts = ({
   list,
 }: {
-  readonly list: readonly (readonly [string, ComponentChildren])[];
-}): preact.JSX.Element {
-  return (
-    <dl>
-      {list.map(([name, value]) => (
-        <div key={name}>
-          <dt>{name}</dt>
-          <dd>{value}</dd>
-        </div>
+  readonly list: readonly (Fact | false | undefined)[];
+}): preact.JSX.Element => (
+  <dl>
+    {list.map(
+      (fact) =>
+        fact && (
+          <div key={fact[0]}>
+            <dt>{fact[0]}</dt>
+            <dd>{fact[1]}</dd>
+          </div>
+        ),
+    )}
+  </dl>
+);
+
+/** The head of a table. */
+export const ColumnNames = ({ names }: { readonly names: readonly string[] }): preact.JSX.Element => (
+  <thead>
+    <tr>
+      {names.map((name) => (
+        <th key={name} scope="col">
+          {name}
+        </th>
       ))}
-    </dl>
-  );
-}
+    </tr>
+  </thead>
+);
 
 /** A peer's id is long; its end tells it apart. */
 export const shortName = (peer: string): string => isolated(`…${peer.slice(-8)}`);
@@ -32,6 +48,19 @@ export const asWord = (path: string): string =>
 /** What a program says, which puts commands between backticks. */
 export const Said = ({ text }: { readonly text: string }): preact.JSX.Element => (
   <>{text.split('`').map((part, index) => (index % 2 === 1 ? <Command key={index} text={part} /> : part))}</>
+);
+
+/** Why an action has failed. */
+export const Failure = ({
+  message,
+  words,
+}: {
+  readonly message: string;
+  readonly words: Words;
+}): preact.JSX.Element => (
+  <p class="finding bad" role="alert">
+    <Said text={words.say(words.texts.do.failed, { message })} />
+  </p>
 );
 
 /** Lines break between the words of a command, not in `--store`. */

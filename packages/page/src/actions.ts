@@ -50,11 +50,6 @@ export interface ExportChoice {
 export interface Actions {
   /** By its name: `invite`. Rejects with an error whose message people can read. */
   readonly does: Readonly<Record<string, (asked: Readonly<Record<string, unknown>>) => Promise<object>>>;
-  /** Lets the newest model continue a text. */
-  write?(
-    prompt: string,
-    options: { readonly signal: AbortSignal; onText(text: string): void },
-  ): Promise<void>;
   /** Streams an answer in at least one piece. */
   chat?(
     request: ChatRequest,
@@ -104,7 +99,7 @@ function tell(error: unknown): never {
 }
 
 /** `onDone`: something may have changed. */
-export const actionRoutes = ({ does, write, chat, transcribe }: Actions, onDone: () => void): Routes =>
+export const actionRoutes = ({ does, chat, transcribe }: Actions, onDone: () => void): Routes =>
   createRoutes()
     .post('/do/:name', async (exchange) => {
       const name = exchange.req.param('name');
@@ -120,18 +115,6 @@ export const actionRoutes = ({ does, write, chat, transcribe }: Actions, onDone:
       const done = await act(await fieldsOf(exchange)).catch(tell);
       onDone();
       return exchange.json(done);
-    })
-    .post('/write', async (exchange) => {
-      const { prompt } = await fieldsOf(exchange);
-      if (!write || typeof prompt !== 'string')
-        throw new Refusal(
-          'Cannot generate text: this requires a language model and the request body {"prompt": "…"}.',
-          { status: 400 },
-        );
-      const { signal } = exchange.env;
-      return sendEvents(exchange, (send) =>
-        write(prompt, { signal, onText: (text) => send({ text }) }).catch(tell),
-      );
     })
     .post('/chat', async (exchange) => {
       const asked = chatRequestOf(await fieldsOf(exchange));

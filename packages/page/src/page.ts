@@ -85,8 +85,13 @@ export function fileRoutes(root: 'page' | 'home' = 'page'): Routes {
   return routes;
 }
 
-/** At the usual port, or at a later one if somebody has that: a page of another peer, most likely. */
-export async function listenFrom(init: Omit<WebServerInit, 'port'>, usualPort: number): Promise<WebServer> {
+/** At the `given` port. Else at the usual one, or at a later one if somebody has that: a page of another peer, most likely. */
+export async function listen(
+  init: Omit<WebServerInit, 'port'>,
+  given: number | undefined,
+  usualPort: number,
+): Promise<WebServer> {
+  if (given !== undefined) return createWebServer({ ...init, port: given });
   const last = Math.min(usualPort + portsTried, 65_536);
   for (let port = usualPort; port < last; port++)
     try {
@@ -113,7 +118,7 @@ export async function openDashboard({
 }: PageInit): Promise<Dashboard> {
   const does = [
     ...Object.keys(actions?.does ?? {}),
-    ...(['write', 'chat', 'transcribe'] as const).filter((name) => actions?.[name]),
+    ...(['chat', 'transcribe'] as const).filter((name) => actions?.[name]),
   ];
   const updates = new Updates(await watchRun(directory), {
     own: isPublic ? undefined : { does, store: directory, exports: actions?.exports },
@@ -153,9 +158,7 @@ export async function createPage(init: PageInit): Promise<Page> {
       routes: dashboard.routes,
       onFault,
     };
-    const server = await (port === undefined
-      ? listenFrom(served, usualPort)
-      : createWebServer({ ...served, port }));
+    const server = await listen(served, port, usualPort);
     const url = server.url.replace('0.0.0.0', 'localhost');
     return {
       address: key === undefined ? `${url}/` : `${url}/#${key}`,

@@ -37,7 +37,7 @@ export type PublicPicture = Pick<
 
 export type ShownPicture = PublicPicture &
   Partial<Omit<RunPicture, 'summary'>> & {
-    /** Names of the actions that the page offers; `write` and `chat` if it can generate text. */
+    /** Names of the actions that the page offers; `chat` and `transcribe` if its model can. */
     readonly does: readonly string[];
     /** Only on the public page of a run that takes volunteers. */
     readonly join?: JoinOffer;
@@ -175,10 +175,7 @@ export interface UpdatesInit {
 
 export class Updates {
   readonly #watch: RunWatch;
-  readonly #own: UpdatesInit['own'];
-  readonly #link: RunLink | undefined;
-  readonly #about: string | undefined;
-  readonly #onFault: (error: unknown) => void;
+  readonly #init: UpdatesInit;
   readonly #viewers = new Set<Viewer>();
   #timer: NodeJS.Timeout | undefined;
   #toldMs = 0;
@@ -193,12 +190,9 @@ export class Updates {
   #startLoss: number | undefined;
   #sets: readonly SetCurves[] = [];
 
-  constructor(watch: RunWatch, { own, link, about, onFault }: UpdatesInit) {
+  constructor(watch: RunWatch, init: UpdatesInit) {
     this.#watch = watch;
-    this.#own = own;
-    this.#link = link;
-    this.#about = about;
-    this.#onFault = onFault;
+    this.#init = init;
   }
 
   /** Tells a viewer everything, and what changes until `signal` says that it has gone. */
@@ -211,7 +205,7 @@ export class Updates {
     // The others catch up first, so that all stand at the same round.
     this.tellAll();
     const curves = this.#curves();
-    const sets = this.#own && this.#watch.sets();
+    const sets = this.#init.own && this.#watch.sets();
     const picture = this.#shown(this.#watch.look());
     viewer.send({
       picture,
@@ -235,7 +229,7 @@ export class Updates {
   /** What a peer measures on data that it protects is for nobody but its owner. */
   #curves(...range: Parameters<RunWatch['curves']>): LearningCurves {
     const curves = this.#watch.curves(...range);
-    return this.#own || !this.#watch.isPrivate() ? curves : { ...curves, heldOut: [] };
+    return this.#init.own || !this.#watch.isPrivate() ? curves : { ...curves, heldOut: [] };
   }
 
   close(): void {
@@ -251,18 +245,19 @@ export class Updates {
   }
 
   #shown(picture: RunPicture): ShownPicture {
-    if (!this.#own) {
-      const join = joinOffer(this.#watch.run, picture, this.#link);
+    const { own, link, about } = this.#init;
+    if (!own) {
+      const join = joinOffer(this.#watch.run, picture, link);
       return {
         ...publicOf(picture, this.#watch.run, this.#watch.isPrivate()),
         profile: profileOf(this.#watch.run, picture.run.isClosed),
-        ...(this.#about && { about: this.#about }),
+        ...(about && { about }),
         ...(join && { join }),
         does: [],
       };
     }
-    const { does, store } = this.#own;
-    const exports = this.#own.exports?.();
+    const { does, store } = own;
+    const exports = own.exports?.();
     const { summary: _, ...shown } = picture;
     return { ...shown, does, store, ...(exports && { exports }) };
   }
@@ -312,7 +307,7 @@ export class Updates {
       const picture = this.#shown(this.#watch.look());
       const { timeMs: _, ...told } = picture;
       const text = JSON.stringify(told);
-      const sets = this.#own ? this.#watch.sets() : this.#sets;
+      const sets = this.#init.own ? this.#watch.sets() : this.#sets;
       const curves = this.#enter(picture) ? shownOf(this.#curves(), sets) : this.#newCurves();
       this.#remember(curves);
       const hasNewSets = sets !== this.#sets;
@@ -323,7 +318,7 @@ export class Updates {
       const update = { ...(isNew && { picture }), curves, ...(hasNewSets && { sets }) };
       for (const viewer of this.#viewers) viewer.send(update);
     } catch (error) {
-      this.#onFault(error);
+      this.#init.onFault(error);
     }
   }
 }

@@ -18,7 +18,7 @@ async function open(t: TestContext) {
   return { directory, model };
 }
 
-test('createModelProcess makes one sample for all who look within a minute, and continues prompts', async (t) => {
+test('createModelProcess makes one sample for all who look within a minute', async (t) => {
   const { model } = await open(t);
   const [first, second] = await Promise.all([model.sample(), model.sample()]);
   assert.equal(first, second);
@@ -31,13 +31,6 @@ test('createModelProcess makes one sample for all who look within a minute, and 
   while (samples.length < 4) samples.push(await model.sample());
   assert.equal(new Set(samples).size, 4);
   assert.ok(samples.some(({ text }) => text.length > 0));
-
-  let written = '';
-  const onText = (text: string): void => {
-    written += text;
-  };
-  await Promise.all(['a', 'b', 'c', 'd'].map((prompt) => model.write(prompt, { signal: t.signal, onText })));
-  assert.ok(written.length > 0);
 });
 
 test('createModelProcess makes no sample where the owner gives the peer less memory than that takes', async (t) => {

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ChatModel } from '../connection.ts';
-import { Said } from '../facts.tsx';
+import { Failure } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
 import { type Answer, chatModels, isPending } from './use-chat.ts';
 
@@ -10,12 +10,8 @@ interface ReplyProps extends Pick<ViewProps, 'words'> {
   readonly isPersonal: boolean;
 }
 
-export function Reply({
-  model,
-  answer,
-  isPersonal,
-  words: { texts, say, number, share },
-}: ReplyProps): preact.JSX.Element {
+export function Reply({ model, answer, isPersonal, words }: ReplyProps): preact.JSX.Element {
+  const { texts, say, number, share } = words;
   const { text, round, state, problem, progress } = answer;
   const { activities, models } = texts.comparison;
   const shared = round === undefined ? texts.chat.newest : say(texts.chat.after, { round: number(round) });
@@ -31,11 +27,7 @@ export function Reply({
       <p class={text ? 'written' : 'quiet'} dir="auto">
         {text || pending}
       </p>
-      {problem && (
-        <p class="finding bad" role="alert">
-          <Said text={say(texts.do.failed, { message: problem })} />
-        </p>
-      )}
+      {problem && <Failure message={problem} words={words} />}
     </div>
   );
 }

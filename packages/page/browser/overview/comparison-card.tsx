@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { ComparisonState } from '../../src/actions.ts';
-import { asWord, CommandHint, Said } from '../facts.tsx';
+import { asWord, CommandHint, Failure } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
 
 const pollMs = 1_000;
@@ -46,7 +46,7 @@ function Result({ result, words: { texts, say, number, decimal } }: ResultProps)
 
 /** Whether joining paid off. A public dashboard cannot compare, and neither can a peer without a validation split. */
 export function ComparisonCard({ heard, words, connection }: ViewProps): preact.JSX.Element | null {
-  const { texts, say } = words;
+  const { texts } = words;
   const { does, status, store = '' } = heard.picture;
   const canCompare = does.includes('compare') && status?.heldOut !== undefined && !status.volunteer;
   const [state, show] = useState<ComparisonState>({});
@@ -65,11 +65,7 @@ export function ComparisonCard({ heard, words, connection }: ViewProps): preact.
       <h2>{texts.comparison.title}</h2>
       <div aria-live="polite">
         {result ? <Result result={result} words={words} /> : <p>{activity ?? texts.comparison.how}</p>}
-        {problem && (
-          <p class="finding bad" role="alert">
-            <Said text={say(texts.do.failed, { message: problem })} />
-          </p>
-        )}
+        {problem && <Failure message={problem} words={words} />}
       </div>
       {progress && <progress aria-label={activity} value={progress.share} />}
       <button type="button" onClick={() => void ask(progress ? { stop: true } : { start: true })}>

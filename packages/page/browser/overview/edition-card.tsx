@@ -1,5 +1,6 @@
-import { shortName } from '../facts.tsx';
+import { ColumnNames, shortName } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
+import { Stats } from './stats.tsx';
 
 type Edition = NonNullable<ViewProps['heard']['picture']['edition']>;
 type EditionProps = ViewProps & { readonly edition: Edition };
@@ -66,34 +67,25 @@ export function EditionCard(props: EditionProps): preact.JSX.Element {
           {shortName(edition.edition)}
         </span>
       </div>
-      <dl class="stats">
-        {(
-          [
-            [texts.edition.whole, sizes.whole],
-            [texts.edition.path, sizes.path],
-          ] as const
-        ).map(([name, size]) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>
-              <strong>{sizeOf(size)}</strong>
-            </dd>
-          </div>
-        ))}
-      </dl>
+      <Stats
+        stats={[
+          { name: texts.edition.whole, value: sizeOf(sizes.whole) },
+          { name: texts.edition.path, value: sizeOf(sizes.path) },
+        ]}
+      />
       <Sizes {...props} />
       {parts.length > 0 && (
         <div class="errors">
           <table>
-            <thead>
-              <tr>
-                <th>{texts.edition.part}</th>
-                <th>{texts.edition.size}</th>
-                <th>{texts.learning.round}</th>
-                <th>{texts.edition.loss}</th>
-                <th>{texts.edition.keepers}</th>
-              </tr>
-            </thead>
+            <ColumnNames
+              names={[
+                texts.edition.part,
+                texts.edition.size,
+                texts.learning.round,
+                texts.edition.loss,
+                texts.edition.keepers,
+              ]}
+            />
             <tbody>
               {parts.map((part) => (
                 <tr key={part.runId}>

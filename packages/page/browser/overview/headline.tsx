@@ -61,8 +61,8 @@ function workStat({ heard: { picture, problem }, words: { texts, say, count, rat
   };
 }
 
-function dataStats({ heard: { picture }, words: { texts, say, bytes, number } }: ViewProps): readonly Stat[] {
-  if (!picture.data) return [];
+function dataStat({ heard: { picture }, words: { texts, say, bytes, number } }: ViewProps): Stat | undefined {
+  if (!picture.data) return undefined;
   const { files, conversations, passes } = picture.data;
   const details = [
     conversations
@@ -70,7 +70,7 @@ function dataStats({ heard: { picture }, words: { texts, say, bytes, number } }:
       : say(texts.now.files, { count: files, number: number(files) }),
     ...(passes ? [say(texts.now.passes, { number: number(Number(passes.toPrecision(2))) })] : []),
   ];
-  return [{ name: texts.now.data, value: bytes(picture.data.bytes), detail: details.join(' · ') }];
+  return { name: texts.now.data, value: bytes(picture.data.bytes), detail: details.join(' · ') };
 }
 
 /** Which model is trained, on how much data, how far the run is and how long it will take. */
@@ -82,13 +82,13 @@ export function Headline(props: ViewProps & { readonly loss: LossSummary | undef
   // A queued volunteer does not follow the run.
   const stats =
     status?.volunteer?.state === 'queued'
-      ? dataStats(props)
+      ? [dataStat(props)]
       : [
           roundStat(props),
           timeStat(props),
-          ...(props.loss ? [lossStat(props, props.loss)] : []),
+          props.loss && lossStat(props, props.loss),
           workStat(props),
-          ...dataStats(props),
+          dataStat(props),
         ];
   // Early stopping has no last round to measure against.
   const progress = isFinished(props) ? 1 : run.stopsEarly ? undefined : round / run.rounds;

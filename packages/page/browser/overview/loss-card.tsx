@@ -2,7 +2,7 @@ import { useMemo } from 'preact/hooks';
 import type { ViewProps } from '../view-props.ts';
 import { Chart, type Curve } from '../views/chart.tsx';
 import type { Words } from '../words.ts';
-import { type LossSummary, lossNames } from './loss-summary.ts';
+import { type LossSummary, lossNames, lossUnitOf } from './loss-summary.ts';
 
 function curvesOf({ set, values, start }: LossSummary, { texts, say, decimal }: Words): readonly Curve[] {
   const name = set === undefined ? texts.learning.heldOut : say(texts.learning.onSet, { set });
@@ -24,18 +24,10 @@ export function LossCard({
     <article class="loss">
       <div class="title">
         <h2>{lossNames(loss, words).title}</h2>
-        <span class="quiet">
-          {heard.picture.run.unit === 'tokens' ? texts.learning.bitsPerByte : texts.learning.loss}
-        </span>
+        <span class="quiet">{lossUnitOf(heard.picture.run.unit, words)}</span>
       </div>
       {loss && curves ? (
-        <Chart
-          places={loss.rounds}
-          curves={curves}
-          isTime={false}
-          placeName={texts.learning.round}
-          words={words}
-        />
+        <Chart places={loss.rounds} curves={curves} words={words} />
       ) : (
         <p class="quiet">{heard.picture.status?.trains ? texts.learning.nothing : texts.now.noValidation}</p>
       )}
@@ -61,9 +53,9 @@ export function TrainingLossCard({ heard, words }: ViewProps): preact.JSX.Elemen
     <article class="loss">
       <div class="title">
         <h2>{learning.training}</h2>
-        <span class="quiet">{isText ? learning.bitsPerByte : learning.loss}</span>
+        <span class="quiet">{lossUnitOf(heard.picture.run.unit, words)}</span>
       </div>
-      <Chart places={places} curves={curves} isTime={false} placeName={learning.round} words={words} />
+      <Chart places={places} curves={curves} words={words} />
     </article>
   );
 }

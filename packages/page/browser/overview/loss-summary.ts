@@ -14,6 +14,9 @@ export interface LossSummary {
   readonly change?: number;
 }
 
+export const lossUnitOf = (unit: 'tokens' | 'samples', { texts: { learning } }: Words): string =>
+  unit === 'tokens' ? learning.bitsPerByte : learning.loss;
+
 /** What the loss is called, alone and with its latest round. */
 export function lossNames(
   { set, rounds = [] }: Partial<LossSummary> = {},

@@ -1,7 +1,9 @@
 import { type DescribedMetric, describeMetrics, drawCurve, metricKindOf } from '@murmuration/base/metrics';
 import { h } from 'preact';
+import { ColumnNames } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
 import type { Words } from '../words.ts';
+import { type Stat, Stats } from './stats.tsx';
 
 type Status = NonNullable<ViewProps['heard']['picture']['status']>;
 type Report = Omit<NonNullable<Status['heldOut']>, 'best'> & { readonly set?: string };
@@ -71,13 +73,7 @@ function TopConfusions({ classification, words: { texts, number } }: TableProps)
   return (
     <table>
       <caption>{texts.metrics.errors}</caption>
-      <thead>
-        <tr>
-          <th scope="col">{texts.metrics.actual}</th>
-          <th scope="col">{texts.metrics.predicted}</th>
-          <th scope="col">{texts.metrics.count}</th>
-        </tr>
-      </thead>
+      <ColumnNames names={[texts.metrics.actual, texts.metrics.predicted, texts.metrics.count]} />
       <tbody>
         {classification.topConfusions.map(({ actual, predicted, count }) => (
           <tr key={JSON.stringify([actual, predicted])}>
@@ -96,32 +92,18 @@ function TopConfusions({ classification, words: { texts, number } }: TableProps)
 }
 
 /** A metric without a translation keeps its English label. */
-function Stat({
-  metric,
-  words,
-}: {
-  readonly metric: DescribedMetric;
-  readonly words: Words;
-}): preact.JSX.Element {
+function statOf(metric: DescribedMetric, words: Words): Stat {
   const { texts, say, share, decimal, language } = words;
   const { label, value, interval, positiveClass, average } = metric;
   const quantity = (each: number): string => each.toLocaleString(language, { maximumSignificantDigits: 4 });
   const format = { share, decimal, quantity }[metric.format];
   const name = (texts.metrics.labels as Readonly<Record<string, string>>)[label] ?? label;
   const averaged = average ? say(texts.metrics.macro, { metric: name }) : name;
-  return (
-    <div>
-      <dt>{positiveClass === undefined ? averaged : say(texts.metrics.f1Of, { name: positiveClass })}</dt>
-      <dd>
-        <strong>{value === null ? '–' : format(value)}</strong>
-        {interval && (
-          <small class="quiet">
-            {say(texts.metrics.interval, { low: format(interval[0]), high: format(interval[1]) })}
-          </small>
-        )}
-      </dd>
-    </div>
-  );
+  return {
+    name: positiveClass === undefined ? averaged : say(texts.metrics.f1Of, { name: positiveClass }),
+    value: value === null ? '–' : format(value),
+    detail: interval && say(texts.metrics.interval, { low: format(interval[0]), high: format(interval[1]) }),
+  };
 }
 
 /** The metrics of a classifier or a regression on one set of samples. */
@@ -145,11 +127,7 @@ export function MetricsCard({
         </span>
       </div>
       <div class="figures">
-        <dl class="stats">
-          {metrics.map((metric) => (
-            <Stat key={metric.name} metric={metric} words={words} />
-          ))}
-        </dl>
+        <Stats stats={metrics.map((metric) => statOf(metric, words))} />
         {curves.map((curve) =>
           drawCurve<preact.ComponentChild>(h, curve, texts.metrics.curves[curve.kind], words.language),
         )}

@@ -3,31 +3,24 @@ import { absenceInWords, lacksQuorum } from '../absence.ts';
 import { asWord, Command, hostOf, Said, shortName } from '../facts.tsx';
 import type { ShownPeer } from '../peer-name.tsx';
 import { isStudy, type ViewProps } from '../view-props.ts';
-import { isolated, type Words } from '../words.ts';
+import { isolated } from '../words.ts';
 
 type Warning = ViewProps['heard']['picture']['warnings'][number];
 
-interface Surroundings {
-  readonly isPublic: boolean;
-  /** Whether rounds are certified all the same. */
-  readonly goesOn: boolean;
-  readonly isStudy: boolean;
-  readonly status: ViewProps['heard']['picture']['status'];
-}
-
-function inWords(
-  finding: Finding,
-  { isPublic, isStudy, goesOn, status }: Surroundings,
-  { texts, say, time, duration }: Words,
-): string {
+/** `goesOn`: whether rounds are certified all the same. */
+function inWords(finding: Finding, goesOn: boolean, props: ViewProps): string {
+  const { texts, say, time, duration } = props.words;
+  const { status, store } = props.heard.picture;
+  const isPublic = !store;
   const { findings, reasons, noTrainer } = texts;
   const privacyOf = ({ privacy }: { readonly privacy?: string }): readonly string[] =>
     privacy === undefined ? [] : [say(findings.privacy, { privacy: isolated(`--privacy ${privacy}`) })];
   const facts = finding as Partial<Record<'sinceMs' | 'round' | 'port', number>>;
   const begun = facts.sinceMs === undefined ? '' : time(facts.sinceMs);
   const since = begun && say(texts.since, { time: begun });
-  if (isStudy && isPublic && finding.kind === 'ended') return texts.now.done;
-  if (isStudy && (finding.kind === 'well' || finding.kind === 'ended')) return texts.study[finding.kind];
+  if (isStudy(props) && isPublic && finding.kind === 'ended') return texts.now.done;
+  if (isStudy(props) && (finding.kind === 'well' || finding.kind === 'ended'))
+    return texts.study[finding.kind];
   switch (finding.kind) {
     case 'well':
       return isPublic ? findings.wellPublic : findings.well;
@@ -212,7 +205,7 @@ export function Notices(props: ViewProps): preact.JSX.Element {
       : [];
   const show = (finding: Finding): preact.JSX.Element => (
     <div key={finding.kind} class={folded.includes(finding) ? undefined : `finding ${finding.weight}`}>
-      <p>{inWords(finding, { isPublic: !store, isStudy: isStudy(props), goesOn, status }, words)}</p>
+      <p>{inWords(finding, goesOn, props)}</p>
       {(finding.kind === 'sites-missing' || (finding.kind === 'members-missing' && finding.stops)) && (
         <p>
           {words.texts.now.waitsFor} {listed(finding.peers, peers)}

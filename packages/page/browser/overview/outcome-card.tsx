@@ -1,4 +1,5 @@
 import type { ViewProps } from '../view-props.ts';
+import { type Stat, Stats } from './stats.tsx';
 
 const change = (before: number | undefined, now: number, format: (value: number) => string): string =>
   `${before === undefined ? '' : `${format(before)} → `}${format(now)}`;
@@ -19,19 +20,13 @@ export function OutcomeCard({ heard, words }: ViewProps): preact.JSX.Element | n
     name: string,
     { round }: { readonly round: number },
     value: string,
-    meaning: string,
-  ): preact.JSX.Element => (
-    <div>
-      <dt>{say(name, { round: number(round) })}</dt>
-      <dd>
-        <strong>
-          <bdi dir="ltr">{value}</bdi>
-        </strong>{' '}
-        <span class="quiet">{meaning}</span>
-      </dd>
-    </div>
-  );
-  function recited(found: NonNullable<typeof recitation>): preact.JSX.Element {
+    detail: string,
+  ): Stat => ({
+    name: say(name, { round: number(round) }),
+    value: <bdi dir="ltr">{value}</bdi>,
+    detail,
+  });
+  function recited(found: NonNullable<typeof recitation>): Stat {
     const { training, heldOut, isReciting } = found;
     const counts = ({ completed, passages }: typeof training): string =>
       `${number(completed)}/${number(passages)}`;
@@ -46,36 +41,37 @@ export function OutcomeCard({ heard, words }: ViewProps): preact.JSX.Element | n
     );
   }
   const answered = say(texts.answersMeans, { count: number(answers?.examples ?? 0) });
+  const stats = [
+    gain &&
+      stat(
+        texts.gain,
+        gain,
+        change(gain.before, gain.bitsPerByte, decimal),
+        say(texts.gainMeans, { count: number(gain.bytes) }),
+      ),
+    answers &&
+      stat(
+        texts.exactMatch,
+        answers,
+        change(answers.before?.exactMatch, answers.exactMatch, share),
+        answered,
+      ),
+    answers &&
+      stat(
+        texts.chrF,
+        answers,
+        change(answers.before?.chrF, answers.chrF, (score) => number(Math.round(score))),
+        texts.chrFMeans,
+      ),
+    retained && stat(texts.retained, retained, share(retained.share), texts.retainedMeans),
+    recitation && recited(recitation),
+    recall && stat(texts.recall, recall, change(recall.before, recall.share, share), texts.recallMeans),
+    kept && stat(texts.kept, kept, decimal(Math.log(1 / kept.share)), texts.keptMeans),
+  ];
   return (
     <article class="metrics">
       <h2>{texts.title}</h2>
-      <dl class="stats">
-        {gain &&
-          stat(
-            texts.gain,
-            gain,
-            change(gain.before, gain.bitsPerByte, decimal),
-            say(texts.gainMeans, { count: number(gain.bytes) }),
-          )}
-        {answers &&
-          stat(
-            texts.exactMatch,
-            answers,
-            change(answers.before?.exactMatch, answers.exactMatch, share),
-            answered,
-          )}
-        {answers &&
-          stat(
-            texts.chrF,
-            answers,
-            change(answers.before?.chrF, answers.chrF, (score) => number(Math.round(score))),
-            texts.chrFMeans,
-          )}
-        {retained && stat(texts.retained, retained, share(retained.share), texts.retainedMeans)}
-        {recitation && recited(recitation)}
-        {recall && stat(texts.recall, recall, change(recall.before, recall.share, share), texts.recallMeans)}
-        {kept && stat(texts.kept, kept, decimal(Math.log(1 / kept.share)), texts.keptMeans)}
-      </dl>
+      <Stats stats={stats} />
     </article>
   );
 }

@@ -1,4 +1,4 @@
-import { Said, shortName } from '../facts.tsx';
+import { ColumnNames, Said, shortName } from '../facts.tsx';
 import { PeerName } from '../peer-name.tsx';
 import type { ViewProps } from '../view-props.ts';
 import { Stats } from './stats.tsx';
@@ -25,15 +25,9 @@ export function PoolsCard(props: ViewProps): preact.JSX.Element | null {
       />
       {pools.length > 0 && (
         <table>
-          <thead>
-            <tr>
-              {(['host', 'places', 'queued', 'merged'] as const).map((name) => (
-                <th key={name} scope="col">
-                  {texts.pools[name]}
-                </th>
-              ))}
-            </tr>
-          </thead>
+          <ColumnNames
+            names={[texts.pools.host, texts.pools.places, texts.pools.queued, texts.pools.merged]}
+          />
           <tbody>
             {pools.map(({ host, places, volunteers, queued, mergedTokens }) => {
               const one = peers.find(({ peer }) => peer === host);
@@ -73,9 +67,12 @@ export function VolunteerCard({ heard, words }: ViewProps): preact.JSX.Element |
         stats={[
           { name: texts.pools.merged, value: `${count(volunteer.mergedTokens)} ${texts.units[run.unit]}` },
           { name: texts.pools.deltas, value: number(volunteer.mergedDeltas) },
-          ...(isRunning && 'host' in volunteer
-            ? [{ name: texts.pools.host, value: shortName(volunteer.host), detail: texts.pools[standing] }]
-            : []),
+          isRunning &&
+            'host' in volunteer && {
+              name: texts.pools.host,
+              value: shortName(volunteer.host),
+              detail: texts.pools[standing],
+            },
         ]}
       />
       <p class="quiet">

@@ -1,18 +1,27 @@
+import type { ComponentChildren } from 'preact';
+
 export interface Stat {
   readonly name: string;
-  readonly value: string;
-  readonly detail?: string | undefined;
+  readonly value: ComponentChildren;
+  readonly detail?: string | false | undefined;
 }
 
-export const Stats = ({ stats }: { readonly stats: readonly Stat[] }): preact.JSX.Element => (
+export const Stats = ({
+  stats,
+}: {
+  readonly stats: readonly (Stat | false | undefined)[];
+}): preact.JSX.Element => (
   <dl class="stats">
-    {stats.map(({ name, value, detail }) => (
-      <div key={name}>
-        <dt>{name}</dt>
-        <dd>
-          <strong>{value}</strong> <span class="quiet">{detail}</span>
-        </dd>
-      </div>
-    ))}
+    {stats.map(
+      (stat) =>
+        stat && (
+          <div key={stat.name}>
+            <dt>{stat.name}</dt>
+            <dd>
+              <strong>{stat.value}</strong> <span class="quiet">{stat.detail}</span>
+            </dd>
+          </div>
+        ),
+    )}
   </dl>
 );

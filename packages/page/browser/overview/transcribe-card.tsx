@@ -1,9 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { ViewProps } from '../view-props.ts';
 import { Reply } from './chat.tsx';
-import { type Answer, chatModels } from './use-chat.ts';
-
-const waiting: Answer = { text: '', state: 'waiting' };
+import { chatModels, follow, waiting } from './use-chat.ts';
 
 /** A recording's transcript by the newest model, beside that of the model before training. */
 export function TranscribeCard({ connection, words }: ViewProps): preact.JSX.Element {
@@ -15,20 +13,10 @@ export function TranscribeCard({ connection, words }: ViewProps): preact.JSX.Ele
     const { signal } = controller;
     async function run(recording: File): Promise<void> {
       change({ newest: waiting, base: waiting });
-      for (const model of chatModels) {
-        const show = (news: (answer: Answer) => Partial<Answer>): void =>
-          change((all) =>
-            signal.aborted ? all : { ...all, [model]: { ...all[model], ...news(all[model]) } },
-          );
-        try {
-          show(() => ({ state: 'writing' }));
-          for await (const { text, round } of connection.transcribe(model, recording, signal))
-            show((answer) => ({ text: answer.text + text, round }));
-          show(() => ({ state: 'done' }));
-        } catch (error) {
-          show(() => ({ state: 'done', problem: (error as Error).message }));
-        }
-      }
+      for (const model of chatModels)
+        await follow(connection.transcribe(model, recording, signal), signal, (answer) =>
+          change((all) => (signal.aborted ? all : { ...all, [model]: answer })),
+        );
     }
     if (file) void run(file);
     return () => controller.abort();

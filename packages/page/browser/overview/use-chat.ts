@@ -1,5 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
-import type { ChatMessage, ChatModel, Connection } from '../connection.ts';
+import type { ChatMessage, ChatPiece } from '../../src/actions.ts';
+import type { ChatModel, Connection } from '../connection.ts';
 
 export interface Answer {
   readonly text: string;
@@ -13,6 +14,29 @@ export interface Answer {
 
 export const isPending = (answer?: Answer): boolean =>
   answer?.state === 'waiting' || answer?.state === 'writing';
+
+export const waiting: Answer = { text: '', state: 'waiting' };
+
+/** Shows an answer as its pieces arrive. */
+export async function follow(
+  pieces: AsyncIterable<ChatPiece>,
+  signal: AbortSignal,
+  show: (answer: Answer) => void,
+): Promise<void> {
+  let answer = waiting;
+  function note(news: Partial<Answer>): void {
+    answer = { ...answer, ...news };
+    show(answer);
+  }
+  note({ state: 'writing' });
+  try {
+    for await (const { text, round, progress } of pieces)
+      note(progress === undefined ? { text: answer.text + text, round, progress } : { progress });
+  } catch (error) {
+    if (!signal.aborted) note({ problem: (error as Error).message });
+  }
+  note({ state: signal.aborted ? 'stopped' : 'done' });
+}
 
 /** A message, and what each model answered. */
 export type Turn = { readonly message: string } & Readonly<Record<ChatModel, Answer>>;
@@ -46,27 +70,13 @@ export function useChat(connection: Connection): ChatState {
   const [turns, change] = useState<readonly Turn[]>([]);
   const [isPersonal, choose] = useState(false);
   const running = useRef<AbortController>(null);
-  const update = (model: ChatModel, next: (answer: Answer) => Partial<Answer>): void =>
-    change((all) =>
-      all.map((turn) =>
-        turn === all.at(-1) ? { ...turn, [model]: { ...turn[model], ...next(turn[model]) } } : turn,
-      ),
-    );
 
-  async function ask(model: ChatModel, message: string, signal: AbortSignal): Promise<void> {
+  function ask(model: ChatModel, message: string, signal: AbortSignal): Promise<void> {
     const messages = [...historyOf(turns, model), { role: 'user', content: message } as const];
-    update(model, () => ({ state: 'writing' }));
-    try {
-      const asked = isPersonal && model === 'newest' ? 'personal' : model;
-      for await (const { text, round, progress } of connection.chat(asked, messages, signal))
-        update(model, (answer) =>
-          progress === undefined ? { text: answer.text + text, round, progress } : { progress },
-        );
-    } catch (error) {
-      if (!signal.aborted) update(model, () => ({ problem: (error as Error).message }));
-    } finally {
-      update(model, () => ({ state: signal.aborted ? 'stopped' : 'done' }));
-    }
+    const asked = isPersonal && model === 'newest' ? 'personal' : model;
+    return follow(connection.chat(asked, messages, signal), signal, (answer) =>
+      change((all) => all.map((turn) => (turn === all.at(-1) ? { ...turn, [model]: answer } : turn))),
+    );
   }
 
   return {
@@ -80,7 +90,6 @@ export function useChat(connection: Connection): ChatState {
     async send(message) {
       const controller = new AbortController();
       running.current = controller;
-      const waiting: Answer = { text: '', state: 'waiting' };
       change([...turns, { message, newest: waiting, base: waiting }]);
       for (const model of chatModels) await ask(model, message, controller.signal);
     },

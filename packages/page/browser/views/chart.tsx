@@ -20,8 +20,7 @@ export interface Curve {
 interface ChartProps {
   /** Rounds, or seconds since 1970. */
   readonly places: readonly number[];
-  readonly isTime: boolean;
-  readonly placeName: string;
+  readonly isTime?: boolean;
   readonly curves: readonly Curve[];
   readonly words: Words;
 }
@@ -68,7 +67,8 @@ interface LegendProps extends ChartProps {
 }
 
 /** Switches curves on and off, and tells the values that somebody points at. */
-function Legend({ places, isTime, placeName, curves, words, pointed, isShown, onSwitch }: LegendProps) {
+function Legend({ places, isTime, curves, words, pointed, isShown, onSwitch }: LegendProps) {
+  const placeName = words.texts.learning[isTime ? 'time' : 'round'];
   const placeOf = (index: number): string =>
     isTime ? words.time(1_000 * (places[index] ?? 0)) : words.number(places[index] ?? 0);
   const [at] = pointed;
@@ -110,7 +110,7 @@ function Legend({ places, isTime, placeName, curves, words, pointed, isShown, on
 
 /** Draws curves, and again when the window or the colours change. */
 export function Chart(props: ChartProps): preact.JSX.Element {
-  const { places, isTime, curves, words } = props;
+  const { places, isTime = false, curves, words } = props;
   const place = useRef<HTMLDivElement>(null);
   const chart = useRef<uPlot>(null);
   const data = [places, ...curves.map(({ values }) => values)] as unknown as uPlot.AlignedData;

@@ -1,4 +1,4 @@
-import { shortName } from '../facts.tsx';
+import { ColumnNames, shortName } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
 import type { Words } from '../words.ts';
 
@@ -24,13 +24,7 @@ function Results({ results, words }: { readonly results: readonly Result[]; read
   const { texts, say } = words;
   return (
     <table>
-      <thead>
-        <tr>
-          <th scope="col">{texts.evaluations.set}</th>
-          <th scope="col">{texts.evaluations.result}</th>
-          <th scope="col">{texts.evaluations.limit}</th>
-        </tr>
-      </thead>
+      <ColumnNames names={[texts.evaluations.set, texts.evaluations.result, texts.evaluations.limit]} />
       <tbody>
         {results.map((result) => (
           <tr key={result.name} class={result.isBeyond ? 'bad' : undefined}>

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { asWord, Command, CommandHint, Said } from '../facts.tsx';
+import { asWord, Command, CommandHint, Failure } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
 import { QrCode } from './qr-code.tsx';
 import { type Attendance, Terms } from './terms.tsx';
@@ -18,12 +18,7 @@ export function Invite({ heard, words, connection }: ViewProps): preact.JSX.Elem
   const [isCopied, note] = useState(false);
   useEffect(() => void connection.act<Invitation>('invite', {}).then(show, show), [connection]);
   if (answer === undefined) return null;
-  if (answer instanceof Error)
-    return (
-      <p class="finding bad" role="alert">
-        <Said text={say(texts.do.failed, { message: answer.message })} />
-      </p>
-    );
+  if (answer instanceof Error) return <Failure message={answer.message} words={words} />;
   const { link, reach, baseModel, online } = answer;
   const { status } = heard.picture;
   const copy = (): void => void navigator.clipboard.writeText(link).then(() => note(true));

@@ -1,35 +1,24 @@
 /** What the learning view shows, from what the page has heard. */
-import type { Comparison, LearningCurves, MeasuredRound, SetCurves } from '@murmuration/run';
-import type { Words } from '../words.ts';
 
-/** What of it matters here. */
-export interface HeardLearning {
-  readonly picture?: { readonly run: { readonly unit: 'tokens' | 'samples' } };
-  readonly curves: LearningCurves;
-  readonly sets?: readonly SetCurves[];
-}
+import type { Comparison, MeasuredRound, SetCurves } from '@murmuration/run';
+import type { Heard } from '../connection.ts';
+import type { Words } from '../words.ts';
+import type { Curve } from './chart.tsx';
 
 /** As the chart has it, with losses by round; of text in bits per byte. */
-export interface NamedCurve {
-  readonly name: string;
-  readonly color: string;
-  readonly isDashed?: boolean;
-  readonly isHidden?: boolean;
-  readonly values: ReadonlyMap<number, number>;
-}
+export type NamedCurve = Omit<Curve, 'values'> & { readonly values: ReadonlyMap<number, number> };
 
 /** One for each set, again from the first where there are more. */
 export const colors = ['--accent', '--second', '--third', '--fourth', '--fifth', '--sixth'] as const;
 
-const unitsOf = ({ picture }: Pick<HeardLearning, 'picture'>): number =>
-  picture?.run.unit === 'samples' ? 1 : Math.LN2;
+const unitsOf = ({ picture }: Heard): number => (picture?.run.unit === 'samples' ? 1 : Math.LN2);
 
 /** On a public page there are no sets, but what its peer measures on its own data. */
-const setsOf = ({ curves, sets }: HeardLearning): readonly SetCurves[] =>
+const setsOf = ({ curves, sets }: Heard): readonly SetCurves[] =>
   sets ?? [{ common: curves.heldOut, alone: [] }];
 
 /** The common model on each set as a line, and this peer alone as a dashed one of the same colour. */
-export function measuredCurves(heard: HeardLearning, { texts, say }: Words): readonly NamedCurve[] {
+export function measuredCurves(heard: Heard, { texts, say }: Words): readonly NamedCurve[] {
   const { heldOut, onSet, alone: alones, aloneOnSet } = texts.learning;
   const unit = unitsOf(heard);
   const valuesOf = (points: readonly MeasuredRound[]): NamedCurve['values'] =>
@@ -47,11 +36,7 @@ export function measuredCurves(heard: HeardLearning, { texts, say }: Words): rea
 }
 
 /** What the peers say of their training. Where there is more to compare, it is shown when somebody asks. */
-export function trainedCurves(
-  heard: HeardLearning,
-  { texts }: Words,
-  isHidden: boolean,
-): readonly NamedCurve[] {
+export function trainedCurves(heard: Heard, { texts }: Words, isHidden: boolean): readonly NamedCurve[] {
   const unit = unitsOf(heard);
   const valuesOf = (name: 'loss' | 'meanLoss'): NamedCurve['values'] =>
     new Map(
@@ -90,7 +75,7 @@ export function rowsOf(measured: readonly NamedCurve[], trained: readonly NamedC
 }
 
 /** Who is ahead on this peer's own data, and by how much. */
-export function leadInWords(heard: HeardLearning, { texts, say, decimal }: Words): string | undefined {
+export function leadInWords(heard: Heard, { texts, say, decimal }: Words): string | undefined {
   const own = setsOf(heard).find(({ set }) => set === undefined);
   if (!own?.comparison) return undefined;
   const { round, ...losses }: Comparison = own.comparison;

@@ -1,5 +1,7 @@
 import { useMemo, useState } from 'preact/hooks';
+import { ColumnNames } from '../facts.tsx';
 import { ComparisonCard } from '../overview/comparison-card.tsx';
+import { lossUnitOf } from '../overview/loss-summary.ts';
 import type { ViewProps } from '../view-props.ts';
 import { Chart } from './chart.tsx';
 import { Evaluations } from './evaluations.tsx';
@@ -48,16 +50,14 @@ function Measurements({ heard, words, rows }: MeasurementsProps): preact.JSX.Ele
     <details>
       <summary>{texts.learning.table}</summary>
       <table>
-        <thead>
-          <tr>
-            <th scope="col">{texts.learning.round}</th>
-            <th scope="col">{texts.learning.time}</th>
-            <th scope="col">{texts.learning.measured}</th>
-            <th scope="col">
-              {heard.picture.run.unit === 'tokens' ? texts.learning.bitsPerByte : texts.learning.loss}
-            </th>
-          </tr>
-        </thead>
+        <ColumnNames
+          names={[
+            texts.learning.round,
+            texts.learning.time,
+            texts.learning.measured,
+            lossUnitOf(heard.picture.run.unit, words),
+          ]}
+        />
         <tbody>
           {rows.map(({ name, round, value }) => (
             <tr key={`${round} ${name}`}>
@@ -105,7 +105,7 @@ export function LearningView(props: ViewProps): preact.JSX.Element {
     <section aria-label={texts.parts.learning}>
       <Standing {...props} />
       <div class="choice">
-        <span>{picture.run.unit === 'tokens' ? texts.learning.bitsPerByte : texts.learning.loss}</span>
+        <span>{lossUnitOf(picture.run.unit, words)}</span>
         <button type="button" aria-pressed={!isTime} onClick={() => showTime(false)}>
           {texts.learning.byRound}
         </button>
@@ -113,17 +113,11 @@ export function LearningView(props: ViewProps): preact.JSX.Element {
           {texts.learning.byTime}
         </button>
       </div>
-      <Chart
-        places={places}
-        curves={drawn}
-        isTime={isTime}
-        placeName={isTime ? texts.learning.time : texts.learning.round}
-        words={words}
-      />
+      <Chart places={places} curves={drawn} isTime={isTime} words={words} />
       <Measurements {...props} rows={rows} />
       <ComparisonCard {...props} />
       <Evaluations {...props} />
-      {picture.does.includes('sample') && picture.run.unit === 'tokens' && !picture.run.model.isChat && (
+      {picture.round > 0 && picture.run.unit === 'tokens' && !picture.run.model.isChat && (
         <Sample {...props} />
       )}
     </section>

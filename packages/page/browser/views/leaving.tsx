@@ -1,23 +1,10 @@
 import type { PolicyReport, SentSums } from '@murmuration/run';
-import { useEffect, useState } from 'preact/hooks';
-import { asWord, CommandHint } from '../facts.tsx';
+import { asWord, ColumnNames, CommandHint } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
+import { useReport } from './use-report.ts';
 
 /** What the folder's policy says, one rule a line, as a terminal would have it. */
 type Policy = Pick<PolicyReport, 'path'> & { readonly rules: readonly string[] };
-
-/** Asked for when the view opens; absent until it has come, and where the page does not offer it. */
-function useAnswer<Answer extends object>(
-  { connection, heard }: ViewProps,
-  name: string,
-): Answer | undefined {
-  const [answer, keep] = useState<Answer>();
-  const canAsk = heard.picture.does.includes(name);
-  useEffect(() => {
-    if (canAsk) connection.act<Answer>(name, {}).then(keep, () => undefined);
-  }, [connection, canAsk, name]);
-  return answer;
-}
 
 function Sent({ sums, words }: Pick<ViewProps, 'words'> & { readonly sums: SentSums }): preact.JSX.Element {
   const { texts, say, time, bytes, count } = words;
@@ -28,14 +15,7 @@ function Sent({ sums, words }: Pick<ViewProps, 'words'> & { readonly sums: SentS
       <caption>
         {typeof notedSince === 'number' ? say(leaving.since, { time: time(notedSince) }) : leaving.title}
       </caption>
-      <thead>
-        <tr>
-          <th scope="col">{texts.peers.protocol}</th>
-          <th scope="col">{leaving.times}</th>
-          <th scope="col">{texts.peers.sent}</th>
-          <th scope="col">{leaving.to}</th>
-        </tr>
-      </thead>
+      <ColumnNames names={[texts.peers.protocol, leaving.times, texts.peers.sent, leaving.to]} />
       <tbody>
         {kinds.map((sum) => (
           <tr key={sum.kind}>
@@ -56,8 +36,8 @@ function Sent({ sums, words }: Pick<ViewProps, 'words'> & { readonly sums: SentS
 export function Leaving(props: ViewProps): preact.JSX.Element {
   const { words, heard } = props;
   const { leaving } = words.texts;
-  const sums = useAnswer<SentSums>(props, 'sent');
-  const policy = useAnswer<Policy>(props, 'policy');
+  const [sums] = useReport<SentSums>(props, 'sent');
+  const [policy] = useReport<Policy>(props, 'policy');
   const on = `--store ${asWord(heard.picture.store ?? '')}`;
   return (
     <>

@@ -99,7 +99,5 @@ export function costInWords(cost: LimitCost, { texts, say, share, duration }: Wo
       return cost.rounds === undefined
         ? costs.disk
         : say(costs.diskOf, { rounds: Math.min(cost.rounds, cost.runRounds) });
-    default:
-      return cost satisfies never;
   }
 }

@@ -1,5 +1,5 @@
 import type { LimitsReport } from '@murmuration/run';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { ActionError } from '../connection.ts';
 import { asWord, Facts } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
@@ -12,19 +12,12 @@ import {
   type TypedLimits,
   typedOf,
 } from './limits-in-words.ts';
+import { useReport } from './use-report.ts';
 
 /** What the owner allows the peer: asked for when a view opens, and again once the peer keeps to something else. */
-function useLimits({
-  connection,
-  heard,
-}: ViewProps): [LimitsReport | undefined, (report: LimitsReport) => void] {
-  const { status, isPaused } = heard.picture;
-  const [report, keep] = useState<LimitsReport>();
-  const kept = JSON.stringify([status?.limits, isPaused]);
-  useEffect(() => {
-    connection.act<LimitsReport>('limits', {}).then(keep, () => undefined);
-  }, [connection, kept]);
-  return [report, keep];
+function useLimits(props: ViewProps): [LimitsReport | undefined, (report: LimitsReport) => void] {
+  const { status, isPaused } = props.heard.picture;
+  return useReport(props, 'limits', JSON.stringify([status?.limits, isPaused]));
 }
 
 function Costs({ report, words }: Pick<ViewProps, 'words'> & { readonly report: LimitsReport }) {

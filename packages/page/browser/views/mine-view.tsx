@@ -1,9 +1,9 @@
 import type { MetPeer, OwnTexts } from '@murmuration/run';
-import { useEffect, useState } from 'preact/hooks';
 import { Facts, Said } from '../facts.tsx';
 import type { ViewProps } from '../view-props.ts';
 import { Leaving } from './leaving.tsx';
 import { Limits } from './limits.tsx';
+import { useReport } from './use-report.ts';
 
 /** Only the owner's page has the lines to others. */
 type Met = { readonly met?: MetPeer };
@@ -55,17 +55,6 @@ function TrainerInWords({ trainer, words }: Pick<ViewProps, 'words'> & { readonl
 /** So many paths are named. */
 const pathsMax = 5;
 
-/** What the peer reads, asked for when the view opens. */
-function useTexts({ connection, heard }: ViewProps): OwnTexts | undefined {
-  const [found, keep] = useState<OwnTexts>();
-  const { does, status } = heard.picture;
-  const canAsk = does.includes('texts');
-  useEffect(() => {
-    if (canAsk) connection.act<OwnTexts>('texts', {}).then(keep, () => undefined);
-  }, [connection, canAsk, status?.phase]);
-  return found;
-}
-
 function Reads({ texts: { paths, read }, words }: Pick<ViewProps, 'words'> & { readonly texts: OwnTexts }) {
   const { texts, say, bytes, number } = words;
   const { mine } = texts;
@@ -90,7 +79,7 @@ export function MineView(props: ViewProps): preact.JSX.Element {
   const { texts, say, count, number, decimal, rate, bytes, share, time } = words;
   const { status, statusMs, run, peer, peers, store } = picture;
   const { mine } = texts;
-  const reads = useTexts(props);
+  const [reads] = useReport<OwnTexts>(props, 'texts', status?.phase);
   if (!status) return <p>{texts.findings.stopped}</p>;
   const own = peers.find((one) => one.peer === peer);
   const { traffic, memory, blobs, device, trainer, time: use, surroundings, privacy, volunteer } = status;
@@ -121,34 +110,28 @@ export function MineView(props: ViewProps): preact.JSX.Element {
               ? `${count(volunteer.mergedTokens)} ${texts.units[run.unit]}`
               : `${count(own?.tokens ?? 0)} ${texts.units[run.unit]} · ${share(own?.share ?? 0)}`,
           ],
-          ...(use && use.wallSeconds > 0
-            ? [
-                [
-                  mine.time,
-                  say(mine.timeOf, { share: share(use.trainingSeconds / use.wallSeconds) }),
-                ] as const,
-              ]
-            : []),
-          ...(privacy
-            ? [
-                [
-                  mine.privacy,
-                  say(mine.privacyOf, {
-                    spent: decimal(privacy.spent),
-                    epsilon: privacy.guarantee.epsilon,
-                    unit: privacy.guarantee.unit,
-                    rounds: number(privacy.roundsLeft),
-                  }),
-                ] as const,
-              ]
-            : []),
-          ...(trainer
-            ? [[mine.trainer, <TrainerInWords key="trainer" trainer={trainer} words={words} />] as const]
-            : []),
-          ...(device && !trainer && status.trains !== false
-            ? [[mine.device, <DeviceInWords key="device" device={device} words={words} />] as const]
-            : []),
-          ...(reads ? [[mine.reads, <Reads key="reads" texts={reads} words={words} />] as const] : []),
+          use &&
+            use.wallSeconds > 0 && [
+              mine.time,
+              say(mine.timeOf, { share: share(use.trainingSeconds / use.wallSeconds) }),
+            ],
+          privacy && [
+            mine.privacy,
+            say(mine.privacyOf, {
+              spent: decimal(privacy.spent),
+              epsilon: privacy.guarantee.epsilon,
+              unit: privacy.guarantee.unit,
+              rounds: number(privacy.roundsLeft),
+            }),
+          ],
+          trainer && [mine.trainer, <TrainerInWords key="trainer" trainer={trainer} words={words} />],
+          device &&
+            !trainer &&
+            status.trains !== false && [
+              mine.device,
+              <DeviceInWords key="device" device={device} words={words} />,
+            ],
+          reads && [mine.reads, <Reads key="reads" texts={reads} words={words} />],
           [
             mine.sent,
             say(mine.sentTo, { bytes: bytes(traffic.sent), count: picture.peersMet ?? status.connected }),
@@ -164,7 +147,7 @@ export function MineView(props: ViewProps): preact.JSX.Element {
           [mine.reach, reach],
         ]}
       />
-      {picture.does.includes('limits') && <Limits {...props} />}
+      <Limits {...props} />
       <Leaving {...props} />
       {statusMs !== undefined && <p class="quiet">{say(mine.asOf, { time: time(statusMs) })}</p>}
     </section>

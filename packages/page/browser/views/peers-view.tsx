@@ -1,5 +1,6 @@
 import type { MetPeer } from '@murmuration/run';
 import { useState } from 'preact/hooks';
+import { ColumnNames } from '../facts.tsx';
 import { inOrder, PeerName, type ShownPeer, stateInWords } from '../peer-name.tsx';
 import type { ViewProps } from '../view-props.ts';
 import type { Words } from '../words.ts';
@@ -23,17 +24,16 @@ function lineInWords({ met }: Shown, { texts, say, time }: Words): string {
   ].join(' · ');
 }
 
-/** Names of protocols as people know what they are for. */
-const protocolOf = (name: string): 'blob' | 'ledger' | 'gossip' | 'dht' | 'rest' =>
-  name.includes('/blob')
-    ? 'blob'
-    : name.includes('/ledger')
-      ? 'ledger'
-      : name.includes('meshsub')
-        ? 'gossip'
-        : name.includes('kad')
-          ? 'dht'
-          : 'rest';
+/** What protocols are for, by a part of their names. */
+const purposes = [
+  ['/blob', 'blob'],
+  ['/ledger', 'ledger'],
+  ['meshsub', 'gossip'],
+  ['kad', 'dht'],
+] as const;
+
+const protocolOf = (name: string): keyof Words['texts']['protocols'] =>
+  purposes.find(([part]) => name.includes(part))?.[1] ?? 'rest';
 
 function Traffic({ heard, words }: ViewProps): preact.JSX.Element | null {
   const { traffic } = heard.picture.status ?? {};
@@ -47,13 +47,7 @@ function Traffic({ heard, words }: ViewProps): preact.JSX.Element | null {
   return (
     <table>
       <caption>{texts.peers.traffic}</caption>
-      <thead>
-        <tr>
-          <th scope="col">{texts.peers.protocol}</th>
-          <th scope="col">{texts.peers.sent}</th>
-          <th scope="col">{texts.peers.received}</th>
-        </tr>
-      </thead>
+      <ColumnNames names={[texts.peers.protocol, texts.peers.sent, texts.peers.received]} />
       <tbody>
         {[...sums]
           .sort(([, a], [, b]) => b.sent + b.received - a.sent - a.received)

@@ -1,19 +1,11 @@
-import { useEffect, useState } from 'preact/hooks';
+import type { ChatPiece } from '../../src/actions.ts';
 import type { ViewProps } from '../view-props.ts';
-
-interface Written {
-  readonly text: string;
-  readonly round: number;
-}
+import { useReport } from './use-report.ts';
 
 /** What the model writes by itself, once the view is open; nothing where it cannot. */
-export function Sample({ heard, words, connection }: ViewProps): preact.JSX.Element | null {
-  const { texts, say, number } = words;
-  const [sample, show] = useState<Written>();
-  const hasLearned = heard.picture.round > 0;
-  useEffect(() => {
-    if (hasLearned) connection.act<Written>('sample', {}).then(show, () => undefined);
-  }, [connection, hasLearned]);
+export function Sample(props: ViewProps): preact.JSX.Element | null {
+  const { texts, say, number } = props.words;
+  const [sample] = useReport<ChatPiece>(props, 'sample');
   if (!sample || sample.round === 0 || sample.text.trim() === '') return null;
   return (
     <figure>

@@ -5,7 +5,6 @@
 import { describeIssues } from '@murmuration/base';
 import {
   createRoutes,
-  createWebServer,
   type Exchange,
   isLoopback,
   makeKey,
@@ -15,7 +14,7 @@ import {
   WebError,
 } from '@murmuration/system/web';
 import { homePortDefault, ticketMs } from '../defaults.ts';
-import { type Dashboard, fileRoutes, listenFrom, type Page } from '../page.ts';
+import { type Dashboard, fileRoutes, listen, type Page } from '../page.ts';
 import { type HomeActions, homeFields, type Problem } from './requests.ts';
 
 interface HomeInit {
@@ -85,8 +84,6 @@ export async function createHome({
     return new Refusal(message, error instanceof Refusal ? error.facts : { status: 409, code });
   }
   const init = { name: 'home screen', host, key, openRoutes, routes, refusalOf };
-  const { url, close } = await (port === undefined
-    ? listenFrom(init, homePortDefault)
-    : createWebServer({ ...init, port }));
+  const { url, close } = await listen(init, port, homePortDefault);
   return { address: `${url}/#${key}`, close };
 }

@@ -19,7 +19,7 @@ export interface Sample {
 }
 
 /** `chat` and `sample` reject where the machine has no room for another process with the model. */
-export interface ModelProcess extends Required<Pick<Actions, 'write' | 'chat' | 'transcribe'>> {
+export interface ModelProcess extends Required<Pick<Actions, 'chat' | 'transcribe'>> {
   /** The same text for a minute. */
   sample(): Promise<Sample>;
   close(): void;
@@ -40,16 +40,13 @@ export function createModelProcess(store: string): ModelProcess {
   async function makeSample(): Promise<Sample> {
     await checkRoom('generate a sample');
     const pieces: ChatPiece[] = [];
-    await worker.run({ kind: 'write', prompt: '' }, { onPiece: (piece) => pieces.push(piece) });
+    await worker.run({ kind: 'sample' }, { onPiece: (piece) => pieces.push(piece) });
     return { text: pieces.map(({ text }) => text).join(''), round: pieces[0]?.round ?? 0 };
   }
 
   let sample: { readonly made: Promise<Sample>; readonly sinceMs: number } | undefined;
   return {
     close: worker.close,
-    async write(prompt, { signal, onText }) {
-      await worker.run({ kind: 'write', prompt }, { signal, onPiece: ({ text }) => text && onText(text) });
-    },
     async chat(request, options) {
       await checkRoom('chat');
       await worker.run({ kind: 'chat', ...request }, options);

@@ -59,7 +59,6 @@ export async function openOwnActions(
         },
       }),
     },
-    write: model.write,
     chat: model.chat,
     ...(run?.data.kind === 'speech' && { transcribe: model.transcribe }),
     exports: exports.choices,

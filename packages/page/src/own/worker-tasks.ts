@@ -56,7 +56,7 @@ async function generate(
     task.kind === 'chat'
       ? await generationOf(ready, task)
       : {
-          prompt: promptOfText(tokenizer, task.prompt),
+          prompt: promptOfText(tokenizer, ''),
           tokensMax: writtenTokensMax,
           temperature,
           seed: randomUUID(),

@@ -16,7 +16,7 @@ const tasksMax = 32;
 
 export type Task =
   | ({ readonly kind: 'chat' } & ChatRequest)
-  | { readonly kind: 'write'; readonly prompt: string }
+  | { readonly kind: 'sample' }
   | { readonly kind: 'compare' }
   | { readonly kind: 'transcribe'; readonly base64: string; readonly isBase: boolean }
   | ({ readonly kind: 'export' } & ExportRequest);
