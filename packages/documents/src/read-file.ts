@@ -10,7 +10,7 @@ import { LeftOut, TakerFailed, WithoutUnit } from './errors.ts';
 import { slack, textsOfChats } from './formats/chat-exports.ts';
 import type { Format, FormatOptions } from './formats/format.ts';
 import { formats } from './formats/formats.ts';
-import { type ReadingOptions, requiredFieldOf } from './formats/reading.ts';
+import { requiredFieldOf } from './formats/reading.ts';
 import type { Texts } from './formats/texts.ts';
 import { withoutSecrets } from './secrets/filter.ts';
 import { readSlackFolder, type SlackFolder } from './source/slack-folder.ts';
@@ -25,11 +25,8 @@ async function formatOf(file: SourceFile, options: FormatOptions): Promise<Forma
 
 async function* textsIn(file: SourceFile, format: Format, options: FormatOptions): AsyncGenerator<Texts> {
   if (isChatMarkup(file.text?.beginning ?? '')) throw new LeftOut(otherChat);
-  const read = format.read(file, options);
-  const all: AsyncIterable<Texts> | Iterable<Texts> =
-    typeof read === 'object' && Symbol.asyncIterator in read ? read : [{ bytes: Buffer.from(await read) }];
   let probed = 0;
-  for await (const texts of all) {
+  for await (const texts of format.read(file, options)) {
     const { bytes, ends } = texts;
     if (!ends && probed < probeBytes && isChatLog(bytes.toString('utf8', 0, probeBytes), file.name))
       throw new LeftOut(otherChat);
@@ -66,14 +63,12 @@ async function handOn(pieces: Iterable<TextPiece>, taker: TextTaker): Promise<vo
   }
 }
 
-type FileOptions = FormatOptions & Pick<ReadingOptions, 'signal'>;
-
 /** Hands all texts of a file to the taker. Throws `LeftOut`, the signal's reason, and anything for a damaged file. */
 export async function readFile(
   file: SourceFile,
   mark: FileMark,
   taker: TextTaker,
-  options: FileOptions,
+  options: FormatOptions,
 ): Promise<ReadFile> {
   if (file.head.length === 0) throw new LeftOut('empty', { code: 'no-text' });
   const format = await formatOf(file, options);
@@ -90,7 +85,7 @@ export async function readFolder(
   folder: SlackFolder,
   mark: FileMark,
   taker: TextTaker,
-  options: FileOptions,
+  options: FormatOptions,
 ): Promise<ReadFile> {
   const chats = slackIn(await readSlackFolder(folder, options.signal));
   const texts = withoutSecrets(textsOfChats(chats, options), options);
@@ -101,7 +96,7 @@ async function takeTexts(
   all: AsyncIterable<Texts> | Iterable<Texts>,
   mark: FileMark & Pick<ReadFile, 'format'>,
   taker: TextTaker,
-  options: FileOptions,
+  options: FormatOptions,
 ): Promise<ReadFile> {
   const cutter = new PieceCutter();
   const digest = createHash('sha256');

@@ -1,21 +1,19 @@
-import { LeftOut } from '../errors.ts';
 import { releasedPageParser } from '../identity/html.ts';
 import { withBoilerplateAside } from '../structure/boilerplate.ts';
 import { htmlParser } from '../structure/html-parser.ts';
 import { streamedText } from './block-texts.ts';
-import type { Format } from './format.ts';
+import { type Format, textFormat } from './format.ts';
 
 const comments = /<!--[\s\S]*?-->/g;
 
-export const html: Format = {
+export const html: Format = textFormat({
   name: 'HTML',
   matches: ({ text, extension }) => {
-    const head = text?.beginning.slice(0, 4_000).replace(comments, '').trimStart() ?? '';
+    const head = text.beginning.slice(0, 4_000).replace(comments, '').trimStart();
     const isPage = /^(<\?xml[^>]*>\s*)?<(!doctype html|html[\s>])/i.test(head);
     return isPage || (/^\.x?html?$/.test(extension) && /<[a-z!/]/i.test(head));
   },
   read({ text }, options) {
-    if (!text) throw new LeftOut('no text');
     return streamedText(
       text,
       options,
@@ -24,4 +22,4 @@ export const html: Format = {
       withBoilerplateAside,
     );
   },
-};
+});

@@ -1,9 +1,9 @@
 import { isMessages } from '../conversations/messages.ts';
 import { rowCharactersMax } from '../defaults.ts';
-import { inOneLine, LeftOut } from '../errors.ts';
+import { inOneLine } from '../errors.ts';
 import { parseJson } from '../parse-json.ts';
 import type { TextContent } from '../source/source-file.ts';
-import type { Format } from './format.ts';
+import { type Format, textFormat } from './format.ts';
 import { asRecord, type FileRecord, textsOfRecords } from './records.ts';
 import type { RowCheck } from './row-check.ts';
 import { wholeLines } from './whole-lines.ts';
@@ -68,10 +68,9 @@ async function firstLines({ chunks }: TextContent): Promise<readonly [string, st
     : [beginning.toString('utf8', 0, end), beginning.toString('utf8', end + 1, end + 1_000)];
 }
 
-export const jsonLines: Format = {
+export const jsonLines: Format = textFormat({
   name: 'JSON lines',
   async matches({ text, extension }) {
-    if (!text) return false;
     // Some call a list of JSON so.
     if (/^\.(jsonl|ndjson|jsonlines)$/.test(extension))
       return !/^\s*\[\s*\{/.test(text.beginning) || /^\s*\[.*\]\n\s*\[/.test(text.beginning);
@@ -80,7 +79,6 @@ export const jsonLines: Format = {
     return second?.trimStart().startsWith('{') === true && isRecord(first ?? '');
   },
   read({ text }, options) {
-    if (!text) throw new LeftOut('no text');
     return textsOfRecords(recordsIn(text, options.rows), options);
   },
-};
+});

@@ -5,7 +5,7 @@ import { inOneLine, LeftOut } from '../errors.ts';
 import { parseJson } from '../parse-json.ts';
 import type { TextContent } from '../source/source-file.ts';
 import { isTextName } from './field-names.ts';
-import { type Format, type FormatOptions, learnedFields, namedFields } from './format.ts';
+import { type Format, type FormatOptions, learnedFields, namedFields, textFormat } from './format.ts';
 import { elementsIn } from './json-list.ts';
 import { asRecord, type FileRecord, flattened, textsOfList, textsOfRecords, valueIn } from './records.ts';
 import { RowCheck } from './row-check.ts';
@@ -100,17 +100,16 @@ async function beginsWithRecord(text: TextContent): Promise<boolean> {
 }
 
 /** A list of records or texts, or an object that is one or has them. */
-export const json: Format = {
+export const json: Format = textFormat({
   name: 'JSON',
   async matches({ text, extension }) {
-    if (!text || extension === '.json') return text !== undefined;
+    if (extension === '.json') return true;
     if (/^\s*\[\s*\{\s*"/.test(text.beginning)) return await beginsWithRecord(text);
     return (
       /^\s*\{\s*"/.test(text.beginning) && /\}\s*$/.test((await wholeText(text)).subarray(-100).toString())
     );
   },
   async *read({ text }, options) {
-    if (!text) throw new LeftOut('no text');
     if (namedFields(options).length === 0 && beginsConversation(text)) {
       yield* textsOfList([{ messages: await parsed(text) }], options);
       return;
@@ -122,4 +121,4 @@ export const json: Format = {
     const value = await parsed(text);
     yield* textsOfList(isFields(value) ? recordsOfObject(value, options) : recordsOfList([value]), options);
   },
-};
+});

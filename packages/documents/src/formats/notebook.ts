@@ -1,7 +1,7 @@
 import { jsonBytesMax } from '../defaults.ts';
 import { LeftOut } from '../errors.ts';
 import { parseJson } from '../parse-json.ts';
-import type { Format } from './format.ts';
+import { type Format, textFormat } from './format.ts';
 
 interface Cell {
   readonly cell_type: string;
@@ -9,11 +9,10 @@ interface Cell {
 }
 
 /** What people wrote, as Markdown: text, and code between fences. What the code printed is no part of it. */
-export const notebook: Format = {
+export const notebook: Format = textFormat({
   name: 'Jupyter',
-  matches: ({ text, extension }) => text !== undefined && extension === '.ipynb',
-  async read({ text }) {
-    if (!text) throw new LeftOut('no text');
+  matches: ({ extension }) => extension === '.ipynb',
+  async *read({ text }) {
     const { cells = [] } = parseJson((await text.whole(jsonBytesMax)).toString()) as {
       cells?: readonly Cell[];
     };
@@ -22,6 +21,6 @@ export const notebook: Format = {
       .filter(({ source }) => source !== '')
       .map(({ kind, source }) => (kind === 'code' ? `\`\`\`\n${source}\n\`\`\`\n` : `${source}\n`));
     if (written.length === 0) throw new LeftOut('a notebook without text', { code: 'no-text' });
-    return written.join('\n');
+    yield { bytes: Buffer.from(written.join('\n')) };
   },
-};
+});

@@ -4,8 +4,8 @@ import { WithoutUnit } from '../errors.ts';
 import type { TextPiece } from '../text-taker.ts';
 import { isPatientName } from '../units/patient-names.ts';
 import { noUnitInWords, readUnit } from '../units/unit-value.ts';
+import type { FormatOptions } from './format.ts';
 import type { UnitOptions } from './reading.ts';
-import type { RowCheck } from './row-check.ts';
 
 /** The name among some that is `field`, or else differs from it only by letter case or surrounding spaces. */
 export const nameLike = (names: readonly string[], field: string): string | undefined =>
@@ -29,33 +29,22 @@ export function checkUnitIsNamed(record: Fields, units: UnitOptions | undefined)
       );
 }
 
-/** Finds the privacy unit of each record, from that record alone. */
-export class RecordOwners {
-  readonly #units: UnitOptions;
-  readonly #rows: RowCheck;
-
-  constructor(units: UnitOptions | undefined, rows: RowCheck) {
-    this.#units = units ?? {};
-    this.#rows = rows;
+/** The privacy unit of a record, from that record alone. `value` is that of the unit's field. Absent where it is left out. */
+export function ownerOf(
+  value: unknown,
+  record: { readonly number: number; readonly text: string | undefined },
+  { units: { field, isOptional } = {}, rows }: FormatOptions,
+): Pick<TextPiece, 'unit'> | undefined {
+  if (field === undefined) return {};
+  // A field called `document` or `conversation` may contain the text or the messages themselves.
+  if (isOptional && (value === record.text || typeof unquoted(value) === 'object')) return {};
+  const unit = readUnit(value);
+  if (typeof unit === 'string') return { unit };
+  if (unit.problem === 'lost') rows.drop(`records with ${noUnitInWords(unit, field)}`);
+  else if (isOptional) return {};
+  else {
+    rows.good(-1);
+    rows.bad(`record ${record.number} has ${noUnitInWords(unit, field)}`);
   }
-
-  /** `value` is that of the unit's field. Absent where the record is left out. */
-  of(
-    value: unknown,
-    record: { readonly number: number; readonly text: string | undefined },
-  ): Pick<TextPiece, 'unit'> | undefined {
-    const { field, isOptional } = this.#units;
-    if (field === undefined) return {};
-    // A field called `document` or `conversation` may contain the text or the messages themselves.
-    if (isOptional && (value === record.text || typeof unquoted(value) === 'object')) return {};
-    const unit = readUnit(value);
-    if (typeof unit === 'string') return { unit };
-    if (unit.problem === 'lost') this.#rows.drop(`records with ${noUnitInWords(unit, field)}`);
-    else if (isOptional) return {};
-    else {
-      this.#rows.good(-1);
-      this.#rows.bad(`record ${record.number} has ${noUnitInWords(unit, field)}`);
-    }
-    return undefined;
-  }
+  return undefined;
 }

@@ -30,7 +30,7 @@ import { inUsualLayout } from './dialects.ts';
 import { isSubjectField, isTextName, rankOf, translatedPairIn } from './field-names.ts';
 import { type FormatOptions, learnedFields } from './format.ts';
 import { requiredFieldOf } from './reading.ts';
-import { checkUnitIsNamed, nameLike, RecordOwners } from './record-owners.ts';
+import { checkUnitIsNamed, nameLike, ownerOf } from './record-owners.ts';
 import { nothingLeftInWords, type RowCheck } from './row-check.ts';
 import { TextBatch, type Texts } from './texts.ts';
 import { languagesFlag, type Translator, translatorOf } from './translated-records.ts';
@@ -321,14 +321,13 @@ const droppedInWords: Readonly<Record<Dropped['dropped'], string>> = {
  * there are none.
  */
 export async function* textsOfRecords(
-  records: AsyncIterable<Iterable<FileRecord>>,
+  records: AsyncIterable<Iterable<FileRecord>> | Iterable<Iterable<FileRecord>>,
   options: FormatOptions,
 ): AsyncGenerator<Texts> {
   const { answerField = '', units, rows, findings } = options;
   const named = learnedFields(options);
   let subject: string | undefined;
   const isOther = (name: string): boolean => name !== units?.field && name !== subject;
-  const owners = new RecordOwners(units, rows);
   const batch = new TextBatch();
   const waiting: NumberedRecord[] = [];
   let firstBytes = 0;
@@ -343,7 +342,7 @@ export async function* textsOfRecords(
     const own = units ? translatorOf([record], options) : translate;
     if (!own) return false;
     const found = own instanceof Ambiguous ? own : own(record);
-    const owner = owners.of(unitIn(record, units?.field), { number, text: undefined });
+    const owner = ownerOf(unitIn(record, units?.field), { number, text: undefined }, options);
     if (!owner) return true;
     if (found instanceof Ambiguous) rows.drop('records in unknown languages');
     else if ('dropped' in found)
@@ -363,7 +362,7 @@ export async function* textsOfRecords(
     const { record, stored, number } = numbered;
     const found = textOf && orUnknown(textOf, record, units !== undefined);
     const text = found && 'text' in found ? found.text : undefined;
-    const owner = owners.of(unitIn(record, units?.field), { number, text });
+    const owner = ownerOf(unitIn(record, units?.field), { number, text }, options);
     if (owner && (!found || text !== undefined))
       rows.noteUnread(unreadFieldsIn(record, text ?? '').filter(isOther));
     if (!owner || !found) return;
@@ -441,13 +440,7 @@ export async function* textsOfRecords(
 }
 
 /** The same for records that are in memory. */
-export async function* textsOfList(
-  list: readonly FileRecord[],
-  options: FormatOptions,
-): AsyncGenerator<Texts> {
+export function textsOfList(list: readonly FileRecord[], options: FormatOptions): AsyncGenerator<Texts> {
   options.rows.good(list.length);
-  async function* once(): AsyncGenerator<Iterable<FileRecord>> {
-    yield list;
-  }
-  yield* textsOfRecords(once(), options);
+  return textsOfRecords([list], options);
 }

@@ -4,7 +4,7 @@ import type { Block } from '../content/blocks.ts';
 import { markupBytesMax, spokenParagraph } from '../defaults.ts';
 import { LeftOut } from '../errors.ts';
 import { wholeText } from './block-texts.ts';
-import type { Format } from './format.ts';
+import { type Format, textFormat } from './format.ts';
 
 /** A stretch of a recording, in seconds. */
 export interface Cue {
@@ -81,18 +81,17 @@ function blocksOf(cues: readonly Cue[]): readonly Block[] {
 
 const beginning = /^\s*(WEBVTT\b|(\d+\s+)?\d+:\d\d(:\d\d)?[.,]\d+[ \t]*-->)/;
 
-export const subtitles: Format = {
+export const subtitles: Format = textFormat({
   name: 'subtitles',
   matches: ({ text, extension }, options) =>
-    text !== undefined &&
     !options.isAsReleased &&
     (beginning.test(text.beginning) ||
       subStation.test(text.beginning) ||
       (/^\.(srt|vtt)$/.test(extension) && text.beginning.includes('-->'))),
   async *read({ text }, options) {
-    const written = (await text?.whole(markupBytesMax))?.toString() ?? '';
+    const written = (await text.whole(markupBytesMax)).toString();
     const blocks = blocksOf((subStation.test(written) ? cuesOfSubStation : cuesOfSubtitles)(written));
     if (blocks.length === 0) throw new LeftOut('subtitles without spoken text');
     yield wholeText(blocks, options, () => written);
   },
-};
+});

@@ -1,11 +1,10 @@
 /** Sentence pairs without a header, separated by tabs. Tatoeba quotes nothing, so a quotation mark is a part of the text. */
 import { DomUtils, parseDocument } from 'htmlparser2';
 import { headerRowMax } from '../defaults.ts';
-import { LeftOut } from '../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
 import { mayHaveTranslations, namedColumns } from '../translations/language-columns.ts';
 import { languagesInName, tatoebaPlaces } from '../translations/tatoeba.ts';
-import { type Format, type FormatOptions, learnedFields } from './format.ts';
+import { type Format, type FormatOptions, learnedFields, textFormat } from './format.ts';
 import { type FileRecord, textsOfRecords } from './records.ts';
 import { linesIn } from './whole-lines.ts';
 
@@ -72,10 +71,10 @@ async function* recordsIn(text: TextContent, { rows }: FormatOptions): AsyncGene
   for await (const lines of linesIn(text.chunks())) yield recordsOf(lines);
 }
 
-export const tabbedPairs: Format = {
+export const tabbedPairs: Format = textFormat({
   name: 'sentence pairs',
   matches({ text, name, extension }, options) {
-    if (!text || options.isAsReleased || learnedFields(options).length > 0) return false;
+    if (options.isAsReleased || learnedFields(options).length > 0) return false;
     const rows = firstRows(text);
     const first = usualRow(rows);
     if (first.length < 2 || 2 * rows.filter((row) => row.length === first.length).length <= rows.length)
@@ -88,7 +87,6 @@ export const tabbedPairs: Format = {
     return isTatoeba || isPair;
   },
   read({ text }, options) {
-    if (!text) throw new LeftOut('no text');
     return textsOfRecords(recordsIn(text, options), options);
   },
-};
+});

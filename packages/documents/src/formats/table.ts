@@ -1,12 +1,11 @@
 import Papa from 'papaparse';
 import { isConversationColumn } from '../conversations/conversation.ts';
 import { headerRowMax, sampledRecords, tableRowsMin } from '../defaults.ts';
-import { LeftOut } from '../errors.ts';
 import { mayHaveTranslations, namedColumns } from '../translations/language-columns.ts';
 import { languageOf } from '../translations/language-names.ts';
 import { isTatoebaLicence } from '../translations/tatoeba.ts';
 import { isTextName } from './field-names.ts';
-import { type Format, type FormatOptions, learnedFields, namedFields } from './format.ts';
+import { type Format, type FormatOptions, learnedFields, namedFields, textFormat } from './format.ts';
 import { type FileRecord, textFieldOf, textsOfRecords } from './records.ts';
 import { isSureHeader } from './sure-header.ts';
 import { delimiters, type Row, usualWidth } from './table-delimiter.ts';
@@ -197,17 +196,15 @@ function beginsTranslations(beginning: string, options: FormatOptions): boolean 
   });
 }
 
-export const table: Format = {
+export const table: Format = textFormat({
   name: 'table',
   matches: ({ text, extension }, options) =>
-    text !== undefined &&
-    (/^\.(csv|tsv|tab)$/.test(extension) ||
-      beginsLikeTable(text.beginning.slice(0, 2_000), namedFields(options)) ||
-      (/^(\.(txt|text|dat|asc|xls))?$/.test(extension) &&
-        (isLikeTable(text.beginning) || beginsTranslations(text.beginning, options)))),
+    /^\.(csv|tsv|tab)$/.test(extension) ||
+    beginsLikeTable(text.beginning.slice(0, 2_000), namedFields(options)) ||
+    (/^(\.(txt|text|dat|asc|xls))?$/.test(extension) &&
+      (isLikeTable(text.beginning) || beginsTranslations(text.beginning, options))),
   read({ text }, options) {
-    if (!text) throw new LeftOut('no text');
     const pieces = rowsIn(text, { fields: namedFields(options), isPrivate: options.units !== undefined });
     return textsOfRecords(recordsOfRows(pieces, options), options);
   },
-};
+});

@@ -1,5 +1,5 @@
-import type { Turn } from '@murmuration/tokenizer';
 import type { Block } from '../content/blocks.ts';
+import type { Conversation } from '../conversations/turns.ts';
 import { batchBytes } from '../defaults.ts';
 import type { ChatSpeakers, TextPiece } from '../text-taker.ts';
 
@@ -31,6 +31,9 @@ const lineFeed = 10;
 /** The most that UTF-8 takes for a unit of a string. */
 const unitBytesMax = 3;
 
+type Added = Pick<Conversation, 'turns' | 'identity'> &
+  Pick<TextPiece, 'sharesIdentity' | 'group' | 'unit'> & { readonly number?: number };
+
 /** Puts short texts together. */
 export class TextBatch {
   #bytes = Buffer.alloc(0);
@@ -43,24 +46,7 @@ export class TextBatch {
   #numbers: number[] = [];
 
   /** Text without anything but white space is none. */
-  add(
-    text: string,
-    {
-      turns,
-      identity,
-      sharesIdentity,
-      group,
-      unit,
-      number,
-    }: {
-      readonly turns?: readonly Turn[] | undefined;
-      readonly identity?: string | undefined;
-      readonly sharesIdentity?: boolean;
-      readonly group?: string;
-      readonly unit?: string;
-      readonly number?: number;
-    } = {},
-  ): void {
+  add(text: string, { turns, identity, sharesIdentity, group, unit, number }: Added = {}): void {
     if (!/\S/.test(text)) return;
     const normal = text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text;
     const start = this.#ends.length === 0 ? 0 : this.#size + 1;

@@ -4,7 +4,7 @@ import { markupParser } from '../content/markup-parser.ts';
 import { rowCharactersMax } from '../defaults.ts';
 import { LeftOut } from '../errors.ts';
 import type { TextContent } from '../source/source-file.ts';
-import type { Format } from './format.ts';
+import { type Format, textFormat } from './format.ts';
 import { type FileRecord, textsOfRecords } from './records.ts';
 import type { RowCheck } from './row-check.ts';
 
@@ -51,16 +51,15 @@ async function* recordsIn(text: TextContent, rows: RowCheck): AsyncGenerator<rea
   parser.end();
 }
 
-export const tmx: Format = {
+export const tmx: Format = textFormat({
   name: 'TMX',
   matches: ({ text }, options) =>
     !options.isAsReleased &&
-    /^\s*</.test(text?.beginning ?? '') &&
-    /<[a-z]+/i.exec(text?.beginning.slice(0, 2_000).replace(/<!--.*?-->/gs, '') ?? '')?.[0] === '<tmx',
+    /^\s*</.test(text.beginning) &&
+    /<[a-z]+/i.exec(text.beginning.slice(0, 2_000).replace(/<!--.*?-->/gs, ''))?.[0] === '<tmx',
   read({ text }, options) {
-    if (!text) throw new LeftOut('no text');
     // Named fields are meant for the tables beside it.
     const unnamed = { ...options, field: undefined, promptField: undefined, answerField: undefined };
     return textsOfRecords(recordsIn(text, options.rows), unnamed);
   },
-};
+});

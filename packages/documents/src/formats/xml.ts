@@ -1,11 +1,10 @@
 /** Books and articles in XML, such as TEI, DocBook and FictionBook. Settings and data are learned as they are. */
 
 import { proseShareMin } from '../defaults.ts';
-import { LeftOut } from '../errors.ts';
 import { releasedBookParser } from '../identity/xml.ts';
 import { bookParser } from '../structure/book-parser.ts';
 import { streamedText } from './block-texts.ts';
-import type { Format } from './format.ts';
+import { type Format, textFormat } from './format.ts';
 
 /** Whether much of it is sentences. */
 function isProse(beginning: string): boolean {
@@ -13,14 +12,11 @@ function isProse(beginning: string): boolean {
   return pieces.join('').length > proseShareMin * beginning.length;
 }
 
-export const xml: Format = {
+export const xml: Format = textFormat({
   name: 'XML',
   matches: ({ text }) =>
-    text !== undefined &&
-    /^\s*<(\?xml|TEI|book|article)[\s>]/.test(text.beginning.slice(0, 200)) &&
-    isProse(text.beginning),
+    /^\s*<(\?xml|TEI|book|article)[\s>]/.test(text.beginning.slice(0, 200)) && isProse(text.beginning),
   read({ text }, options) {
-    if (!text) throw new LeftOut('no text');
     return streamedText(text, options, bookParser, releasedBookParser);
   },
-};
+});

@@ -26,8 +26,7 @@ export class ChatAttachments {
     if (folder === undefined) return undefined;
     if ([...(isFolder ? [path] : []), ...folders.slice(0, -1)].some(isAttachmentFolder)) return reason;
     if (isFolder || /^_chat|whatsapp.*\.(txt|zip)$/i.test(name)) return undefined;
-    const isExport = this.#isExport.get(folder) ?? isWhatsAppFolder(folder);
-    this.#isExport.set(folder, isExport);
+    const isExport = this.#isExport.getOrInsertComputed(folder, isWhatsAppFolder);
     return isExport || /^[A-Z]{3}-\d{8}-WA\d{4}/.test(name) ? reason : undefined;
   }
 }

@@ -148,9 +148,8 @@ class Search {
   #takeArchived(path: string, depth: number): boolean {
     const archive = this.#archives.size > 0 ? archiveOf(path) : undefined;
     if (!archive || !this.#archives.has(archive)) return false;
-    const isWhole = archive === resolve(path);
-    if (!this.#opened.has(archive)) this.#opened.set(archive, zipFolderAt(archive));
-    const entry = isWhole ? this.#opened.get(archive) : inArchive(path);
+    const whole = this.#opened.getOrInsertComputed(archive, zipFolderAt);
+    const entry = archive === resolve(path) ? whole : inArchive(path);
     // The folder around it may be given, too.
     if (entry && depth === 0) this.#takeEntry(path, entry, 0);
     return entry !== undefined;

@@ -24,13 +24,12 @@ export class IgnoredPaths {
           this.#rulesIn(folder)[authority].map((rule) => rule(nameIn(folder, path, isFolder))),
         )
         .find((opinion) => opinion !== undefined);
-    if (!this.#folders.has(parent)) this.#folders.set(parent, this.reasonFor(parent, true, above));
-    return this.#folders.get(parent) || opinionOf('git') || opinionOf('editors');
+    const ofParent = this.#folders.getOrInsertComputed(parent, () => this.reasonFor(parent, true, above));
+    return ofParent || opinionOf('git') || opinionOf('editors');
   }
 
   #rulesIn(folder: string): FolderRules {
-    const rules = this.#rules.get(folder) ?? rulesIn(folder, (text) => this.#amendGitignore(text, folder));
-    this.#rules.set(folder, rules);
-    return rules;
+    const amend = (text: string): string => this.#amendGitignore(text, folder);
+    return this.#rules.getOrInsertComputed(folder, () => rulesIn(folder, amend));
   }
 }
