@@ -10,12 +10,11 @@
  */
 
 import type { TextTaker } from '@murmuration/documents';
-import type { TokenStream } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import type { UnitCount } from '../split/count-units.ts';
 import type { Units } from './choose-units.ts';
 import type { FilesRead } from './reading-pace.ts';
-import type { TokenFile } from './stored-stream.ts';
+import type { Streams } from './stored-stream.ts';
 import type { Split } from './take-split.ts';
 
 /** How far a reading is. */
@@ -51,22 +50,13 @@ export type ReadInto<Report> = (
   options: { readonly signal: AbortSignal; onProgress(read: FilesRead): void },
 ) => Promise<Report>;
 
-export interface Corpus<Report> {
-  readonly training: TokenStream;
-  /** Where the tokens to train on lie. */
-  trainingFile(): TokenFile;
-  /** What is measured of the text that is never trained on; empty where there is too little, or all repeats itself. */
-  readonly heldOut: TokenStream;
+export interface Corpus<Report> extends Streams {
   /** What decided the sides; absent of units, where nothing but the seed does. */
   readonly split?: Split;
-  /** Answers whose reasoning the chat template omits or turns off. */
-  readonly lostReasoning?: number;
   /** What `read` gave. */
   readonly report: Report;
   /** Files of earlier readings that are gone now; told once. */
   readonly missing: readonly string[];
-  /** The streams cannot be read afterwards. */
-  close(): void;
 }
 
 export interface UnitCorpusInit extends CorpusInit {

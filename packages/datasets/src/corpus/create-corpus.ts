@@ -6,27 +6,28 @@ import { thresholdOf } from '../split/split.ts';
 import { splitColumns } from './column.ts';
 import type { Corpus, CorpusInit, ReadInto } from './corpus.ts';
 import type { CorpusTaker } from './corpus-taker.ts';
-import { lostReasoningIn } from './file-writer.ts';
 import { followProgress } from './follow-progress.ts';
 import { measuredName, noteMissing, noteReading, type Reading, sameReading } from './last-reading.ts';
 import { readKnown } from './read-known.ts';
 import { canSplitExactly, chooseSmallSplit, isSmall } from './small-split.ts';
 import { spansOf } from './spans.ts';
-import { openStoredStream, partsOf } from './stored-stream.ts';
+import { openStoredStream, partsOf, type Streams, streamsOf } from './stored-stream.ts';
 import { type Split, type SplitMaking, takeSplit } from './take-split.ts';
-import { extentsOf, type StoredFile, TokenStore } from './token-store.ts';
+import { type StoredFile, TokenStore } from './token-store.ts';
 import { withoutStale } from './without-stale.ts';
-
-type Streams = Pick<Corpus<unknown>, 'training' | 'trainingFile' | 'heldOut' | 'lostReasoning' | 'close'>;
 
 function openStreams(
   directory: string,
   tokenizer: Tokenizer,
-  { files, reading }: { readonly files: readonly StoredFile[]; readonly reading: Reading },
+  files: readonly StoredFile[],
+  reading: Reading,
 ): Streams {
   const training = openStoredStream(join(directory, 'training'), {
     tokenizer,
-    parts: partsOf(extentsOf(files, 'training'), tokenizer),
+    parts: partsOf(
+      files.map(({ extents }) => extents.training),
+      tokenizer,
+    ),
     bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
     textTokens: files.reduce((sum, { textTokens }) => sum + textTokens, 0),
   });
@@ -35,17 +36,11 @@ function openStreams(
     tokenizer,
     parts: partsOf([{ start: 0, end: reading.size }], tokenizer),
   });
-  const close = (): void => {
-    training.close();
-    heldOut.close();
-  };
-  return {
-    training: { ...training, spans: () => spansOf(join(directory, 'spans'), files, tokenizer) },
-    trainingFile: () => training.file(),
-    heldOut: { ...heldOut, spans: () => reading.spans },
-    lostReasoning: lostReasoningIn(files),
-    close,
-  };
+  return streamsOf(
+    { ...training, spans: () => spansOf(join(directory, 'spans'), files, tokenizer) },
+    { ...heldOut, spans: () => reading.spans },
+    files,
+  );
 }
 
 const usualSplit = ({ heldOut = heldOutShare }: CorpusInit): Split => ({ threshold: heldOut });
@@ -85,11 +80,9 @@ async function otherSplit(
 /** By chance the hash may hold out only segments that training repeats. Then others are chosen, if there are any. */
 async function splitWithoutRepeats(
   init: CorpusInit,
-  {
-    split,
-    files,
-    reading,
-  }: { readonly split: Split; readonly files: readonly StoredFile[]; readonly reading: Reading },
+  split: Split,
+  files: readonly StoredFile[],
+  reading: Reading,
   read: ReadInto<unknown>,
 ): Promise<Split | undefined> {
   const { threshold: share } = usualSplit(init);
@@ -119,9 +112,9 @@ async function readOnce<Report>(
     store = withoutStale(store, taker.kept, making);
     const files = taker.kept.map(({ file }) => store.find(file) as StoredFile);
     const reading = noteReading(store, files, tokenizer);
-    const exact = await splitWithoutRepeats(init, { split, files, reading }, read);
+    const exact = await splitWithoutRepeats(init, split, files, reading, read);
     if (exact) return { other: exact, missing };
-    return { report, missing, split, ...openStreams(store.directory, tokenizer, { files, reading }) };
+    return { report, missing, split, ...openStreams(store.directory, tokenizer, files, reading) };
   } finally {
     store.close();
   }
@@ -146,9 +139,9 @@ async function recallOnce<Report>(
     if (other) return { other, missing: [] };
     const reading = sameReading(store, taker.kept);
     if (!reading) return undefined;
-    const exact = await splitWithoutRepeats(init, { split, files: taker.kept, reading }, read);
+    const exact = await splitWithoutRepeats(init, split, taker.kept, reading, read);
     if (exact) return { other: exact, missing: [] };
-    const streams = openStreams(store.directory, tokenizer, { files: taker.kept, reading });
+    const streams = openStreams(store.directory, tokenizer, taker.kept, reading);
     return { ...known, missing: [], split, ...streams };
   } finally {
     store.close();

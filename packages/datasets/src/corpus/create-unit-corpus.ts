@@ -6,11 +6,10 @@ import { countUnits, type UnitCount } from '../split/count-units.ts';
 import { createDraw } from '../split/split.ts';
 import { type ChosenUnits, chooseUnits } from './choose-units.ts';
 import type { ReadInto, UnitCorpus, UnitCorpusInit } from './corpus.ts';
-import { lostReasoningIn } from './file-writer.ts';
 import { followProgress } from './follow-progress.ts';
 import { noteMissing } from './last-reading.ts';
 import { readKnown } from './read-known.ts';
-import { openStoredStream, type StoredStream } from './stored-stream.ts';
+import { openStoredStream, type StoredStream, streamsOf } from './stored-stream.ts';
 import { tokenBytesOf } from './stored-tokens.ts';
 import { takeUnits } from './take-units.ts';
 import { type Making, type StoredFile, TokenStore } from './token-store.ts';
@@ -86,19 +85,7 @@ function openUnits(
     const stream = openStoredStream(join(directory, 'tokens'), { tokenizer, ...side });
     return hasConversations ? { ...stream, spans: () => conversationsIn(stream, side.parts.begins) } : stream;
   }) as [StoredStream, StoredStream];
-  const close = (): void => {
-    training.close();
-    heldOut.close();
-  };
-  return {
-    training,
-    trainingFile: () => training.file(),
-    heldOut,
-    units,
-    unitCount,
-    lostReasoning: lostReasoningIn(files),
-    close,
-  };
+  return { ...streamsOf(training, heldOut, files), units, unitCount };
 }
 
 /**

@@ -1,6 +1,11 @@
 import { unlearned } from '@murmuration/recipe/ingredients';
-import type { ConversationPart, TokenIds, Tokenizer, Turn } from '@murmuration/tokenizer';
-import { encodePrompt } from '@murmuration/tokenizer';
+import {
+  type ConversationPart,
+  encodePrompt,
+  type TokenIds,
+  type Tokenizer,
+  type Turn,
+} from '@murmuration/tokenizer';
 import { learnedLength } from '../sampling/sample-plan.ts';
 import { countReasoning, type ReasoningCount } from './count-reasoning.ts';
 

@@ -5,8 +5,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { FileMark } from '@murmuration/documents';
-import { inArchive, slackFolderAt } from '@murmuration/documents';
+import { type FileMark, inArchive, slackFolderAt } from '@murmuration/documents';
 import { removeFile, removeTree, throwIfHeld, writeWholeFile } from '@murmuration/system';
 import { formatVersion, writtenPieceBytes } from '../defaults.ts';
 import { diskError } from '../errors.ts';

@@ -24,9 +24,6 @@ export interface TextCounts {
   readonly lostReasoning?: number;
 }
 
-export const lostReasoningIn = (files: readonly TextCounts[]): number =>
-  files.reduce((sum, { lostReasoning = 0 }) => sum + lostReasoning, 0);
-
 export const noText: TextCounts = {
   segments: 0,
   lowest: 1,

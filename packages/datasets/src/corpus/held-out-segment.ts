@@ -46,14 +46,7 @@ export function* segmentsIn(column: Column, { start, end }: Extent): Generator<F
   const header = new Uint32Array(headerBytes / 4);
   for (let at = start; at < end;) {
     column.read(header, at);
-    const [draw, bytes, textTokens, place, lineCount, tokenCount] = header as unknown as [
-      number,
-      number,
-      number,
-      number,
-      number,
-      number,
-    ];
+    const [draw = 0, bytes = 0, textTokens = 0, place = 0, lineCount = 0, tokenCount = 0] = header;
     const linesAt = at + headerBytes;
     const tokensAt = linesAt + 16 * lineCount;
     yield {

@@ -1,5 +1,5 @@
 /** What came of the last reading, beside the tokens that are measured: as long as the same files count, it stays. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isPresent } from '@murmuration/documents';
@@ -9,7 +9,7 @@ import { diskError } from '../errors.ts';
 import { Column } from './column.ts';
 import { chooseMeasured, type Measured } from './measured.ts';
 import { createPacking, tokenBytesOf } from './stored-tokens.ts';
-import { extentsOf, type StoredFile, type TokenStore } from './token-store.ts';
+import type { StoredFile, TokenStore } from './token-store.ts';
 
 export const measuredName = 'measured';
 const noteName = 'reading.json';
@@ -32,8 +32,7 @@ function goneSince<Name extends string>(
     .map(({ file }) => file.path);
 }
 
-const digestOf = (texts: readonly string[]): string =>
-  createHash('sha256').update(JSON.stringify(texts)).digest('hex');
+const digestOf = (texts: readonly string[]): string => hash('sha256', JSON.stringify(texts));
 
 const digestOfFiles = (files: readonly StoredFile[]): string =>
   digestOf(files.map(({ file, extents }) => `${file.digest} ${extents.training.start}`));
@@ -65,8 +64,7 @@ function measure(
   const column = new Column(path);
   const pack = createPacking(tokenBytesOf(tokenizer.vocabulary));
   try {
-    const from = { columns, heldOut: extentsOf(files, 'held-out'), lines: extentsOf(files, 'lines') };
-    const measured = chooseMeasured(from, tokenizer, (tokens) => column.append(pack(tokens)));
+    const measured = chooseMeasured(columns, files, tokenizer, (tokens) => column.append(pack(tokens)));
     column.flush();
     return { ...measured, size: column.size };
   } finally {

@@ -7,31 +7,18 @@ import type { Span } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { measuredBytesMax, writtenPieceBytes } from '../defaults.ts';
 import { isKnown } from '../split/split.ts';
-import type { Extent } from './column.ts';
+import type { Column } from './column.ts';
 import { type FoundSegment, linesOf, segmentsIn, tokensOf } from './held-out-segment.ts';
 import { createLineSet, type LineSet } from './line-set.ts';
-import type { Columns } from './token-store.ts';
+import type { Columns, StoredFile } from './token-store.ts';
 
 interface Candidate extends FoundSegment {
   /** Whether it goes on where the candidate before it ends. */
   readonly joins: boolean;
 }
 
-/** The extents of the files that count, in their order. */
-export interface HeldOutFrom {
-  readonly columns: Columns;
-  readonly heldOut: readonly Extent[];
-  readonly lines: readonly Extent[];
-}
-
-/** Draw and size of each held-out segment, in the order of the files. */
-interface SegmentList {
-  readonly draws: readonly number[];
-  readonly sizes: readonly number[];
-}
-
 /** 1 for each segment that is measured: all, or those that drew lowest, a repeated one once. */
-function markLowest({ draws, sizes }: SegmentList): Uint8Array {
+function markLowest(draws: readonly number[], sizes: readonly number[]): Uint8Array {
   const marks = new Uint8Array(draws.length);
   if (sizes.reduce((sum, size) => sum + size, 0) <= measuredBytesMax) return marks.fill(1);
   const drawOf = (index: number): number => draws[index] as number;
@@ -48,31 +35,28 @@ function markLowest({ draws, sizes }: SegmentList): Uint8Array {
 }
 
 /** Goes through all segments twice, so that those that are not chosen take no memory. */
-function choose({ columns, heldOut }: HeldOutFrom): Candidate[] {
+function choose(column: Column, files: readonly StoredFile[]): Candidate[] {
+  const segments = (): IteratorObject<FoundSegment> =>
+    files.values().flatMap(({ extents }) => segmentsIn(column, extents['held-out']));
   const [draws, sizes]: [number[], number[]] = [[], []];
-  for (const extent of heldOut)
-    for (const { draw, bytes } of segmentsIn(columns['held-out'], extent)) {
-      draws.push(draw);
-      sizes.push(bytes);
-    }
-  const marks = markLowest({ draws, sizes });
-  const candidates: Candidate[] = [];
-  let index = 0;
-  for (const extent of heldOut)
-    for (const segment of segmentsIn(columns['held-out'], extent)) {
-      const joins = segment.follows && marks[index - 1] === 1;
-      if (marks[index] === 1) candidates.push({ ...segment, joins });
-      index++;
-    }
-  return candidates;
+  for (const { draw, bytes } of segments()) {
+    draws.push(draw);
+    sizes.push(bytes);
+  }
+  const marks = markLowest(draws, sizes);
+  return segments()
+    .flatMap((segment, index) =>
+      marks[index] === 1 ? [{ ...segment, joins: segment.follows && marks[index - 1] === 1 }] : [],
+    )
+    .toArray();
 }
 
-function noteTraining({ columns, lines }: HeldOutFrom, set: LineSet): void {
+function noteTraining(column: Column, files: readonly StoredFile[], set: LineSet): void {
   const piece = new Float64Array(writtenPieceBytes / 8);
-  for (const { start, end } of lines)
+  for (const { start, end } of files.map(({ extents }) => extents.lines))
     for (let at = start; at < end; at += piece.byteLength) {
       const part = piece.subarray(0, (end - at) / 8);
-      columns.lines.read(part, at);
+      column.read(part, at);
       for (const key of part) set.note(key);
     }
 }
@@ -88,18 +72,19 @@ export interface Measured {
 
 /** Chooses what is measured, and gives `write` its tokens, each run of text between `begin` and `end`. */
 export function chooseMeasured(
-  from: HeldOutFrom,
+  columns: Columns,
+  files: readonly StoredFile[],
   { begin, end }: Pick<Tokenizer, 'begin' | 'end'>,
   write: (tokens: Uint32Array) => void,
 ): Measured {
-  const column = from.columns['held-out'];
-  const candidates = choose(from);
+  const column = columns['held-out'];
+  const candidates = choose(column, files);
   const lineCount = candidates.reduce((sum, segment) => sum + segment.lineCount, 0);
   const set = createLineSet(
     candidates.values().map((segment) => linesOf(column, segment)),
     lineCount,
   );
-  noteTraining(from, set);
+  noteTraining(columns.lines, files, set);
 
   const spans: Span[] = [];
   let written = 0;

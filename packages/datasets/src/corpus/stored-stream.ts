@@ -5,6 +5,7 @@ import type { Tokenizer } from '@murmuration/tokenizer';
 import { diskError } from '../errors.ts';
 import { lastAtMost } from '../sampling/sample-plan.ts';
 import { type Extent, readWhole } from './column.ts';
+import type { TextCounts } from './file-writer.ts';
 import { tokenBytesOf, unpackTokens } from './stored-tokens.ts';
 
 /** Where tokens lie, for programs that read them by themselves. */
@@ -107,3 +108,32 @@ export function openStoredStream(
     close: () => closeSync(file),
   };
 }
+
+/** What a corpus is read by. */
+export interface Streams {
+  readonly training: TokenStream;
+  /** Where the tokens to train on lie. */
+  trainingFile(): TokenFile;
+  /** What is measured of the text that is never trained on; empty where there is too little, or all repeats itself. */
+  readonly heldOut: TokenStream;
+  /** Answers whose reasoning the chat template omits or turns off. */
+  readonly lostReasoning?: number;
+  /** The streams cannot be read afterwards. */
+  close(): void;
+}
+
+/** The two sides that were made of these files. */
+export const streamsOf = (
+  training: StoredStream,
+  heldOut: StoredStream,
+  files: readonly TextCounts[],
+): Streams => ({
+  training,
+  trainingFile: () => training.file(),
+  heldOut,
+  lostReasoning: files.reduce((sum, { lostReasoning = 0 }) => sum + lostReasoning, 0),
+  close() {
+    training.close();
+    heldOut.close();
+  },
+});

@@ -39,11 +39,6 @@ const ofEach = <Name extends string, Value>(
 ): Readonly<Record<Name, Value>> =>
   Object.fromEntries(names.map((name) => [name, of(name)])) as Record<Name, Value>;
 
-export const extentsOf = <Name extends string>(
-  files: readonly StoredFile<Name>[],
-  name: Name,
-): readonly Extent[] => files.map(({ extents }) => extents[name]);
-
 export type Columns<Name extends string = SplitColumn> = Readonly<Record<Name, Column>>;
 
 const isSame = (stored: FileMark, mark: FileMark): boolean =>
@@ -64,34 +59,25 @@ interface Index<Name extends string> {
   readonly end: number;
 }
 
-/** The files of an index whose parts are all there; `undefined` where another way made them. */
+/** The files of an index whose parts are all there; `undefined` where another way made them, or it is missing or damaged. */
 function readIndex<Name extends string>(
   directory: string,
   making: string,
   names: readonly Name[],
 ): Index<Name> | undefined {
-  const path = join(directory, 'index.jsonl');
-  if (!existsSync(path)) return undefined;
-  const bytes = readFileSync(path);
-  const end = bytes.lastIndexOf('\n') + 1;
-  const [first, ...lines] = bytes.toString('utf8', 0, end).split('\n');
-  if (first !== making) return undefined;
-  const sizes = ofEach(names, (name) => sizeOf(join(directory, name)));
-  const files = lines
-    .slice(0, -1)
-    .map((line) => JSON.parse(line) as StoredFile<Name>)
-    .filter(({ extents }) => names.every((name) => extents[name].end <= sizes[name]));
-  return { files, end };
-}
-
-/** An index that cannot be read has been damaged: its texts are read again. */
-function readIndexOrNone<Name extends string>(
-  directory: string,
-  making: string,
-  names: readonly Name[],
-): Index<Name> | undefined {
   try {
-    return readIndex(directory, making, names);
+    const path = join(directory, 'index.jsonl');
+    if (!existsSync(path)) return undefined;
+    const bytes = readFileSync(path);
+    const end = bytes.lastIndexOf('\n') + 1;
+    const [first, ...lines] = bytes.toString('utf8', 0, end).split('\n');
+    if (first !== making) return undefined;
+    const sizes = ofEach(names, (name) => sizeOf(join(directory, name)));
+    const files = lines
+      .slice(0, -1)
+      .map((line) => JSON.parse(line) as StoredFile<Name>)
+      .filter(({ extents }) => names.every((name) => extents[name].end <= sizes[name]));
+    return { files, end };
   } catch (error) {
     throwIfHeld(error, directory);
     return undefined;
@@ -113,7 +99,7 @@ export class TokenStore<Name extends string = SplitColumn> {
   private constructor(directory: string, making: string, names: readonly Name[]) {
     this.directory = directory;
     this.#names = names;
-    const found = readIndexOrNone(directory, making, names);
+    const found = readIndex(directory, making, names);
     try {
       if (!found) {
         keepFilesRead(directory);
@@ -154,7 +140,7 @@ export class TokenStore<Name extends string = SplitColumn> {
 
   /** Whether `open` would keep what a folder has. */
   static isMadeBy(directory: string, making: Making): boolean {
-    return readIndexOrNone(directory, firstLineOf(making), []) !== undefined;
+    return readIndex(directory, firstLineOf(making), []) !== undefined;
   }
 
   /** The file as it was read, unless it has changed. */

@@ -1,5 +1,4 @@
-import type { TextPiece } from '@murmuration/documents';
-import { isLongNumber, TextMarker } from '@murmuration/documents';
+import { isLongNumber, TextMarker, type TextPiece } from '@murmuration/documents';
 import { countUnits, type UnitCount } from '../split/count-units.ts';
 
 /** Counts units as `createUnitCorpus` does, without storing any text. It is called as a `TextTaker` is. */

@@ -8,6 +8,7 @@ import { writtenPieceBytes } from '../defaults.ts';
 import type { Column } from './column.ts';
 import type { TokenBytes } from './stored-tokens.ts';
 import type { Columns, StoredFile } from './token-store.ts';
+import type { WrittenCounts } from './token-writer.ts';
 
 export const unitColumns = ['tokens', 'texts'] as const;
 export type UnitColumn = (typeof unitColumns)[number];
@@ -19,17 +20,10 @@ const textBytes: number = numbersAt + 3 * 4;
 /** Longer texts end here: their numbers have 32 bits. */
 export const unitTokensMax: number = 2 ** 31;
 
-export interface UnitText {
-  readonly tokens: number;
-  /** Of what it predicts. */
-  readonly bytes: number;
-  readonly textTokens: number;
-}
-
 export function appendUnitText(
   column: Pick<Column, 'append'>,
   digests: { readonly unit: Uint8Array; readonly content: Uint8Array },
-  { tokens, bytes, textTokens }: UnitText,
+  { tokens, bytes, textTokens }: WrittenCounts,
 ): void {
   const packed = new Uint8Array(textBytes);
   packed.set(digests.unit.subarray(0, markBytes));
@@ -49,7 +43,7 @@ export interface UnitStore {
  * Hears of a text: the mark of its unit is the 8 bytes of `marks` from `at` on, that of its content the next 8. Its tokens
  * begin at the byte `start`.
  */
-export type VisitText = (text: UnitText, start: number, marks: Uint8Array, at: number) => void;
+export type VisitText = (text: WrittenCounts, start: number, marks: Uint8Array, at: number) => void;
 
 /** Goes through all texts that predict something. */
 export function forEachText({ columns, files, tokenBytes }: UnitStore, visit: VisitText): void {

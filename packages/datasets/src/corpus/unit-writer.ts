@@ -1,12 +1,10 @@
-import type { TextPiece } from '@murmuration/documents';
-import { isLongNumber, type TextDigests, TextMarker } from '@murmuration/documents';
+import { isLongNumber, type TextDigests, TextMarker, type TextPiece } from '@murmuration/documents';
 import { unlearned } from '@murmuration/recipe/ingredients';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { DataError } from '../errors.ts';
 import type { Column } from './column.ts';
 import { type Encoded, encodeConversation } from './encoded.ts';
-import type { FileWriter, TextCounts, WriterState } from './file-writer.ts';
-import { noText } from './file-writer.ts';
+import { type FileWriter, noText, type TextCounts, type WriterState } from './file-writer.ts';
 import { TokenWriter } from './token-writer.ts';
 import { appendUnitText, type UnitColumn, unitTokensMax } from './unit-texts.ts';
 

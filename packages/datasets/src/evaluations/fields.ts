@@ -22,7 +22,7 @@ const numberOrValue = (value: unknown): unknown => (typeof value === 'bigint' ? 
 export const fieldsOf = (record: object): Fields =>
   Object.fromEntries(Object.entries(record).map(([name, value]) => [nameOf(name), numberOrValue(value)]));
 
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 /** Programs put their records into a list within an object, and viewers each into one of its own. */
 export function recordsWithin(fields: Fields): readonly PlacedRecord[] {

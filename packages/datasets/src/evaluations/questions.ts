@@ -1,6 +1,6 @@
 /** Multiple choice as the data sets on model hubs have it: ARC, HellaSwag, MMLU, and what evaluation harnesses write. */
 import type { Question } from './evaluation-set.ts';
-import { type Fields, fieldsOf, firstOf, listOf, textOf } from './fields.ts';
+import { type Fields, fieldsOf, firstOf, isObject, listOf, textOf } from './fields.ts';
 
 /** Thrown for a record that is no question; the message says why, and what to do. */
 export class NoQuestion extends Error {}
@@ -39,13 +39,11 @@ function choicesInColumns(fields: Fields): Choices | undefined {
 function choicesIn(value: unknown): Choices | undefined {
   const list = listOf(value);
   if (list) {
-    const pairs = list.map((each) =>
-      typeof each === 'object' && each !== null ? fieldsOf(each) : { text: each },
-    );
+    const pairs = list.map((each) => (isObject(each) ? fieldsOf(each) : { text: each }));
     const labels = pairs.flatMap((pair) => textOf('label' in pair ? pair.label : undefined) ?? []);
     return { texts: textsOf(pairs.map(({ text }) => text)), labels };
   }
-  if (typeof value !== 'object' || value === null) return undefined;
+  if (!isObject(value)) return undefined;
   const { text, label } = value as { readonly text?: unknown; readonly label?: unknown };
   const texts = listOf(text);
   if (texts) return { texts: textsOf(texts), labels: textsOf(listOf(label) ?? []) };
@@ -53,8 +51,7 @@ function choicesIn(value: unknown): Choices | undefined {
 }
 
 /** ARC's own files have the choices in the question. */
-const stemOf = ({ question }: Fields): Fields =>
-  typeof question === 'object' && question !== null ? fieldsOf(question) : {};
+const stemOf = ({ question }: Fields): Fields => (isObject(question) ? fieldsOf(question) : {});
 
 export const choicesOf = (fields: Fields): Choices | undefined =>
   choicesIn(firstOf(fields, ['choices', 'options', 'endings']) ?? stemOf(fields).choices) ??

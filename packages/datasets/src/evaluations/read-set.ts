@@ -1,7 +1,13 @@
 /** Reads sets from people's files, however these were saved. What is no question and no prompt is text. */
 import { MiB } from '@murmuration/base';
-import type { TextPiece, TextTaker } from '@murmuration/documents';
-import { DocumentsError, type FileRecords, noText, readRecords, readTexts } from '@murmuration/documents';
+import {
+  DocumentsError,
+  type FileRecords,
+  noText,
+  readRecords,
+  readTexts,
+  type TextTaker,
+} from '@murmuration/documents';
 import { textBytesMax } from './defaults.ts';
 import { EvaluationError } from './errors.ts';
 import type { EvaluationSet, SetKind } from './evaluation-set.ts';
@@ -65,70 +71,48 @@ function setOfItems(path: string, { records, guess }: FileRecords): EvaluationSe
   const about = all.find(isAbout);
   const items = all.filter((item) => item !== about);
   const placeOf = (index: number): string => `${path}, ${items[index]?.place}`;
-  const bad = (index: number, problem: string): EvaluationError =>
-    new EvaluationError(`${placeOf(index)}: ${problem}. Fix or remove the record.`, {
-      code: 'bad-set',
-      path,
-    });
-  const read = items.map(({ fields, problem }, index) => {
-    if (problem !== undefined) throw bad(index, problem);
+  const read = items.map(({ place, fields, problem }) => {
+    if (problem !== undefined) throw badRecord(path, place, problem);
     try {
       return reader.read(fields);
     } catch (error) {
-      throw error instanceof NoQuestion ? bad(index, error.message) : error;
+      throw error instanceof NoQuestion ? badRecord(path, place, error.message) : error;
     }
   });
   return checkedSet(reader.kind, read, { about: textOf(about?.fields.about), placeOf });
 }
 
-/** Keeps the texts of files in memory. */
-class Texts implements TextTaker {
-  readonly #path: string;
-  readonly kept: string[] = [];
-  #open: string[] = [];
-  #pieces: Uint8Array[] = [];
-  #bytes = 0;
-
-  constructor(path: string) {
-    this.#path = path;
-  }
-
-  recall(): undefined {
-    return undefined;
-  }
-
-  take({ bytes, isContinued }: TextPiece): void {
-    this.#bytes += bytes.length;
-    if (this.#bytes > textBytesMax)
-      throw new EvaluationError(
-        `${this.#path} contains more than ${textBytesMax / MiB} MiB of text. Use a subset.`,
-        { code: 'bad-set', path: this.#path },
-      );
-    this.#pieces.push(Uint8Array.from(bytes));
-    if (isContinued) return;
-    this.#open.push(Buffer.concat(this.#pieces).toString());
-    this.#pieces = [];
-  }
-
-  keep(): number {
-    this.kept.push(...this.#open.splice(0));
-    return 0;
-  }
-
-  drop(): void {
-    this.#open = [];
-    this.#pieces = [];
-  }
-}
-
+/** Keeps the texts of a file or folder in memory. */
 async function textSet(path: string): Promise<EvaluationSet> {
-  const texts = new Texts(path);
-  const { left } = await readTexts([path], texts, {
+  const [kept, open, pieces]: [string[], string[], Uint8Array[]] = [[], [], []];
+  let size = 0;
+  const taker: TextTaker = {
+    recall: () => undefined,
+    take({ bytes, isContinued }) {
+      size += bytes.length;
+      if (size > textBytesMax)
+        throw new EvaluationError(
+          `${path} contains more than ${textBytesMax / MiB} MiB of text. Use a subset.`,
+          { code: 'bad-set', path },
+        );
+      pieces.push(Uint8Array.from(bytes));
+      if (!isContinued) open.push(Buffer.concat(pieces.splice(0)).toString());
+    },
+    keep() {
+      kept.push(...open.splice(0));
+      return 0;
+    },
+    drop() {
+      open.length = 0;
+      pieces.length = 0;
+    },
+  };
+  const { left } = await readTexts([path], taker, {
     isEvaluationSet: true,
     contactDetails: true,
     keepsCredentials: true,
   });
-  const items = texts.kept.filter((text) => text.trim() !== '').map((text) => ({ text }));
+  const items = kept.filter((text) => text.trim() !== '').map((text) => ({ text }));
   if (items.length === 0) throw noText([path], left);
   return { kind: 'text', items };
 }

@@ -42,9 +42,9 @@ async function loadSharp(): Promise<CreateSharp> {
 let loading: Promise<CreateSharp> | undefined;
 const sharpOnce = (): Promise<CreateSharp> => (loading ??= loadSharp());
 
-function open(create: CreateSharp, picture: string | GreyPicture, more?: SharpOptions): Sharp {
+function open(create: CreateSharp, picture: string | Uint8Array | GreyPicture, more?: SharpOptions): Sharp {
   const options = { failOn: 'truncated', limitInputPixels: pixelsMax, ...more } as const;
-  if (typeof picture === 'string') return create(picture, options);
+  if (typeof picture === 'string' || picture instanceof Uint8Array) return create(picture, options);
   const { data, width, height } = picture;
   return create(data, { ...options, raw: { width, height, channels: 1 } });
 }
@@ -108,17 +108,12 @@ export async function decodePicture(picture: string | GreyPicture, frame: Frame)
 }
 
 const readDicom = (path: string): Promise<DeepPicture> =>
-  readDicomPicture(path, async (jpeg, channels) => {
-    const image = (await sharpOnce())(jpeg, {
-      failOn: 'truncated',
-      limitInputPixels: pixelsMax,
-      ignoreIcc: true,
-    });
-    return image
+  readDicomPicture(path, async (jpeg, channels) =>
+    open(await sharpOnce(), jpeg, { ignoreIcc: true })
       .toColourspace(channels === 1 ? 'b-w' : 'srgb')
       .raw()
-      .toBuffer();
-  });
+      .toBuffer(),
+  );
 
 /** All RGB values as they are stored. Throws as `decodePicture`. */
 export async function pixelsOf(picture: string | GreyPicture): Promise<Uint8Array> {

@@ -1,7 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { PixelRange } from '@murmuration/base';
-import { foldName, unknownClassesInWords } from '@murmuration/base';
+import { foldName, type PixelRange, unknownClassesInWords } from '@murmuration/base';
 import { isPatientName, labelsIn, listInWords } from '@murmuration/documents';
 import { defaultUnit } from '@murmuration/privacy';
 import { readErrorOf, throwIfHeld } from '@murmuration/system';

@@ -39,11 +39,7 @@ function createFinder(paths: readonly string[]): (written: string) => string | u
   const byName = new Map<string, string[]>();
   for (const path of paths) {
     const name = partsOf(path).at(-1) as string;
-    for (const key of new Set([name, withoutExtension(name)])) {
-      const alike = byName.get(key);
-      if (alike) alike.push(path);
-      else byName.set(key, [path]);
-    }
+    for (const key of new Set([name, withoutExtension(name)])) byName.getOrInsert(key, []).push(path);
   }
   return (written) => {
     const wanted = partsOf(written);

@@ -51,7 +51,6 @@ class ExampleSearch {
     const places = Map.groupBy(keys.keys(), (place) => keys[place]);
     const unitAt = this.#unit === undefined ? -1 : theirs.indexOf(this.#unit);
     return {
-      malformed() {},
       row: (cells) => {
         const key = keyOf(there, cells);
         for (const place of places.get(key) ?? [])

@@ -9,6 +9,7 @@ import {
   DocumentsError,
   findFiles,
   hasGuessedEncoding,
+  pathOfFound,
   readRecords,
 } from '@murmuration/documents';
 import { sketchSizes } from '../defaults.ts';
@@ -140,9 +141,7 @@ export async function sketchData(
   for (const path of paths) if (archiveOf(path)) await beforeFile?.(path);
   try {
     const { files } = findFiles(paths, { skipOf: () => undefined });
-    await sketcher.addFiles(
-      files.map((file) => (typeof file === 'object' && 'path' in file ? file.path : String(file))),
-    );
+    await sketcher.addFiles(files.map(pathOfFound));
   } catch (error) {
     if (!(error instanceof DocumentsError)) throw error;
   }

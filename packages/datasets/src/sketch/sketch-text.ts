@@ -1,7 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { DataSettings } from '@murmuration/base';
-import type { TextPiece } from '@murmuration/documents';
-import { readBeginning, TextMarker } from '@murmuration/documents';
+import { readBeginning, TextMarker, type TextPiece } from '@murmuration/documents';
 import { sketchSizes } from '../defaults.ts';
 import { hashOf, type Sketch } from './sketch.ts';
 

@@ -68,8 +68,7 @@ export class Sketch {
     const key = `${kind} ${sumOf(hashes)}`;
     if (this.#added.has(key)) return;
     this.#added.add(key);
-    const files = this.#files.get(kind) ?? new Map<bigint, string | undefined>();
-    this.#files.set(kind, files);
+    const files = this.#files.getOrInsert(kind, new Map());
     for (const each of hashes) files.set(each, files.has(each) && kind !== 'samples' ? undefined : file);
   }
 

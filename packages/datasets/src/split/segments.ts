@@ -25,7 +25,7 @@ export function hashBytes(bytes: Uint8Array, start: number, end: number, seed: n
 type LineEnds = (lineStart: number) => number;
 
 /** Looks for each line break once, however long the lines are. */
-function lineEndsOf(bytes: Uint8Array): LineEnds {
+export function lineEndsOf(bytes: Uint8Array): LineEnds {
   let breakAt = -1;
   return (start) => {
     if (breakAt < start) {
@@ -34,22 +34,6 @@ function lineEndsOf(bytes: Uint8Array): LineEnds {
     }
     return Math.min(bytes.length, breakAt + 1, start + segmentBytesMax);
   };
-}
-
-/** Calls `visit` for each line of `bytes[start, end)`. */
-export function forEachLine(
-  bytes: Uint8Array,
-  start: number,
-  end: number,
-  visit: (lineStart: number, lineEnd: number) => void,
-): void {
-  const part = bytes.subarray(0, end);
-  const endOf = lineEndsOf(part);
-  for (let at = start; at < end;) {
-    const next = endOf(at);
-    visit(at, next);
-    at = next;
-  }
 }
 
 /** Hears of the segment `bytes[start, end)`, whose bytes are overwritten afterwards. */
@@ -61,14 +45,6 @@ export interface SegmentCutter {
   take(piece: Uint8Array, isLast: boolean, visit: VisitSegment): void;
   /** Forgets the text that has begun. */
   reset(): void;
-}
-
-function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
-  if (first.length === 0) return second;
-  const both = new Uint8Array(first.length + second.length);
-  both.set(first);
-  both.set(second, first.length);
-  return both;
 }
 
 /**
@@ -87,7 +63,7 @@ export function createSegmentCutter(): SegmentCutter {
       lineAt = 0;
     },
     take(piece, isLast, visit) {
-      const bytes = joined(rest, piece);
+      const bytes: Uint8Array = rest.length === 0 ? piece : Buffer.concat([rest, piece]);
       const endOf = lineEndsOf(bytes);
       let heldAt = 0;
       while (lineAt < bytes.length) {

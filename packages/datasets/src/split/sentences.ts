@@ -1,10 +1,6 @@
 /** Where little text is cut: a segment of some KiB may be a third of it. */
 import { sentenceBytesMax, sentenceBytesMin } from '../defaults.ts';
 
-/** One character for each byte, so that places in the string are places in the text. */
-const byteCharacters = (bytes: Uint8Array): string =>
-  Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
-
 /** Not after "Dr." or "J.", and not after a question, which stays with its answer. */
 const fullStop = /(?<!\b[A-Z][a-z]{0,2})[.!]["')\]]* +(?=[^a-z\s])/;
 /** `。` and `।` in UTF-8. */
@@ -19,7 +15,8 @@ function isWithin(before: string, after: string): boolean {
 
 /** The ends of the sentences, or lines, of a segment of text, rising; the last is its length. */
 export function cutSentences(bytes: Uint8Array): number[] {
-  const text = byteCharacters(bytes);
+  // One character for each byte, so that places in the string are places in the text.
+  const text = Buffer.from(bytes).toString('latin1');
   const cuts: number[] = [];
   let start = 0;
   for (const { 0: mark, index } of text.matchAll(ends)) {

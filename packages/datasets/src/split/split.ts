@@ -5,7 +5,7 @@
 import { createRandom } from '@murmuration/base';
 import { knownShareMax } from '../defaults.ts';
 import { DataError } from '../errors.ts';
-import { forEachLine, hashBytes, newline } from './segments.ts';
+import { hashBytes, lineEndsOf, newline } from './segments.ts';
 
 /** Where a segment's content falls in [0, 1), for the split of one seed. */
 export type Draw = (bytes: Uint8Array, start: number, end: number) => number;
@@ -42,11 +42,14 @@ export type VisitLine = (key: number, bytes: number) => void;
 
 /** Keys of lines without their breaks, 53 bits of two hashes: different lines practically never have one key. */
 export function forEachLineKey(bytes: Uint8Array, start: number, end: number, visit: VisitLine): void {
-  forEachLine(bytes, start, end, (from, to) => {
+  const endOf = lineEndsOf(bytes.subarray(0, end));
+  for (let from = start; from < end;) {
+    const to = endOf(from);
     const textEnd = bytes[to - 1] === newline ? to - 1 : to;
     const key = hashBytes(bytes, from, textEnd, 1) * 2 ** 21 + (hashBytes(bytes, from, textEnd, 2) >>> 11);
     visit(key, to - from);
-  });
+    from = to;
+  }
 }
 
 /** Whether a held-out segment measures memory: too much of it stands in training, line for line. */

@@ -2,7 +2,6 @@
 import { areCodes, foldName, minusSigns, type TableReading } from '@murmuration/base';
 import { type Cell, type DecimalMark, isMissing } from '@murmuration/documents';
 
-export { unsavedFormula } from '@murmuration/documents';
 export { type Cell, isMissing };
 
 /** The `5` of `<5` or `≥ 5`, as laboratories report values beyond their limits. */

@@ -10,8 +10,6 @@ export const isIndexName = (name: string): boolean =>
 export const namesTotals = (cell: Cell | undefined): boolean =>
   /^((grand |sub)?totals?|sum|summe|gesamt|average):?$/i.test(String(cell));
 
-export { wordsOf };
-
 const patterns = {
   patient: patientName,
   personName: new RegExp(

@@ -1,7 +1,14 @@
 /** What a site's cells come to under a run's schema. It is exact, so it must never be sent, exported or published. */
 
-import type { Scaling, TableReading } from '@murmuration/base';
-import { createRandom, EngineError, namesInWords, type TableColumn, tableClip } from '@murmuration/base';
+import {
+  createRandom,
+  EngineError,
+  namesInWords,
+  type Scaling,
+  type TableColumn,
+  type TableReading,
+  tableClip,
+} from '@murmuration/base';
 import { columnKeyOf, isTooMany } from '@murmuration/documents';
 import {
   judgedValuesMin,

@@ -7,8 +7,9 @@ import {
   type TableLabel,
   tableClip,
 } from '@murmuration/base';
+import { unsavedFormula } from '@murmuration/documents';
 import { inferredCategoriesMax, numericClassesMax, publishedPatientsMin } from '../defaults.ts';
-import { boundOf, unsavedFormula } from './cells.ts';
+import { boundOf } from './cells.ts';
 import { isIdentifierName, isIndexName, isNamedAs } from './column-names.ts';
 import type { ColumnProfile, ProfiledCell, ProfiledValue } from './column-profile.ts';
 import { momentsOf, quantileOf, suspectedCodesIn, withoutOutliers } from './distribution.ts';

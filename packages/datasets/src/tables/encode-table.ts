@@ -8,6 +8,7 @@ import {
   isPatientName,
   listInWords,
   noUnitInWords,
+  type Patients,
   readUnit,
 } from '@murmuration/documents';
 import type { Column } from '../batches/rows/column.ts';
@@ -26,7 +27,7 @@ import { flagColumnsOf, listOfFlags } from './label-columns.ts';
 import { durationEncodingOf, labelEncodingOf, listReader } from './label-encoding.ts';
 import { leakWarnings } from './label-leaks.ts';
 import { oneClassWarnings } from './outcome-warnings.ts';
-import { PatientFinder, type Patients } from './patients.ts';
+import { PatientFinder } from './patients.ts';
 import { type Notation, type RowTaker, readRows, type TableHeader } from './read-rows.ts';
 import { RowHashes } from './row-hashes.ts';
 import { RowProblems } from './row-problems.ts';

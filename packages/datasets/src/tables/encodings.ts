@@ -43,9 +43,7 @@ const blockRows = 4_096;
 /** A number for each row, which grows without being copied. */
 export class RowValues {
   readonly #blocks: (Float32Array | Float64Array)[] = [];
-  readonly #Block: new (
-    length: number,
-  ) => Float32Array | Float64Array;
+  readonly #Block: Float32ArrayConstructor | Float64ArrayConstructor;
 
   constructor(Block: Float32ArrayConstructor | Float64ArrayConstructor = Float32Array) {
     this.#Block = Block;

@@ -29,7 +29,6 @@ export async function findLabelColumn(
   await readRows(paths.slice(0, 1), { names: [], needsAll: true, isSampled: true }, (header) => {
     names = header.names;
     return {
-      malformed: () => undefined,
       row(cells) {
         if (rows.push(cells) >= labelColumn.rowsMax) throw new TakerFailed('');
       },

@@ -37,7 +37,6 @@ export async function findTextColumn(
       candidates ??= names.filter((name) => !isIndexName(name) && !taken.includes(columnKeyOf(name)));
       const places = candidates.map((name) => [name, indexOf(name)] as const);
       return {
-        malformed: () => undefined,
         row(cells) {
           if (records.length < sampledRecords)
             records.push(Object.fromEntries(places.map(([name, at]) => [name, cells[at]])));

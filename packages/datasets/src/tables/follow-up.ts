@@ -1,6 +1,7 @@
 /** Tables that would bias a survival model without any metric showing it. */
+
+import type { Patients } from '@murmuration/documents';
 import { dateSerials, missingDurationsMax, numericDateMin } from '../defaults.ts';
-import type { Patients } from './patients.ts';
 
 /** Counts by outcome: where most patients have the event, all censored rows are a small part of the table. */
 export class MissingDurations {

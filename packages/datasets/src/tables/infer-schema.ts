@@ -59,7 +59,6 @@ async function listedLabelOf(
   await readRows(paths, { names: [name], needsAll: true, reading: 2 }, ({ indexOf }) => {
     const at = indexOf(name);
     return {
-      malformed: () => undefined,
       row(cells) {
         const [cell, patient] = [renamed(cells[at] ?? ''), patients?.[row] ?? row];
         for (const each of isMissing(cell) ? [] : split(cell)) labels.add(renamed(each), '.', patient);
@@ -87,7 +86,6 @@ export async function inferSchema(paths: readonly string[], options: SchemaOptio
   await readRows(paths, wanted, (header) => {
     const note = finder.takerOf(header);
     return {
-      malformed: () => undefined,
       row(cells) {
         length++;
         note(cells);
@@ -100,12 +98,8 @@ export async function inferSchema(paths: readonly string[], options: SchemaOptio
   await readRows(paths, wanted, (header) => {
     files++;
     const columns = Array.from(Map.groupBy(header.names, columnKeyOf), ([key, [name = '']]) => {
-      const column = found.get(key) ?? {
-        name,
-        profile: new ColumnProfile(isMadeUp ? 1 : undefined),
-        files: 0,
-      };
-      found.set(key, column);
+      const profile = new ColumnProfile(isMadeUp ? 1 : undefined);
+      const column = found.getOrInsert(key, { name, profile, files: 0 });
       column.files++;
       const at = name === '' ? header.names.indexOf(name) : header.indexOf(name);
       return { ...column, at, mark: (header.notations[at] as Notation).mark, isLabel: key === labelKey };
@@ -121,7 +115,6 @@ export async function inferSchema(paths: readonly string[], options: SchemaOptio
     // A last row of totals must not become a category, or it would pass as a sample.
     let held: Cells | undefined;
     return {
-      malformed: () => undefined,
       row(cells) {
         if (held) add(held, rows - 1);
         held = namesTotals(cells[0]) ? cells : undefined;

@@ -1,22 +1,21 @@
-import type { Cells, SheetFormat, TextContent } from '@murmuration/documents';
 import {
   beginsWithRecord,
+  type Cells,
   elementsIn,
   JsonColumns,
   LeftOut,
+  linesIn,
   recordIn,
+  type SheetFormat,
   sampledRecords,
-  wholeLines,
+  type TextContent,
 } from '@murmuration/documents';
 
 /** Stands for a line or an element that is no object. */
 export const noRecord: Cells = [];
 
-async function* sourcesIn({ beginning, chunks }: TextContent): AsyncGenerator<readonly string[]> {
-  if (/^\s*\[\s*\{/.test(beginning)) return yield* elementsIn(chunks());
-  for await (const lines of wholeLines(chunks()))
-    if (lines.length > 0) yield lines.toString().replace(/\n$/, '').split('\n');
-}
+const sourcesIn = ({ beginning, chunks }: TextContent): AsyncGenerator<readonly string[]> =>
+  /^\s*\[\s*\{/.test(beginning) ? elementsIn(chunks()) : linesIn(chunks());
 
 /** JSON Lines, or an array of objects. A record may omit fields, so a first pass collects them. */
 export const jsonSheets: SheetFormat = async ({ text, extension }, { isSampled }) => {

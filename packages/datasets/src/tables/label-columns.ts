@@ -36,7 +36,6 @@ export async function areFlagColumns(paths: readonly string[], names: readonly s
   await readRows(paths, { names, reading: 2 }, ({ indexOf }) => {
     const positions = names.map(indexOf);
     return {
-      malformed: () => undefined,
       row(cells) {
         for (const [index, at] of positions.entries())
           if (!isMissing(cells[at] ?? ''))

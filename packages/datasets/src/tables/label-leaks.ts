@@ -1,10 +1,10 @@
 /** Target leakage: columns that nearly give the label away, and are probably not known when a prediction is wanted. */
 import { classNamesOf, createPermutation, type SettingsOf } from '@murmuration/base';
+import type { Patients } from '@murmuration/documents';
 import { judgedValuesMin, leakingShare, profiledCells, publishedPatientsMin } from '../defaults.ts';
 import { isNamedAs } from './column-names.ts';
 import { momentsOf } from './distribution.ts';
 import type { Encoding } from './encodings.ts';
-import type { Patients } from './patients.ts';
 
 /** In random order, and one of each patient: any constant of a patient would predict that patient's other rows. */
 function sampledRows(rows: number, patients: Patients | undefined): readonly number[] {

@@ -1,15 +1,12 @@
 /** Whose the rows of a table are: by the column that the schema names, or by an identifier that repeats. */
 
-import type { Patients } from '@murmuration/documents';
-import { type Cells, columnKeyOf, readUnit } from '@murmuration/documents';
+import { type Cells, columnKeyOf, type Patients, readUnit, wordsOf } from '@murmuration/documents';
 import { patientCandidatesMax } from '../defaults.ts';
 import { risingOnce } from '../split/rising-once.ts';
 import { type Cell, isMissing } from './cells.ts';
-import { isNamedAs, wordsOf } from './column-names.ts';
+import { isNamedAs } from './column-names.ts';
 import type { TableHeader } from './read-rows.ts';
 import { markOfKeys } from './row-hashes.ts';
-
-export type { Patients };
 
 /** A total or a footnote may stand among the cells, and pandas writes `48001.0`. */
 const areMost = (cells: readonly Cell[], pattern: RegExp, share = 0.9): boolean =>
@@ -92,9 +89,7 @@ export class PatientFinder {
       .slice(0, patientCandidatesMax)
       .map(({ column, at, rank }) => {
         const key = wordsOf(column).replaceAll(' ', '');
-        const candidate = this.#candidates.get(key) ?? { column, rank, marks: [] };
-        this.#candidates.set(key, candidate);
-        return { at, marks: candidate.marks };
+        return { at, marks: this.#candidates.getOrInsert(key, { column, rank, marks: [] }).marks };
       });
     return (cells) => {
       for (const { at, marks } of columns) {

@@ -1,10 +1,10 @@
 /** The rows of the tables at some paths, in any format, under their headers. */
 import { EngineError, namesInWords } from '@murmuration/base';
-import type { DecimalMark } from '@murmuration/documents';
 import {
   type Cells,
   columnKeyOf,
   countNames,
+  type DecimalMark,
   excelSheets,
   findFiles,
   guessInWords,
@@ -55,7 +55,7 @@ export interface TableHeader {
 export interface RowTaker {
   /** `cells` may be fewer than the columns. */
   row(cells: Cells, number: number): void;
-  malformed(problem: string, number: number, cells: Cells): void;
+  malformed?(problem: string, number: number, cells: Cells): void;
   /** Awaited after each piece of the file, before more is read. The cause of its `TakerFailed` is rethrown. */
   drain?(): Promise<void>;
 }
@@ -218,10 +218,10 @@ async function readSheet(
     for (const row of rows) {
       const width = widthOf(row);
       number++;
-      if (row === unclosed) taker.malformed('a quotation mark is never closed', number, row);
-      else if (row === noRecord) taker.malformed('it is not a valid JSON object', number, row);
+      if (row === unclosed) taker.malformed?.('a quotation mark is never closed', number, row);
+      else if (row === noRecord) taker.malformed?.('it is not a valid JSON object', number, row);
       else if (width > length && sheet.name === undefined)
-        taker.malformed(
+        taker.malformed?.(
           `it has ${width} cells, not ${length} (quote cells that contain the delimiter)`,
           number,
           row,

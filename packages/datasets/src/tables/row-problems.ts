@@ -38,8 +38,7 @@ export class RowProblems {
   }
 
   #note(key: string, place: Place, describe: Group['describe'], cell?: Cell): void {
-    const group = this.#groups.get(key) ?? { ...place, count: 0, values: new Set(), describe };
-    this.#groups.set(key, group);
+    const group = this.#groups.getOrInsert(key, { ...place, count: 0, values: new Set(), describe });
     group.count++;
     if (cell !== undefined && group.values.size < shown.values)
       group.values.add(String(cell).slice(0, shown.characters));

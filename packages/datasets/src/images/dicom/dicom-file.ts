@@ -2,8 +2,9 @@
  * DICOM files and their headers. Only this folder reads a header: the rest of the program gets pixels, and a patient's
  * identifier to group images by. No error quotes a field.
  */
-import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { inflateRawSync } from 'node:zlib';
+import { readPart } from '@murmuration/documents';
 import { isHeld } from '@murmuration/system';
 import parser, { type DataSet } from 'dicom-parser';
 import { dicomBytes } from '../../defaults.ts';
@@ -45,21 +46,12 @@ const otherName = /\.(?!ima$|img$|dic$)[a-z][a-z\d]{0,7}$/i;
 /** The SOP classes of DICOMDIR, waveforms, presentation states, raw data, reports, documents and radiotherapy plans. */
 const withoutImage = /1\.2\.840\.10008\.(1\.3\.10|5\.1\.4\.1\.1\.(9|11|66|88|104|481\.[3-9]))(?!\d)/;
 
-function headOf(path: string, length: number): Buffer {
-  const [file, head] = [openSync(path, 'r'), Buffer.allocUnsafe(length)];
-  try {
-    return head.subarray(0, readSync(file, head));
-  } finally {
-    closeSync(file);
-  }
-}
-
 /** By its name or its first bytes. One that cannot be opened may count, so that it is reported when it is read. */
 export function isDicomImage(path: string): boolean {
   const isNamed = dicomName.test(path);
   if (!isNamed && otherName.test(path)) return false;
   try {
-    const head = headOf(path, dicomBytes.start).toString('latin1');
+    const head = readPart(path, 0, dicomBytes.start).toString('latin1');
     return head.startsWith('DICM', 128) ? !withoutImage.test(head) : isNamed;
   } catch (error) {
     return isNamed || isHeld(error);
@@ -91,7 +83,7 @@ export function parseDicom(bytes: Uint8Array): DataSet {
 
 /** Reads the whole file only if its header is unusually long. Throws the system's errors. */
 export function readDicomHeader(path: string): DataSet | undefined {
-  const header = parse(headOf(path, dicomBytes.header), tags.pixelData);
+  const header = parse(readPart(path, 0, dicomBytes.header), tags.pixelData);
   return header?.elements[tags.pixelData] ? header : parse(readFileSync(path), tags.pixelData);
 }
 

@@ -38,11 +38,8 @@ function native(file: DataSet, { pixels, channels, sampleBytes, colours }: Frame
 }
 
 function bigEndian(file: DataSet, format: FrameFormat): StoredFrame {
-  const words = Buffer.from(
-    pixelBytesOf(file).buffer,
-    pixelBytesOf(file).byteOffset,
-    pixelBytesOf(file).length,
-  );
+  const stored = pixelBytesOf(file);
+  const words = Buffer.from(stored.buffer, stored.byteOffset, stored.length);
   if (format.sampleBytes === 4) words.swap32();
   else if (file.elements[tags.pixelData]?.vr === 'OW') words.swap16();
   return native(file, format);
