@@ -1,5 +1,6 @@
 import { fromByteLetters } from './byte-letters.ts';
-import { type PatternSettings, readPattern } from './pattern.ts';
+import { readReplace } from './pattern.ts';
+import { supportedOf } from './supported.ts';
 
 export interface DecoderSettings {
   readonly type: string;
@@ -65,10 +66,9 @@ const decoders: Readonly<Record<string, (settings: DecoderSettings) => Decode>> 
 
   Fuse: () => (tokens) => [tokens.join('')],
 
-  Replace({ pattern, content }) {
-    const searched = pattern as PatternSettings;
-    const wanted = 'String' in searched ? searched.String : readPattern(searched);
-    return (tokens) => tokens.map((token) => token.replaceAll(wanted, () => content as string));
+  Replace(settings) {
+    const replace = readReplace(settings);
+    return (tokens) => tokens.map(replace);
   },
 
   Strip({ content, start, stop }) {
@@ -92,14 +92,8 @@ const decoders: Readonly<Record<string, (settings: DecoderSettings) => Decode>> 
         .map((token) => (cleanup ? cleanUp(token).replaceAll(space as string, ' ') : token)),
 };
 
-export function readDecoder(settings: DecoderSettings): Decode {
-  const read = decoders[settings.type];
-  if (!read)
-    throw new Error(
-      `the decoder ${settings.type} is not supported (supported: ${Object.keys(decoders).join(', ')})`,
-    );
-  return read(settings);
-}
+export const readDecoder = (settings: DecoderSettings): Decode =>
+  supportedOf(decoders, 'decoder', settings.type)(settings);
 
 /** Where the bytes are no text, each of them is U+FFFD. */
 function decodeStrictly(bytes: Uint8Array): string {

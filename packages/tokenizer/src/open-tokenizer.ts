@@ -1,9 +1,11 @@
-import { type Arranger, createArranger, withoutMarks } from './conversations/arrange.ts';
+import { createArranger, withoutMarks } from './conversations/arrange.ts';
 import { hasThinkingDefault } from './conversations/thinking.ts';
-import { anySpecial } from './encoder.ts';
+import { readDecoder } from './decoders.ts';
+import { anySpecial, createEncoder, type Encoder } from './encoder.ts';
 import { TokenizerError } from './errors.ts';
-import { openVocabulary, type Vocabulary } from './open-vocabulary.ts';
+import { type ParsedFile, parseFile } from './parsed-file.ts';
 import type { TokenIds, Tokenizer } from './tokenizer.ts';
+import type { TokenTexts } from './tokenizer-json.ts';
 
 export interface TokenizerInit {
   /** The bytes of a `tokenizer.json`. */
@@ -14,31 +16,44 @@ export interface TokenizerInit {
   readonly chat?: string | undefined;
 }
 
+/** What a tokenizer has of its `tokenizer.json` alone. */
+interface Vocabulary {
+  readonly encoder: Encoder;
+  readonly texts: TokenTexts;
+  readonly special: ReadonlyMap<number, string>;
+  readonly decode: ReturnType<typeof readDecoder>;
+}
+
+const vocabularies = new WeakMap<ParsedFile, Vocabulary>();
+
+function vocabularyOf({ json, texts }: ParsedFile): Vocabulary {
+  const special = (json.added_tokens ?? []).filter((token) => token.special);
+  return {
+    encoder: createEncoder(json),
+    texts,
+    special: new Map(special.map(({ id, content }) => [id, content])),
+    decode: json.decoder ? readDecoder(json.decoder) : (tokens) => [tokens.join(' ')],
+  };
+}
+
 /**
  * Opens a tokenizer that gives the same tokens as `tokenizers` does without special tokens around the text.
  *
  * @throws TokenizerError `bad-tokenizer`
  */
-export function openTokenizer(init: TokenizerInit): Tokenizer {
+export const openTokenizer = (init: TokenizerInit): Tokenizer =>
+  opening('this tokenizer.json', () =>
+    createTokenizer(vocabularies.getOrInsertComputed(parseFile(init.file), vocabularyOf), init),
+  );
+
+/** Names the source of an error: a template comes from another file than the tokens. */
+function opening<Opened>(source: string, open: () => Opened): Opened {
   try {
-    return createTokenizer(openVocabulary(init.file), init);
+    return open();
   } catch (cause) {
     if (cause instanceof TokenizerError) throw cause;
     throw new TokenizerError(
-      `Cannot use this tokenizer.json: ${cause instanceof Error ? cause.message : cause}`,
-      { code: 'bad-tokenizer' },
-      { cause },
-    );
-  }
-}
-
-/** A template comes from another file than the tokens. */
-function arrangerOf(init: Parameters<typeof createArranger>[0]): Arranger {
-  try {
-    return createArranger(init);
-  } catch (cause) {
-    throw new TokenizerError(
-      `Cannot use the tokenizer's chat template: ${cause instanceof Error ? cause.message : cause}`,
+      `Cannot use ${source}: ${cause instanceof Error ? cause.message : cause}`,
       { code: 'bad-tokenizer' },
       { cause },
     );
@@ -54,7 +69,11 @@ function createTokenizer(
   const vocabulary = texts.length;
   const toIds = (tokens: Uint32Array): TokenIds =>
     vocabulary > 0x1_0000 ? tokens.slice() : Uint16Array.from(tokens);
-  const arranger = chat ? arrangerOf({ chat, encoder, toIds, texts, special, begin, end }) : undefined;
+  const arranger = chat
+    ? opening("the tokenizer's chat template", () =>
+        createArranger({ chat, encoder, toIds, texts, special, begin, end }),
+      )
+    : undefined;
   return {
     vocabulary,
     begin,

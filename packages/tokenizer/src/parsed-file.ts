@@ -17,16 +17,10 @@ export function keepingTokenizer<Result>(work: () => Promise<Result>): Promise<R
   return work().finally(() => holders.delete(held));
 }
 
-function isSame(a: Uint8Array, b: Uint8Array): boolean {
-  let at = 0;
-  while (at < a.length && a[at] === b[at]) at++;
-  return at === a.length && at === b.length;
-}
-
 /** Parses a `tokenizer.json`. Throws `TokenizerError` `bad-tokenizer`. */
 export function parseFile(file: Uint8Array): ParsedFile {
   const known = latest?.deref();
-  if (known && isSame(known.file, file)) return known;
+  if (known && Buffer.compare(known.file, file) === 0) return known;
   const json = parseTokenizerJson(file);
   const parsed = { file: new Uint8Array(file), json, texts: listTokens(json) };
   latest = new WeakRef(parsed);

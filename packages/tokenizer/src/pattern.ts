@@ -16,3 +16,13 @@ export function readPattern(settings: PatternSettings): RegExp {
   if (!pattern) throw new Error(`expected a String or a Regex, got ${JSON.stringify(settings)}`);
   return pattern;
 }
+
+/** What `Replace` does, as a normalizer or a decoder. */
+export function readReplace({
+  pattern,
+  content,
+}: Readonly<Record<string, unknown>>): (text: string) => string {
+  const searched = pattern as PatternSettings;
+  const wanted = 'String' in searched ? searched.String : readPattern(searched);
+  return (text) => text.replaceAll(wanted, () => content as string);
+}

@@ -1,4 +1,5 @@
 import { longWordSymbols } from '../defaults.ts';
+import { grown } from '../grown.ts';
 import { type Merges, none } from './merges.ts';
 import type { TokenList } from './token-list.ts';
 
@@ -119,18 +120,14 @@ const positions = 2 ** 31;
 class PairHeap {
   size = 0;
   poppedRank = 0;
-  private keys: Float64Array;
+  private keys: Float64Array<ArrayBuffer>;
 
   constructor(capacity: number) {
     this.keys = new Float64Array(capacity);
   }
 
   push(rank: number, position: number): void {
-    if (this.size === this.keys.length) {
-      const keys = new Float64Array(2 * this.size);
-      keys.set(this.keys);
-      this.keys = keys;
-    }
+    if (this.size === this.keys.length) this.keys = grown(this.keys);
     const { keys } = this;
     const key = rank * positions + position;
     let at = this.size++;

@@ -1,9 +1,10 @@
 import { toByteLetters } from '../byte-letters.ts';
-import { type BytePairSettings, createBytePairModel } from './byte-pairs.ts';
+import { supportedOf } from '../supported.ts';
+import { createBytePairModel } from './byte-pairs.ts';
 import type { Model } from './model.ts';
 import { createUnigramModel, type UnigramSettings } from './unigram.ts';
 import { cacheWords } from './word-cache.ts';
-import { createWordLevelModel, type WordLevelSettings } from './word-level.ts';
+import { createWordLevelModel } from './word-level.ts';
 import { createWordPieceModel, type WordPieceSettings } from './word-piece.ts';
 
 export interface ModelSettings {
@@ -13,18 +14,16 @@ export interface ModelSettings {
 }
 
 const models: Readonly<Record<string, (settings: never, isOfBytes: boolean) => Model>> = {
-  BPE: (settings: BytePairSettings, isOfBytes) => createBytePairModel(settings, isOfBytes),
+  BPE: createBytePairModel,
   Unigram: (settings: UnigramSettings) => cacheWords(createUnigramModel(settings)),
   WordPiece: (settings: WordPieceSettings) => cacheWords(createWordPieceModel(settings)),
-  WordLevel: (settings: WordLevelSettings) => createWordLevelModel(settings),
+  WordLevel: createWordLevelModel,
 };
 
 /** @param isOfBytes The model's words are letters that stand for bytes, and text is what it gets. */
 export function readModel(settings: ModelSettings, isOfBytes: boolean): Model {
   const type = settings.type ?? guessType(settings);
-  const read = models[type];
-  if (!read)
-    throw new Error(`the model type ${type} is not supported (supported: ${Object.keys(models).join(', ')})`);
+  const read = supportedOf(models, 'model type', type);
   const hasSigns = Boolean(settings.end_of_word_suffix || settings.continuing_subword_prefix);
   const takesBytes = isOfBytes && type === 'BPE' && !hasSigns;
   const model = read(settings as never, takesBytes);

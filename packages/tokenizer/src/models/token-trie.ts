@@ -1,15 +1,13 @@
 /** Tokens by their UTF-16 units: a step goes from the node of a text to the node of that text and one unit more. */
 export class TokenTrie {
   /** Node, unit, next node; a free place has no next node. */
-  private places: Int32Array;
-  private mask: number;
+  private places = new Int32Array(4 * 1024);
+  private mask = 1023;
   private readonly first = new Int32Array(0x1_0000);
   private ids = new Int32Array(1024).fill(absent);
   private nodes = 1;
 
   constructor(tokens: Iterable<readonly [text: string, id: number]>) {
-    this.places = new Int32Array(4 * 1024);
-    this.mask = 1023;
     for (const [text, id] of tokens) {
       let node = root;
       for (let at = 0; at < text.length; at++)

@@ -1,5 +1,6 @@
 import { toByteLetters } from '../byte-letters.ts';
-import { type PatternSettings, readPattern } from '../pattern.ts';
+import { readReplace } from '../pattern.ts';
+import { supportedOf } from '../supported.ts';
 import { type BertNormalizerSettings, createBertNormalizer, toLowerCase } from './bert.ts';
 import { createPrecompiled } from './precompiled.ts';
 
@@ -39,11 +40,7 @@ const normalizers: Readonly<Record<string, (settings: NormalizerSettings) => Nor
       const rest = left ? text.replace(leadingSpace, '') : text;
       return right ? rest.replace(trailingSpace, '') : rest;
     },
-  Replace({ pattern, content }) {
-    const searched = pattern as PatternSettings;
-    const wanted = 'String' in searched ? searched.String : readPattern(searched);
-    return (text) => text.replaceAll(wanted, () => content as string);
-  },
+  Replace: readReplace,
   Prepend:
     ({ prepend }) =>
     (text) =>
@@ -51,11 +48,5 @@ const normalizers: Readonly<Record<string, (settings: NormalizerSettings) => Nor
   ByteLevel: () => toByteLetters,
 };
 
-export function readNormalizer(settings: NormalizerSettings): Normalize {
-  const read = normalizers[settings.type];
-  if (!read)
-    throw new Error(
-      `the normalizer ${settings.type} is not supported (supported: ${Object.keys(normalizers).join(', ')})`,
-    );
-  return read(settings);
-}
+export const readNormalizer = (settings: NormalizerSettings): Normalize =>
+  supportedOf(normalizers, 'normalizer', settings.type)(settings);

@@ -4,7 +4,7 @@
  * the cluster, and looks other characters up one by one. So does this.
  */
 export function createPrecompiled(encoded: string): (text: string) => string {
-  const table = new ReplacementTable(Uint8Array.from(atob(encoded), (letter) => letter.charCodeAt(0)));
+  const table = new ReplacementTable(Uint8Array.fromBase64(encoded));
   const signs = readSigns(table);
 
   const replace = (cluster: string): string => {

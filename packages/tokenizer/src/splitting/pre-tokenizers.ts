@@ -1,6 +1,7 @@
 import { toByteLetters } from '../byte-letters.ts';
-import { numbers, punctuation, whitespace } from '../character-set.ts';
+import { type CharacterSet, numbers, punctuation, whitespace } from '../character-set.ts';
 import { type PatternSettings, readPattern } from '../pattern.ts';
+import { supportedOf } from '../supported.ts';
 import { signsAllWords, splitBeforeSigns, splitWordsWithSigns } from './metaspace.ts';
 import { type Behavior, invert, searchCharacters, searchPattern, splitAt } from './split-at.ts';
 import type { PreTokenizerSettings, Splitter } from './splitter.ts';
@@ -13,6 +14,12 @@ const wordsOrSigns =
   /[\p{Alphabetic}\p{M}\p{Nd}\p{Pc}\p{Join_Control}]+|[^\p{Alphabetic}\p{M}\p{Nd}\p{Pc}\p{Join_Control}\p{White_Space}]+/gu;
 
 const splitNot: Splitter = (text, from, to, isStart, take) => take(text, from, to, isStart);
+
+const splitAtAnyOf = (set: () => CharacterSet, behavior: Behavior): Splitter =>
+  splitAt(
+    searchCharacters((point) => set().has(point)),
+    behavior,
+  );
 
 const splitters: Readonly<Record<string, (settings: PreTokenizerSettings) => readonly Splitter[]>> = {
   Split(settings) {
@@ -35,38 +42,18 @@ const splitters: Readonly<Record<string, (settings: PreTokenizerSettings) => rea
 
   Metaspace: (settings) => [splitBeforeSigns(settings)],
 
-  BertPreTokenizer: () => [
-    splitAt(
-      searchCharacters((point) => whitespace().has(point)),
-      'Removed',
-    ),
-    splitAt(
-      searchCharacters((point) => punctuation().has(point)),
-      'Isolated',
-    ),
-  ],
+  BertPreTokenizer: () => [splitAtAnyOf(whitespace, 'Removed'), splitAtAnyOf(punctuation, 'Isolated')],
 
-  WhitespaceSplit: () => [
-    splitAt(
-      searchCharacters((point) => whitespace().has(point)),
-      'Removed',
-    ),
-  ],
+  WhitespaceSplit: () => [splitAtAnyOf(whitespace, 'Removed')],
 
   Whitespace: () => [splitAt(invert(searchPattern(wordsOrSigns)), 'Removed')],
 
   Punctuation: ({ behavior }) => [
-    splitAt(
-      searchCharacters((point) => punctuation().has(point)),
-      (behavior as Behavior | undefined) ?? 'Isolated',
-    ),
+    splitAtAnyOf(punctuation, (behavior as Behavior | undefined) ?? 'Isolated'),
   ],
 
   Digits: ({ individual_digits: isIndividual }) => [
-    splitAt(
-      searchCharacters((point) => numbers().has(point)),
-      isIndividual ? 'Isolated' : 'Contiguous',
-    ),
+    splitAtAnyOf(numbers, isIndividual ? 'Isolated' : 'Contiguous'),
   ],
 
   CharDelimiterSplit({ delimiter }) {
@@ -102,11 +89,7 @@ export function readPreTokenizer(settings: PreTokenizerSettings | null | undefin
       const next = steps[at + 1];
       if (step.type === 'WhitespaceSplit' && next && signsAllWords(next)) return [splitWordsWithSigns(next)];
       if (steps[at - 1]?.type === 'WhitespaceSplit' && signsAllWords(step)) return [];
-      const read = splitters[step.type];
-      if (!read)
-        throw new Error(
-          `the pre-tokenizer ${step.type} is not supported (supported: ${Object.keys(splitters).join(', ')})`,
-        );
+      const read = supportedOf(splitters, 'pre-tokenizer', step.type);
       const isInside = step.type === 'ByteLevel' && at < steps.length - 1;
       return isInside ? [...read(step), toLetters] : read(step);
     }),

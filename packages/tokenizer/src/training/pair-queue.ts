@@ -1,4 +1,4 @@
-import { grown } from './grown.ts';
+import { grown } from '../grown.ts';
 import type { PairTable } from './pair-table.ts';
 
 /** Pairs, the heaviest first, and of the same weight the one with the earlier tokens: a binary heap. */

@@ -1,4 +1,4 @@
-import { grown } from './grown.ts';
+import { grown } from '../grown.ts';
 
 /** Numbers pairs of tokens, in the order in which they are first seen. */
 export class PairTable {

@@ -6,7 +6,7 @@
  * list. Joining a pair visits these places alone, and moves the pairs beside them to the lists of new pairs; so a pair
  * only gets rarer once both of its tokens are there.
  */
-import { grown } from './grown.ts';
+import { grown } from '../grown.ts';
 import { PairTable } from './pair-table.ts';
 import { boundary, type WordList } from './word-list.ts';
 
