@@ -70,9 +70,7 @@ export function slackIn(files: ReadonlyMap<string, string>): ChatExport {
       const stranger = { id, name: message.username };
       const author = users.get(id) ?? authorOf(stranger, message.user_profile);
       if (!author || typeof text !== 'string' || !written.has(subtype)) continue;
-      const key = `${channel}/${thread}`;
-      const chat = chats.get(key) ?? [];
-      chats.set(key, chat);
+      const chat = chats.getOrInsert(`${channel}/${thread}`, []);
       const isReply = thread !== '' && thread !== ts && chat.length === 1;
       const timeMs = 1_000 * Number(ts);
       chat.push({

@@ -20,9 +20,8 @@ const isCalled = ({ name, aliases = [] }: Author, wanted: string): boolean =>
 function authorsOf({ chats }: ChatExport): readonly Author[] {
   const byName = new Map<string, { readonly author: Author; letters: number }>();
   for (const { author, text } of chats.flat()) {
-    const known = byName.get(author.name) ?? { author, letters: 0 };
+    const known = byName.getOrInsert(author.name, { author, letters: 0 });
     if (!/[?？؟]$/.test(text)) known.letters += text.length;
-    byName.set(author.name, known);
   }
   return [...byName.values()].sort((one, other) => other.letters - one.letters).map(({ author }) => author);
 }

@@ -175,9 +175,7 @@ export class BlockBuilder {
   #leavesOut(what: string): boolean {
     const where = this.#where();
     if (where !== this.#named.where) this.#named = { where, verdicts: new Map() };
-    const isLeftOut = this.#named.verdicts.get(what) ?? this.#findings.leavesOut(what, where);
-    this.#named.verdicts.set(what, isLeftOut);
-    return isLeftOut;
+    return this.#named.verdicts.getOrInsertComputed(what, () => this.#findings.leavesOut(what, where));
   }
 
   #endLine(): void {
