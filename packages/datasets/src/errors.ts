@@ -68,6 +68,18 @@ const engineCodes: Partial<Record<DocumentsErrorCode | ImagesErrorCode | CorpusE
     disk: 'disk',
   };
 
+/** Throws, or rejects with, the `engineErrorOf` of what the work does. */
+export function withEngineErrors<Result>(work: () => Result): Result {
+  try {
+    const result = work();
+    return result instanceof Promise
+      ? (result.catch((error) => Promise.reject(engineErrorOf(error))) as Result)
+      : result;
+  } catch (error) {
+    throw engineErrorOf(error);
+  }
+}
+
 /** What `batches/` throws for an error of an earlier stage. Other errors are returned unchanged. */
 export function engineErrorOf(error: unknown): unknown {
   if (!(error instanceof DocumentsError || error instanceof ImagesError || error instanceof CorpusError))

@@ -65,7 +65,7 @@ export { readerOf } from './readers.ts';
 export { drawUnits } from './sampling/draw-units.ts';
 export { splitByLabels } from './sampling/rows.ts';
 export { learnedLength } from './sampling/sample-plan.ts';
-export { createSampler, type TokenArray, writeRows } from './sampling/sampler.ts';
+export { createSampler, writeRows } from './sampling/sampler.ts';
 export { sharesRecords } from './sketch/shares-records.ts';
 export type { Sketch } from './sketch/sketch.ts';
 export { sketchData } from './sketch/sketch-data.ts';

@@ -5,7 +5,7 @@ import { heldOutShare } from '../defaults.ts';
 import { DataError } from '../errors.ts';
 import { risingOnce } from '../split/rising-once.ts';
 import { createDraw } from '../split/split.ts';
-import { checkShape } from './sampler.ts';
+import { checkShape, startOf } from './sampler.ts';
 
 /** Rows of arrays by their use; row `rowOf(i)` is held out for i below `heldOut`, trained on above. */
 export interface RowSplit {
@@ -93,12 +93,7 @@ export function splitByPatients(marks: BigUint64Array, seed: string): RowSplit {
  */
 export function createRowSampler(split: RowSplit, options: RowSamplerOptions): RowSampler {
   const { seed } = options;
-  let position = options.position ?? 0;
-  if (!Number.isSafeInteger(position) || position < 0)
-    throw new DataError(`position: expected an integer ≥ 0, got ${position}`, {
-      code: 'bad-input',
-      position,
-    });
+  let position = startOf(options);
   let pass = -1;
   let permute = (index: number): number => index;
   return {

@@ -21,6 +21,8 @@ export interface SamplePlan {
   readonly conversations: ConversationFit;
 }
 
+export const isEmpty = ({ starts, text }: SamplePlan): boolean => starts.length === 0 && text.length < 2;
+
 /** The length up to the last token that is predicted; 0 if there is none. */
 export function learnedLength(tokens: Uint32Array): number {
   const last = tokens.findLastIndex((token) => token < unlearned);

@@ -3,9 +3,6 @@ import { type TokenStream, unlearned } from '@murmuration/recipe/ingredients';
 import { DataError } from '../errors.ts';
 import { learnedLength, planSamples, type SamplePlan } from './sample-plan.ts';
 
-/** ONNX int64 or int32 values. */
-export type TokenArray = BigInt64Array | Int32Array;
-
 /** Shape and order of the samples. */
 export interface SamplerOptions {
   /** Tokens per sample, at most. */
@@ -34,7 +31,7 @@ export interface Sampler {
   /** The next `batch` samples, each at its own length: at most context + 1 tokens, of which the last is predicted. */
   sequences(): Uint32Array[];
   /** Writes them instead, one per row, into arrays of batch × context; `targets` are the tokens that follow. */
-  fill(tokens: TokenArray, targets: TokenArray): void;
+  fill(tokens: BigInt64Array, targets: BigInt64Array): void;
 }
 
 /** All of a token but `unlearned`. */
@@ -44,70 +41,41 @@ const tokenBits = unlearned - 1;
 const halvesOf = (array: BigInt64Array): Int32Array =>
   new Int32Array(array.buffer, array.byteOffset, 2 * array.length);
 
-/**
- * Writes `window`, tokens in a row and the one that follows them, as inputs and targets from `at` on. Gives how many of
- * the targets are to be predicted.
- */
-export function writeWindow(
-  window: Uint32Array,
-  {
-    tokens,
-    targets,
-    at,
-    ignored,
-  }: {
-    readonly tokens: TokenArray;
-    readonly targets: TokenArray;
-    readonly at: number;
-    readonly ignored: number | undefined;
-  },
+/** Arrays with a row of `columns` for each sample. */
+interface TokenRows {
+  readonly tokens: BigInt64Array;
+  readonly targets: BigInt64Array;
+  readonly columns: number;
+  readonly ignored: number | undefined;
+}
+
+/** Writes one sequence per row, and pads the rest with `ignored` targets. Returns how many targets are predicted. */
+export function writeRows(
+  sequences: readonly Uint32Array[],
+  { tokens, targets, columns, ignored }: TokenRows,
 ): number {
-  const isLong = tokens instanceof BigInt64Array;
-  const [inputs, outputs] = [tokens, targets].map((array) =>
-    array instanceof BigInt64Array ? halvesOf(array) : array,
-  ) as [Int32Array, Int32Array];
-  const step = isLong ? 2 : 1;
+  const inputs = halvesOf(tokens.fill(0n));
+  const outputs = halvesOf(targets.fill(BigInt(ignored ?? 0)));
   let predicted = 0;
-  for (let i = 0; i + 1 < window.length; i++) {
-    const place = (at + i) * step;
-    const next = window[i + 1] as number;
-    const isIgnored = next >= unlearned && ignored !== undefined;
-    const target = isIgnored ? ignored : next & tokenBits;
-    if (!isIgnored) predicted++;
-    inputs[place] = (window[i] as number) & tokenBits;
-    outputs[place] = target;
-    if (isLong) {
+  for (const [row, sequence] of sequences.entries())
+    for (let i = 0; i + 1 < sequence.length; i++) {
+      const place = 2 * (row * columns + i);
+      const next = sequence[i + 1] as number;
+      const isIgnored = next >= unlearned && ignored !== undefined;
+      const target = isIgnored ? ignored : next & tokenBits;
+      if (!isIgnored) predicted++;
+      inputs[place] = (sequence[i] as number) & tokenBits;
       inputs[place + 1] = 0;
+      outputs[place] = target;
       outputs[place + 1] = target < 0 ? -1 : 0;
     }
-  }
   return predicted;
 }
 
-function fillFrom(array: TokenArray, value: number): void {
-  if (array instanceof BigInt64Array) array.fill(BigInt(value));
-  else array.fill(value);
-}
-
-/** Writes one sequence per row of `columns`, and pads the rest with `ignored` targets. Returns how many are predicted. */
-export function writeRows(
-  sequences: readonly Uint32Array[],
-  {
-    columns,
-    ...into
-  }: {
-    readonly tokens: TokenArray;
-    readonly targets: TokenArray;
-    readonly columns: number;
-    readonly ignored: number | undefined;
-  },
-): number {
-  fillFrom(into.tokens, 0);
-  fillFrom(into.targets, into.ignored ?? 0);
-  return sequences.reduce(
-    (sum, sequence, row) => sum + writeWindow(sequence, { ...into, at: row * columns }),
-    0,
-  );
+/** Throws `DataError` `bad-input` unless it is an integer ≥ 0. */
+export function startOf({ position = 0 }: Pick<SamplerOptions, 'position'>): number {
+  if (Number.isSafeInteger(position) && position >= 0) return position;
+  throw new DataError(`position: expected an integer ≥ 0, got ${position}`, { code: 'bad-input', position });
 }
 
 /** Throws `DataError` `bad-input` unless each of `values` is an integer ≥ 1. */
@@ -138,12 +106,7 @@ function shortText(text: SamplePlan['text'], { context, ignored }: SamplerOption
 export function createSampler(stream: TokenStream, options: SamplerOptions): Sampler {
   const { context, batch, seed, ignored } = options;
   checkShape({ context, batch });
-  let position = options.position ?? 0;
-  if (!Number.isSafeInteger(position) || position < 0)
-    throw new DataError(`position: expected an integer ≥ 0, got ${position}`, {
-      code: 'bad-input',
-      position,
-    });
+  let position = startOf(options);
   const { starts, lengths, text } = options.plan ?? planSamples(stream, options);
   const window = Math.min(context, (ignored !== undefined && options.windowMax) || context);
   const spare = Math.min(window, text.length - window);

@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { EngineError, withHint } from '@murmuration/base';
 import { type Cue, cuesOfSubtitles, findFiles, pathOfFound } from '@murmuration/documents';
-import { engineErrorOf } from '../errors.ts';
+import { withEngineErrors } from '../errors.ts';
 import { audioName } from './decode-audio.ts';
 import { clipsMax } from './defaults.ts';
 import { createTranscriptReader, type TranscriptReader } from './transcript-reader.ts';
@@ -193,13 +193,8 @@ class Search {
   }
 }
 
-function filesIn(paths: readonly string[]): readonly string[] {
-  try {
-    return findFiles(paths).files.map(pathOfFound);
-  } catch (error) {
-    throw engineErrorOf(error);
-  }
-}
+const filesIn = (paths: readonly string[]): readonly string[] =>
+  withEngineErrors(() => findFiles(paths).files.map(pathOfFound));
 
 /** A file that is named counts whatever its extension. Throws `EngineError` `bad-data-path`. */
 export const findRecordings = (paths: readonly string[]): readonly string[] =>

@@ -101,15 +101,6 @@ test('createSampler shows no token twice in a pass and misses less than two wind
   );
 });
 
-test('createSampler fills int32 arrays as it fills int64 ones', () => {
-  const options = { context: 16, batch: 2, seed: 'x' };
-  const narrow = [new Int32Array(32), new Int32Array(32)] as const;
-  createSampler(stream, options).fill(...narrow);
-  const { tokens, targets } = draw(createSampler(stream, options), 32);
-  assert.deepEqual([...narrow[0]].map(BigInt), tokens);
-  assert.deepEqual([...narrow[1]].map(BigInt), targets);
-});
-
 test('createSampler never shows a held-out line of its shard', () => {
   const shard = createShard([documentOf('a', textOf('leak', 3_000))], { seed: 'leak' });
   const lines = (tokens: ArrayLike<number>): string[] =>

@@ -3,14 +3,7 @@
  * token for token in a program with spare rows, and otherwise row for row.
  */
 import { createRandom } from '@murmuration/base';
-import {
-  type Grade,
-  learnedLength,
-  type RunData,
-  type SampleSource,
-  type TokenArray,
-  writeRows,
-} from '@murmuration/datasets';
+import { type Grade, learnedLength, type RunData, type SampleSource, writeRows } from '@murmuration/datasets';
 import {
   createPromptMask,
   exchangeIn,
@@ -143,10 +136,10 @@ function sourceOf(
       const isOriginal = rows.map((row, at) => row === samples[at]);
       const gradeOwn = own.grader?.();
       grade = (scores) => gradeOwn?.(scores.map((row) => (isOriginal.shift() ? row : undefined)));
-      const inputs = tokens?.data as TokenArray;
+      const inputs = tokens?.data as BigInt64Array;
       writeRows(rows, {
         tokens: inputs,
-        targets: (targets?.data ?? inputs.slice()) as TokenArray,
+        targets: (targets?.data ?? inputs.slice()) as BigInt64Array,
         columns: context,
         ignored,
       });

@@ -51,20 +51,14 @@ export function readAt(file: number, bytes: Uint8Array, position: number, path: 
 /** Values as they lie in a file. */
 type StoredArray = InputArray | Float64Array;
 
-function viewAs(type: StoredType, buffer: ArrayBuffer): StoredArray {
-  switch (type) {
-    case 'float32':
-      return new Float32Array(buffer);
-    case 'float64':
-      return new Float64Array(buffer);
-    case 'int64':
-      return new BigInt64Array(buffer);
-    case 'int32':
-      return new Int32Array(buffer);
-    default:
-      return new Uint8Array(buffer);
-  }
-}
+const views: Readonly<Record<StoredType, new (buffer: ArrayBuffer) => StoredArray>> = {
+  float32: Float32Array,
+  float64: Float64Array,
+  int64: BigInt64Array,
+  int32: Int32Array,
+  uint8: Uint8Array,
+  bool: Uint8Array,
+};
 
 /** Copies values; between integers of different width, or into floats, one by one. Of truth values all but 0 are 1. */
 function convert(from: StoredArray, to: InputArray, at: number, type: ArrayType): void {
@@ -166,7 +160,7 @@ function openArray(path: string, { input, type, rule: wanted }: Wanted): ArrayFi
       const now = fstatSync(file).mtimeMs === mtimeMs ? undefined : beginningOf(file, path);
       if (now && !now.equals(beginning.subarray(0, now.length)))
         throw badArrayFile(path, 'the file was overwritten while it was being read. Try again.');
-      const stored = viewAs(header.type, bytes.buffer);
+      const stored = new views[header.type](bytes.buffer);
       if (header.type === type && type !== 'bool') target.set(stored as never, at);
       else convert(stored, target, at, type);
     }

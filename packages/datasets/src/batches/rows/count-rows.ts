@@ -1,11 +1,12 @@
 /** The privacy units of a folder of arrays or images, without a model. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { withEngineErrors } from '../../errors.ts';
 import { isFolder } from '../../images/find-pictures.ts';
+import { listPictures } from '../../images/open-pictures.ts';
 import type { SamplesReport } from '../reports.ts';
 import type { SkippedSamples } from '../samples.ts';
 import { unitFieldOf } from '../unit-samples.ts';
-import { listPicturesIn } from './picture-samples.ts';
 import { countOf, markOwners } from './row-marks.ts';
 import { ownersIn, shapeOf } from './row-owners.ts';
 
@@ -29,7 +30,8 @@ function list(path: string, unit: string, isSure: boolean): Listed | undefined {
     const [count = 0] = shapeOf(join(path, array));
     return { kind: 'arrays', count, owners: ownersIn(path, field, count) };
   }
-  const pictures = isFolder(path) || isSure ? listPicturesIn(path, field, isSure) : undefined;
+  const pictures =
+    isFolder(path) || isSure ? withEngineErrors(() => listPictures(path, field, !isSure)) : undefined;
   return pictures && { kind: 'images', count: pictures.count, owners: pictures.units };
 }
 

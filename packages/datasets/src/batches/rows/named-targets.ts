@@ -1,7 +1,7 @@
 /** Arrays in a run that names its classes: the integers of `targets.npy` become the indices of those classes. */
 import { EngineError, namesInWords } from '@murmuration/base';
 import type { ValueInfo } from '@murmuration/graph';
-import { engineErrorOf } from '../../errors.ts';
+import { withEngineErrors } from '../../errors.ts';
 import { readClassNames } from '../../images/class-numbers.ts';
 import { createLabelMatcher } from '../../images/named-classes.ts';
 import type { NamedClasses } from '../../images/pictures.ts';
@@ -24,17 +24,13 @@ function createIndexer(
   folder: string,
   { named, ignored }: NamedArraysInit,
 ): (label: number) => number | undefined {
-  try {
-    const match = createLabelMatcher(named, { listed: readClassNames([folder]), isNumeric: true });
-    const known = new Map<number, number>(ignored === undefined ? [] : [[ignored, ignored]]);
-    return (label) => {
-      const index = known.get(label) ?? match(String(label)).index;
-      if (index !== undefined && known.size < cachedLabelsMax) known.set(label, index);
-      return index;
-    };
-  } catch (error) {
-    throw engineErrorOf(error);
-  }
+  const match = createLabelMatcher(named, { listed: readClassNames([folder]), isNumeric: true });
+  const known = new Map<number, number>(ignored === undefined ? [] : [[ignored, ignored]]);
+  return (label) => {
+    const index = known.get(label) ?? match(String(label)).index;
+    if (index !== undefined && known.size < cachedLabelsMax) known.set(label, index);
+    return index;
+  };
 }
 
 /** As `openArrays`. The scan before training throws `EngineError` `bad-data-path` for a label without a class. */
@@ -42,7 +38,7 @@ export function openNamedArrays(folder: string, init: NamedArraysInit): readonly
   const { inputs, rules, named } = init;
   const [targets] = [...rules].find(([, rule]) => rule.classes !== undefined) ?? [];
   if (targets === undefined) return openArrays(folder, inputs, rules);
-  const indexOf = createIndexer(folder, init);
+  const indexOf = withEngineErrors(() => createIndexer(folder, init));
   const rule = ruleOf(
     `a label for one of the run's classes (${namesInWords(named.names)}; see --map-class)`,
     (label) => indexOf(label) !== undefined,

@@ -4,9 +4,9 @@ import { EngineError, type SettingsOf } from '@murmuration/base';
 import type { ValueInfo } from '@murmuration/graph';
 import { isHeld } from '@murmuration/system';
 import { pictureSide } from '../../defaults.ts';
-import { engineErrorOf } from '../../errors.ts';
+import { withEngineErrors } from '../../errors.ts';
 import type { Frame, Pixels } from '../../images/decode.ts';
-import { listPictures, openPictures } from '../../images/open-pictures.ts';
+import { openPictures } from '../../images/open-pictures.ts';
 import type { NamedClasses, Pictures } from '../../images/pictures.ts';
 import type { InputArray } from '../inputs.ts';
 import type { UnitField } from '../unit-samples.ts';
@@ -67,11 +67,7 @@ export function pictureColumnOf(pictures: Pick<Pictures, 'count' | 'read'>, inpu
     sample: input.channelsFirst ? [channels, height, width] : [height, width, channels],
     rowBytes: height * width * channels,
     async read(row, values, at) {
-      try {
-        writePicture(await pictures.read(row), input, values, at);
-      } catch (error) {
-        throw engineErrorOf(error);
-      }
+      writePicture(await withEngineErrors(() => pictures.read(row)), input, values, at);
     },
   };
 }
@@ -100,13 +96,10 @@ function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): 
         return Buffer.concat(found);
       },
       expect: (row) => pictures.expect(row),
-      warnings: () => pictures.warnings().catch((error: unknown) => Promise.reject(engineErrorOf(error))),
+      warnings: () => withEngineErrors(() => pictures.warnings()),
       async scan() {
-        try {
-          return (await pictures.check()).map(({ index, problem }) => ({ row: index, problem }));
-        } catch (error) {
-          throw engineErrorOf(error);
-        }
+        const bad = await withEngineErrors(() => pictures.check());
+        return bad.map(({ index, problem }) => ({ row: index, problem }));
       },
     },
     {
@@ -118,30 +111,13 @@ function columnsOf(pictures: Pictures, input: PictureInput, target: ValueInfo): 
       sample: (target.shape ?? []).slice(1) as readonly number[],
       rowBytes: isWide ? 8 : 4,
       read(row, values, at) {
-        try {
-          const number = pictures.classOf(row);
-          if (!sets) values[at] = isWide ? BigInt(number) : number;
-          else (values as Float32Array).fill(0, at, at + pictures.classes.length);
-          for (const index of sets?.[number] ?? []) values[at + index] = 1;
-        } catch (error) {
-          throw engineErrorOf(error);
-        }
+        const number = withEngineErrors(() => pictures.classOf(row));
+        if (!sets) values[at] = isWide ? BigInt(number) : number;
+        else (values as Float32Array).fill(0, at, at + pictures.classes.length);
+        for (const index of sets?.[number] ?? []) values[at + index] = 1;
       },
     },
   ];
-}
-
-/** As `listPictures`; unless `isSure`, only of a folder that has mostly pictures. Throws `EngineError`. */
-export function listPicturesIn(
-  path: string,
-  unit: UnitField,
-  isSure: boolean,
-): Pick<Pictures, 'count' | 'units'> | undefined {
-  try {
-    return listPictures(path, unit, !isSure);
-  } catch (error) {
-    throw engineErrorOf(error);
-  }
 }
 
 /**
@@ -168,14 +144,12 @@ export async function openPictureColumns(
         `inputs: ${others.map(({ name, type, shape }) => `${name} ${type} [${shape}]`).join(', ') || 'none'}.`,
       { code: 'bad-data-path', path },
     );
-  try {
-    const classes = rules.get(target.name)?.classes;
-    const frame = { ...input.frame, resize };
-    const pictures = await openPictures({ path, frame, classes, named, unit }, pixelRange);
-    if (pictures) return columnsOf(pictures, input, target);
-  } catch (error) {
-    throw engineErrorOf(error);
-  }
+  const classes = rules.get(target.name)?.classes;
+  const frame = { ...input.frame, resize };
+  const pictures = await withEngineErrors(() =>
+    openPictures({ path, frame, classes, named, unit }, pixelRange),
+  );
+  if (pictures) return columnsOf(pictures, input, target);
   throw new EngineError(
     `No images or arrays found in ${path}. Provide images (a folder for each class, a CSV file with file and ` +
       'label, or IDX files) or one .npy file for each model input.',

@@ -3,7 +3,7 @@
 import { textSettingsOf } from '@murmuration/base';
 import { type StudyMaterial, unlearned } from '@murmuration/recipe/ingredients';
 import { examplesMax } from '../../defaults.ts';
-import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
+import { writeRows } from '../../sampling/sampler.ts';
 import { readStudy } from '../../study/read-study.ts';
 import { createInput, type Inputs } from '../inputs.ts';
 import type { SampleFiles } from '../reader.ts';
@@ -15,7 +15,7 @@ import { reportAsStudied } from './text-report.ts';
 type Init = SampleFiles & { readonly context: number };
 
 function fill(inputs: Inputs, samples: readonly Uint32Array[], ignored: number | undefined): void {
-  const [tokens, targets] = [inputs.tokens?.data as TokenArray, inputs.targets?.data as TokenArray];
+  const [tokens, targets] = [inputs.tokens?.data as BigInt64Array, inputs.targets?.data as BigInt64Array];
   writeRows(samples, { tokens, targets, columns: inputs.tokens?.shape[1] as number, ignored });
 }
 
@@ -105,26 +105,22 @@ export async function withStudyMaterial(data: RunData, init: Init): Promise<RunD
     const length = Math.min(examplesMax, material.passages + material.conversations);
     return { ...none, trained: Array.from({ length }, (_, at) => material.sampleAt(order.seed, at)) };
   };
-  const training = data.report?.training;
-  if (obstacle && data.report && training)
-    return {
-      ...data,
-      batches,
-      examples,
-      report: { ...data.report, training: { ...training, studyObstacle: obstacle } },
-    };
-  if (!own || !data.report || !training) return { ...data, batches, examples };
+  const measured = { ...data, batches, examples };
+  const { report } = data;
+  if (!report?.training) return measured;
+  const { training } = report;
+  if (obstacle)
+    return { ...measured, report: { ...report, training: { ...training, studyObstacle: obstacle } } };
+  if (!own) return measured;
   return {
-    ...data,
-    batches,
-    examples,
+    ...measured,
     source: ({ seed, position }) => sourceOf(own, init, seed, position),
     tokenFile() {
       const file = data.tokenFile?.();
       return file && { ...file, samples: 'given' };
     },
     report: {
-      ...data.report,
+      ...report,
       training: {
         ...reportAsStudied(training, own),
         studiedFiles: own.files,

@@ -5,7 +5,7 @@ import {
   type EvaluationWindow,
   evaluationWindows,
 } from '../../sampling/evaluation.ts';
-import { planSamples } from '../../sampling/sample-plan.ts';
+import { isEmpty, planSamples } from '../../sampling/sample-plan.ts';
 import type { EvaluationRequest } from '../samples.ts';
 import { misfitsOf } from './text-report.ts';
 
@@ -20,7 +20,7 @@ export function evaluationBatches(stream: TokenStream, options: TextEvaluation):
   const plan = planSamples(stream, { context, ignored });
   const { skipped, truncated } = plan.conversations;
   const misfits = misfitsOf(plan.conversations, context).join('; ');
-  if (plan.starts.length === 0 && plan.text.length < 2) {
+  if (isEmpty(plan)) {
     const isHeldOut = part === 'held-out';
     const cause =
       misfits ||

@@ -2,7 +2,7 @@
 
 import type { TokenStream } from '@murmuration/recipe/ingredients';
 import { examplesMax, exampleTokensMax } from '../../defaults.ts';
-import { planSamples } from '../../sampling/sample-plan.ts';
+import { isEmpty, planSamples } from '../../sampling/sample-plan.ts';
 import { createSampler, type SamplerOptions } from '../../sampling/sampler.ts';
 
 /** As `SampleSource.sequences` gives them. */
@@ -22,7 +22,7 @@ type Order = Omit<SamplerOptions, 'batch'>;
 /** A whole pass if that is short, else the samples before `position`. */
 function draw(stream: TokenStream | undefined, order: Order): Samples {
   const plan = stream && (order.plan ?? planSamples(stream, order));
-  if (!stream || !plan || (plan.starts.length === 0 && plan.text.length < 2)) return [];
+  if (!stream || !plan || isEmpty(plan)) return [];
   const { windows, tokens } = createSampler(stream, { ...order, plan, batch: 1 });
   const batch = Math.min(windows, examplesMax, Math.ceil((exampleTokensMax * windows) / tokens));
   const position = batch === windows ? 0 : Math.max(0, (order.position ?? 0) - batch);

@@ -5,7 +5,7 @@ import type { TokenStream } from '@murmuration/recipe/ingredients';
 import { type MaskedStream, type Masks, maskedStream } from '@murmuration/recipe/ingredients';
 import { fewPrivacyUnits } from '@murmuration/recipe/presets';
 import type { Tokenizer } from '@murmuration/tokenizer';
-import { type ConversationFit, planSamples, type SamplePlan } from '../../sampling/sample-plan.ts';
+import { type ConversationFit, isEmpty, planSamples, type SamplePlan } from '../../sampling/sample-plan.ts';
 import { createSampler } from '../../sampling/sampler.ts';
 import type { TextSamplesReport } from '../reports.ts';
 import type { TextCorpus } from './corpus.ts';
@@ -66,8 +66,6 @@ const reportAsMasked = (
   masked: { repeatedTokens },
   warnings: [...report.warnings, ...(learnsRepeats ? [repeatsLearned] : [])],
 });
-
-const isEmpty = ({ starts, text }: SamplePlan): boolean => starts.length === 0 && text.length < 2;
 
 export interface PlannedText {
   /** The training stream with the masks of `loss`. */

@@ -10,7 +10,7 @@ import {
 import type { TokenStream } from '@murmuration/recipe/ingredients';
 import { filesRead } from '../../corpus/files-read.ts';
 import { beyondTokenBytes, evaluationContextMax, smallBytesMax } from '../../defaults.ts';
-import { createSampler, type TokenArray } from '../../sampling/sampler.ts';
+import { createSampler } from '../../sampling/sampler.ts';
 import { withCheckedSamples } from '../checked-samples.ts';
 import type { InputValues } from '../inputs.ts';
 import type { SampleFiles, SampleReader } from '../reader.ts';
@@ -183,7 +183,7 @@ export async function readTextData(init: TextDataInit): Promise<RunData> {
         },
         sequences: sampler.sequences,
         fill({ tokens, targets }) {
-          sampler.fill((tokens?.data ?? spare) as TokenArray, (targets?.data ?? spare) as TokenArray);
+          sampler.fill((tokens?.data ?? spare) as BigInt64Array, (targets?.data ?? spare) as BigInt64Array);
         },
       };
     },

@@ -2,7 +2,7 @@ import { EngineError } from '@murmuration/base';
 import type { TokenStream } from '@murmuration/recipe/ingredients';
 import type { Units } from '../../corpus/choose-units.ts';
 import { fittingLength, lastAtMost } from '../../sampling/sample-plan.ts';
-import { type TokenArray, writeRows } from '../../sampling/sampler.ts';
+import { writeRows } from '../../sampling/sampler.ts';
 import { fillerTarget, type UnitData } from '../unit-samples.ts';
 
 /**
@@ -72,7 +72,7 @@ export function textUnits(
       const stretches = stretchesOf(begins[unit] as number, begins[unit + 1] as number);
       const [tokens, targets] = [inputs.tokens, inputs.targets].map((input) =>
         input ? input.data.subarray(place * context, (place + 1) * context) : spare,
-      ) as [TokenArray, TokenArray];
+      ) as [BigInt64Array, BigInt64Array];
       while (stretches.length > 0) {
         const chosen = stretches.length > 1 ? Math.floor(random() * stretches.length) : 0;
         const sample = sampleOf(stretches.splice(chosen, 1)[0] as Stretch, random);
