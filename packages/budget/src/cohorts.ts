@@ -5,7 +5,7 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Collection, collectionIds, related } from './collections.ts';
+import { type Collection, collectionIds, type Edge, reach, related, touchingIn } from './collections.ts';
 import { namesOf, overlapWith } from './data-paths.ts';
 import { JsonLines } from './json-lines.ts';
 import { unlinkedPaths } from './protected-paths.ts';
@@ -66,19 +66,6 @@ export interface Cohort {
   readonly links: readonly Link[];
 }
 
-type Edge = readonly [string, string];
-
-/** All that edges lead to, in either direction, without passing one that is `barred`. */
-function reach(from: Iterable<string>, edges: readonly Edge[], barred = new Set<string>()): Set<string> {
-  const found = new Set([...from].filter((id) => !barred.has(id)));
-  for (const id of found)
-    for (const [one, two] of edges) {
-      const next = one === id ? two : two === id ? one : undefined;
-      if (next !== undefined && !barred.has(next)) found.add(next);
-    }
-  return found;
-}
-
 export function cohortOf({ ledger, collections, marks, paths, own, isNew }: CohortInit): Cohort {
   const links = collections.flatMap(({ id }) =>
     linksOf(ledger, id)
@@ -87,7 +74,7 @@ export function cohortOf({ ledger, collections, marks, paths, own, isNew }: Coho
   );
   const edges = (kind: 'same' | 'other'): readonly Edge[] =>
     links.flatMap((link) => (link[kind] ?? []).map((id) => [link.id, id] as const));
-  const touching = collections.flatMap(({ id, touched }) => touched.map((each) => [id, each] as const));
+  const touching = touchingIn(collections);
   const matched = new Set(related(collections, marks).map(({ id }) => id));
   const unmatched = (ids: Iterable<string>): readonly string[] =>
     [...new Set(ids)].filter((id) => !matched.has(id)).sort();

@@ -57,15 +57,30 @@ export function writeCollection(ledger: string, { id, marks, touched }: Collecti
   flushFolderSync(ledger);
 }
 
+export type Edge = readonly [string, string];
+
+/** All that edges lead to, in either direction, without passing one that is `barred`. */
+export function reach(
+  from: Iterable<string>,
+  edges: readonly Edge[],
+  barred = new Set<string>(),
+): Set<string> {
+  const found = new Set([...from].filter((id) => !barred.has(id)));
+  for (const id of found)
+    for (const [one, two] of edges) {
+      const next = one === id ? two : two === id ? one : undefined;
+      if (next !== undefined && !barred.has(next)) found.add(next);
+    }
+  return found;
+}
+
+export const touchingIn = (collections: readonly Collection[]): readonly Edge[] =>
+  collections.flatMap(({ id, touched }) => touched.map((each) => [id, each] as const));
+
 /** Those that are of the same data, and all that hang together with them. */
 export function related(collections: readonly Collection[], marks: BigUint64Array): readonly Collection[] {
-  const found = new Set(collections.filter((each) => areSameData(marks, each.marks)).map(({ id }) => id));
-  for (let before = -1; before < found.size;) {
-    before = found.size;
-    for (const { id, touched } of collections)
-      if (found.has(id) || touched.some((other) => found.has(other)))
-        for (const each of [id, ...touched]) found.add(each);
-  }
+  const same = collections.filter((each) => areSameData(marks, each.marks)).map(({ id }) => id);
+  const found = reach(same, touchingIn(collections));
   return collections.filter(({ id }) => found.has(id));
 }
 

@@ -4,14 +4,8 @@ import { copiesIn, linksOf } from './cohorts.ts';
 import { readCollections } from './collections.ts';
 import { namesOf } from './data-paths.ts';
 import { diskError } from './errors.ts';
-import {
-  findByBytes,
-  guaranteesIn,
-  type ProtectedPath,
-  pathsWithSameBytes,
-  protectedPaths,
-  unlinkedPaths,
-} from './protected-paths.ts';
+import { findCopy } from './fingerprints.ts';
+import { findByBytes, type ProtectedPath, protectedLines, unlinkedPaths } from './protected-paths.ts';
 import { keepSketch, nameOf, readSketch, type Sketch, versionsIn } from './sketch-files.ts';
 
 /** The files and folders that change when a ledger protects more data. */
@@ -21,17 +15,20 @@ export const protectionFiles = (ledger: string): readonly string[] =>
 /** All methods throw `BudgetError` `disk`. */
 export class ProtectedContents {
   readonly #ledger: string;
-  /** The newest first. */
+  /** Each once, with its last guarantee; the newest first. */
   readonly paths: readonly ProtectedPath[];
 
   constructor(ledger: string) {
     this.#ledger = ledger;
-    this.paths = protectedPaths(ledger);
+    const lines = protectedLines(ledger).read();
+    this.paths = [...new Map(lines.map(({ path, privacy }) => [path, { path, privacy }])).values()].reverse();
   }
 
   /** All that were ever given, in words. */
   get guarantees(): readonly string[] {
-    return guaranteesIn(this.#ledger);
+    return protectedLines(this.#ledger)
+      .read()
+      .map(({ privacy }) => privacy);
   }
 
   /** Paths that were protected before ledgers had sketches. */
@@ -49,8 +46,11 @@ export class ProtectedContents {
     );
   }
 
+  /** The protected paths that had a file with the bytes of one among the data, wherever they are now. */
   pathsWithSameBytes(data: readonly string[]): readonly string[] {
-    return pathsWithSameBytes(this.#ledger, data);
+    return protectedLines(this.#ledger)
+      .read()
+      .flatMap(({ path, files }) => (findCopy(data, new Set(files)) ? [path] : []));
   }
 
   /** Keeps one sketch for these paths together. */

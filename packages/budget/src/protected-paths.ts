@@ -26,7 +26,7 @@ interface Line extends Omit<ProtectedPath, 'copy'> {
   readonly phrases?: readonly number[];
 }
 
-const linesIn = (ledger: string): JsonLines<Line> =>
+export const protectedLines = (ledger: string): JsonLines<Line> =>
   new JsonLines<Line>(join(ledger, 'protected.jsonl'), {
     isValid: ({ path, privacy }) => typeof path === 'string' && typeof privacy === 'string',
     remedy:
@@ -39,7 +39,7 @@ export function noteProtected(ledger: string, data: readonly string[], guarantee
   const contents = { files: fingerprintsOf(data), phrases: phraseSampleOf(data) };
   try {
     mkdirSync(ledger, { recursive: true, mode: 0o700 });
-    linesIn(ledger).include(
+    protectedLines(ledger).include(
       namesOf(data).map((path, index) => ({ path, privacy, ...(index === 0 ? contents : { files: [] }) })),
     );
   } catch (error) {
@@ -63,7 +63,7 @@ export function findByBytes(
   data: readonly string[],
   countsPhrases: (path: string, file: string) => boolean,
 ): ProtectedPath | undefined {
-  const lines = linesIn(ledger).read().toReversed();
+  const lines = protectedLines(ledger).read().toReversed();
   if (lines.length === 0) return undefined;
   const overlaps = overlapWith(data);
   const found = lines.find(({ path }) => overlaps(path));
@@ -79,29 +79,8 @@ export function findByBytes(
   return undefined;
 }
 
-/** The protected paths that had a file with the bytes of one among the data, wherever they are now. */
-export const pathsWithSameBytes = (ledger: string, data: readonly string[]): readonly string[] =>
-  linesIn(ledger)
-    .read()
-    .flatMap(({ path, files }) => (findCopy(data, new Set(files)) ? [path] : []));
-
-/** Each path once, with its last guarantee. */
-export const protectedPaths = (ledger: string): readonly ProtectedPath[] =>
-  [
-    ...new Map(
-      linesIn(ledger)
-        .read()
-        .map(({ path, privacy }) => [path, { path, privacy }]),
-    ).values(),
-  ].reverse();
-
-export const guaranteesIn = (ledger: string): readonly string[] =>
-  linesIn(ledger)
-    .read()
-    .map(({ privacy }) => privacy);
-
 /** Paths that 0.5.0 protected: it did not record which collection came from them. */
 export const unlinkedPaths = (ledger: string): readonly string[] =>
-  linesIn(ledger)
+  protectedLines(ledger)
     .read()
     .flatMap(({ path, files }) => (files ? [] : [path]));
