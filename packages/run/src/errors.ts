@@ -49,3 +49,9 @@ export class RunError extends FactError<
 > {}
 
 export const badOption = (message: string): RunError => new RunError(message, { code: 'bad-option' });
+
+/** For what only a founder can do, such as `amend a run`. */
+export const notFounder = (action: string, directory: string, peer: string): RunError =>
+  badOption(
+    `Only a founder can ${action}. ${directory} belongs to ${peer}, which is not a founder. Use a founder's data directory.`,
+  );

@@ -168,7 +168,7 @@ export { openChat } from './chat/open-chat.ts';
 
 // Use: evaluate, predict, generate and export.
 
-export type { PastAmendment } from './audit/amendments-of.ts';
+export type { PastAmendment } from './audit/amendment-plan.ts';
 export { countClasses } from './prepare/count-classes.ts';
 export { evaluateAllSites } from './use/all-sites/evaluate-all-sites.ts';
 export type { AllSitesOptions, AllSitesResults } from './use/all-sites/results.ts';

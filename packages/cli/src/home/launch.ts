@@ -15,7 +15,6 @@ import {
   launchMs,
   launchPollMs,
   noteAddress,
-  problemOf,
   RunList,
 } from '@murmuration/page';
 import { stateFolder } from '@murmuration/peer';
@@ -51,7 +50,6 @@ async function serve(folder: string, { listen }: LaunchOptions): Promise<void> {
     ...listen,
     actions: homeActions(runs, join(folder, 'new'), quit.resolve),
     dashboardOf: (id) => runs.get(id).dashboard(),
-    problemOf,
   });
   const signals = stopOnSignals(quit.resolve, undefined, () => true);
   // Its launcher may have gone.

@@ -70,8 +70,6 @@ export class RunList {
   }
 
   #at(id: string): ManagedRun {
-    const run = this.#runs.get(id) ?? new ManagedRun(join(this.#folder, id));
-    this.#runs.set(id, run);
-    return run;
+    return this.#runs.getOrInsertComputed(id, () => new ManagedRun(join(this.#folder, id)));
   }
 }

@@ -15,14 +15,14 @@ import {
 } from '@murmuration/system/web';
 import { homePortDefault, ticketMs } from '../defaults.ts';
 import { type Dashboard, fileRoutes, listen, type Page } from '../page.ts';
-import { type HomeActions, homeFields, type Problem } from './requests.ts';
+import { problemOf } from './problem.ts';
+import { type HomeActions, homeFields } from './requests.ts';
 
 interface HomeInit {
   readonly host?: string | undefined;
   readonly port?: number | undefined;
   readonly actions: HomeActions;
   dashboardOf(run: string): Promise<Dashboard>;
-  problemOf(error: unknown): Problem;
 }
 
 async function act(actions: HomeActions, asked: string, exchange: Exchange): Promise<Response> {
@@ -48,7 +48,6 @@ export async function createHome({
   port,
   actions,
   dashboardOf,
-  problemOf,
 }: HomeInit): Promise<Page> {
   // Such a name may resolve to any address.
   if (!isLoopback(host) || host.endsWith('.localhost'))

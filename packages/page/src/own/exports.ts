@@ -43,7 +43,7 @@ function requestOf(stem: string, asked: Asked): ExportRequest {
   return { format, path, replaces: asked.replaces === true };
 }
 
-export async function openExports(store: string, stem: string = store): Promise<Exports> {
+export async function openExports(store: string, stem: string): Promise<Exports> {
   const worker = createWorker(store);
   let choices: readonly ExportChoice[] | undefined;
   let isLooking = false;

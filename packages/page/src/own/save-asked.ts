@@ -23,11 +23,6 @@ const problems: Readonly<Record<string, string>> = {
   ENOSPC: 'the disk is full. Free up space, or choose a folder on another disk.',
 };
 
-function toldOf(path: string, error: unknown): unknown {
-  const problem = problems[(error as NodeJS.ErrnoException).code ?? ''];
-  return problem ? new Refusal(`${path}: ${problem}`, { status: 409 }, { cause: error }) : error;
-}
-
 function kindOf({ format, path }: ExportRequest): SaveModelOptions['kind'] {
   if (format !== 'adapter') return format;
   return /\.gguf$/i.test(path) ? 'gguf-adapter' : 'peft';
@@ -49,6 +44,7 @@ export async function saveAsked(
     const next = steps && (steps.ollamaCreate ?? `llama-cli -m ${quoted(path)}`);
     return { path, round: `${round}`, ...(next && { next }), ...steps };
   } catch (error) {
-    throw toldOf(path, error);
+    const problem = problems[(error as NodeJS.ErrnoException).code ?? ''];
+    throw problem ? new Refusal(`${path}: ${problem}`, { status: 409 }, { cause: error }) : error;
   }
 }

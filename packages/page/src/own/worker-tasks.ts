@@ -12,7 +12,7 @@ import {
   temperatureDefault as temperature,
   trainPersonal,
 } from '@murmuration/run';
-import { CliError, stopOnSignals } from '@murmuration/system/command';
+import { badOption, stopOnSignals } from '@murmuration/system/command';
 import { Refusal, type RefusalFacts } from '@murmuration/system/web';
 import { type Prompt, promptOfText, type WriteOptions } from '@murmuration/training';
 import type { ChatPiece, ChatRequest } from '../actions.ts';
@@ -114,10 +114,7 @@ function failureOf(error: unknown): { readonly error: string; readonly facts: Re
 
 /** Runs the parent's tasks until the parent ends. */
 export async function runTasks(store: string): Promise<void> {
-  if (!process.channel)
-    throw new CliError('--worker is only for processes that the dashboard starts. Omit it.', {
-      code: 'bad-option',
-    });
+  if (!process.channel) throw badOption('--worker is only for processes that the dashboard starts. Omit it.');
   const send = (message: FromWorker): void => void process.send?.(message);
   const open = new Map<number, AbortController>();
   let loaded: { readonly model: NewestModel; readonly personal: boolean } | undefined;

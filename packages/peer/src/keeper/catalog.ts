@@ -221,4 +221,8 @@ export class Catalog {
   close(): void {
     this.store.close();
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }

@@ -27,12 +27,11 @@ import {
   whyUnamendable,
 } from '@murmuration/protocol';
 import { matchingSuccessor } from '@murmuration/session';
-import type { Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store';
+import { readStore, type Store } from '@murmuration/store';
 import { removeFile } from '@murmuration/system';
 import { toString as toText } from 'uint8arrays/to-string';
 import type { AmendmentPlan } from '../audit/amendment-plan.ts';
-import { badOption, RunError } from '../errors.ts';
+import { badOption, notFounder, RunError } from '../errors.ts';
 import { noteSuccessor, openSpare } from '../govern/spare-key.ts';
 import { linkOf } from '../join/current-link.ts';
 import { formatRunWord } from '../join/link-word.ts';
@@ -68,10 +67,7 @@ function checkFounder(store: Store, run: RunConfig, runId: Cid): void {
   const { directory, identity } = store;
   const reason = whyUnamendable(run);
   if (reason) throw badOption(`Cannot amend this run: ${reason}. Create a new run.`);
-  if (!run.founders.includes(identity.peer))
-    throw badOption(
-      `Only a founder can amend a run. ${directory} belongs to ${identity.peer}, which is not a founder. Use a founder's data directory.`,
-    );
+  if (!run.founders.includes(identity.peer)) throw notFounder('amend a run', directory, identity.peer);
   const { signed } = ownAmendment(directory, runId);
   if (signed) throw alreadySigned(signed);
   if (storedSuccessions(store).some((each) => each.run === runId && hasQuorum(each, run)))

@@ -1,6 +1,5 @@
 /** The optimizer's settings that the planner derived from others, and that must follow them in an amendment. */
-import type { RunConfig } from '@murmuration/base';
-import { skippedRoundsOf } from '@murmuration/base';
+import { type RunConfig, skippedRoundsOf } from '@murmuration/base';
 import { needsLastRound, roundsMax, scheduleOf } from '../create/schedule.ts';
 import type { RunSettings } from '../create/settings.ts';
 

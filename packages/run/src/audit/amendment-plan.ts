@@ -1,6 +1,5 @@
 /** What an amendment changes, for whoever signs it, accepts it or reads the ledger. */
-import type { PeerId, RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base';
+import { type Cid, genesisHeightOf, type PeerId, type RunConfig } from '@murmuration/base';
 import { differencesOf, type SettingChange } from '@murmuration/protocol';
 
 /** The effects of an amendment: changed settings, roll-back, exclusions and a new secret. */
@@ -31,3 +30,24 @@ export const planOf = (run: RunConfig, successor: RunConfig): AmendmentPlan => (
   excluded: successor.follows?.excluded ?? [],
   newSecret: successor.follows?.secret !== run.follows?.secret,
 });
+
+/** An amendment that has taken effect. */
+export interface PastAmendment extends AmendmentPlan {
+  /** The successor's id. */
+  readonly runId: Cid;
+}
+
+/** Between the runs of a chain, the oldest first. Each lists only the exclusions that it adds. */
+export const amendmentsOf = (
+  chain: readonly { readonly run: RunConfig; readonly runId: Cid }[],
+): readonly PastAmendment[] =>
+  chain.flatMap(({ run, runId }, at) => {
+    const before = chain[at - 1]?.run;
+    if (!before) return [];
+    const plan = planOf(before, run);
+    return {
+      ...plan,
+      runId,
+      excluded: plan.excluded.filter((peer) => !before.follows?.excluded.includes(peer)),
+    };
+  });

@@ -88,42 +88,38 @@ export function contributionsOf({
 }
 
 /** Adds rounds up, peer by peer. */
-export interface Summary {
-  add(block: AuditedBlock): void;
-  /** Who brought most tokens first. */
-  peers(): readonly PeerSummary[];
-}
+export class Summary {
+  readonly #peers = new Map<PeerId, PeerSummary>();
+  #tokensOfAll = 0;
 
-export function createSummary(): Summary {
-  const peers = new Map<PeerId, PeerSummary>();
-  let tokensOfAll = 0;
-  return {
-    add(audited) {
-      const { height } = audited.block;
-      for (const { author, tokens, blobBytes, share, clip, judged } of contributionsOf(audited)) {
-        const before = peers.get(author);
-        tokensOfAll += tokens;
-        peers.set(author, {
-          peer: author,
-          rounds: (before?.rounds ?? 0) + (before?.last === height ? 0 : 1),
-          first: before?.first ?? height,
-          last: height,
-          tokens: (before?.tokens ?? 0) + tokens,
-          tokensShare: 0,
-          weight: (before?.weight ?? 0) + share,
-          clipped: (before?.clipped ?? 0) + (clip < 1 ? 1 : 0),
-          bytes: (before?.bytes ?? 0) + blobBytes,
-          ...(judged && { judged }),
-        });
-      }
-    },
-    peers: () =>
-      [...peers.values()]
-        .map((peer) => ({
-          ...peer,
-          tokensShare: peer.tokens / tokensOfAll,
-          weight: peer.weight / peer.rounds,
-        }))
-        .sort((a, b) => b.tokens - a.tokens),
-  };
+  add(audited: AuditedBlock): void {
+    const { height } = audited.block;
+    for (const { author, tokens, blobBytes, share, clip, judged } of contributionsOf(audited)) {
+      const before = this.#peers.get(author);
+      this.#tokensOfAll += tokens;
+      this.#peers.set(author, {
+        peer: author,
+        rounds: (before?.rounds ?? 0) + (before?.last === height ? 0 : 1),
+        first: before?.first ?? height,
+        last: height,
+        tokens: (before?.tokens ?? 0) + tokens,
+        tokensShare: 0,
+        weight: (before?.weight ?? 0) + share,
+        clipped: (before?.clipped ?? 0) + (clip < 1 ? 1 : 0),
+        bytes: (before?.bytes ?? 0) + blobBytes,
+        ...(judged && { judged }),
+      });
+    }
+  }
+
+  /** Who brought most tokens first. */
+  peers(): readonly PeerSummary[] {
+    return [...this.#peers.values()]
+      .map((peer) => ({
+        ...peer,
+        tokensShare: peer.tokens / this.#tokensOfAll,
+        weight: peer.weight / peer.rounds,
+      }))
+      .sort((a, b) => b.tokens - a.tokens);
+  }
 }

@@ -16,8 +16,7 @@ import { classSumsIn, deltaLimits, type IndexedDelta, indexDelta } from '@murmur
 import { parametersOf, readModel } from '@murmuration/graph';
 import type { StoredRun } from '@murmuration/peer';
 import { type Contribution, readLedgerEntry } from '@murmuration/protocol';
-import type { SentLine, Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store';
+import { readStore, type SentLine, type Store } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { type DeltaTensor, tensorsIn } from './delta-tensors.ts';

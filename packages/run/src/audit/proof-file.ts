@@ -10,7 +10,6 @@ import {
   shareProofBytesMax,
 } from '@murmuration/protocol';
 import { hashBytes, verifySignature } from '@murmuration/store';
-import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';
 
 const fileError = (file: string, error: unknown): unknown =>
@@ -54,7 +53,7 @@ const components = { hash: hashBytes, verify: verifySignature };
  */
 export async function checkProofFile(file: string): Promise<ProvenShare> {
   const share = checkShareProof(readProofFile(file), components);
-  return { ...share, stateRoot: textOf(share.stateRoot, 'base16') };
+  return { ...share, stateRoot: share.stateRoot.toHex() };
 }
 
 /**

@@ -1,5 +1,4 @@
-import type { PeerId, RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base';
+import { genesisHeightOf, type PeerId, type RunConfig } from '@murmuration/base';
 import type { LedgerSource } from '@murmuration/peer';
 import {
   type AuditedBlock,
@@ -11,10 +10,9 @@ import {
   nameResults,
 } from '@murmuration/protocol';
 import { hashBytes } from '@murmuration/store';
-import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';
-import { amendmentsOf, type PastAmendment } from './amendments-of.ts';
-import { type ContributionLine, contributionsOf, createSummary, type PeerSummary } from './contributions.ts';
+import { amendmentsOf, type PastAmendment } from './amendment-plan.ts';
+import { type ContributionLine, contributionsOf, type PeerSummary, Summary } from './contributions.ts';
 import { evaluationsIn } from './evaluations-in.ts';
 import type { EvaluatedRound, ReleasedRound } from './evaluations-of.ts';
 
@@ -99,7 +97,7 @@ function roundOf(audited: AuditedBlock, told: Told, isOf: (peer: PeerId) => bool
     view,
     block: id,
     proposer,
-    stateRoot: textOf(block.stateRoot, 'base16'),
+    stateRoot: block.stateRoot.toHex(),
     signers,
     contributions,
     changes,
@@ -147,7 +145,7 @@ export async function readLog(options: LogOptions): Promise<Log> {
     const releases = (await evaluationsIn(directory))?.releases ?? [];
     const ledgers = [...(source.chain?.earlier ?? []), source];
     const amendments = amendmentsOf(ledgers);
-    const summary = createSummary();
+    const summary = new Summary();
     let missingUpTo: number | undefined;
     const lacks = (after: number, upTo: number): void => {
       if (upTo > after && upTo >= from && after < to) missingUpTo = upTo;

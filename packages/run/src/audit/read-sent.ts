@@ -1,6 +1,5 @@
 import type { Cid, PeerId } from '@murmuration/base';
-import type { SentLine } from '@murmuration/store';
-import { readStore } from '@murmuration/store';
+import { readStore, type SentLine } from '@murmuration/store';
 
 /** The options of `readSent`. */
 export interface SentOptions {

@@ -2,7 +2,7 @@ import { runDigest } from '@murmuration/base';
 import { storedTranscripts } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { type Findings, openTranscript, readSums, SecureError, summedDataOf } from '@murmuration/secure';
-import { type Store, verifySignature } from '@murmuration/store';
+import { openStore, type Store, verifySignature } from '@murmuration/store';
 import { runOf } from '../run-of.ts';
 
 /**
@@ -31,4 +31,19 @@ export async function storedFindings(
       { code: 'bad-message' },
     );
   return { ...findings, sums: sums.length };
+}
+
+/** How many secure sums are valid and which are still to come, or what is wrong with them. */
+export type SumsVerdict =
+  { readonly valid: number; readonly pending: Findings['pending'] } | { readonly fault: string };
+
+export async function verifySums(directory: string): Promise<SumsVerdict> {
+  using store = openStore({ directory, readOnly: true });
+  try {
+    const { sums = 0, pending = [] } = (await storedFindings(store)) ?? {};
+    return { valid: sums, pending };
+  } catch (error) {
+    if (!(error instanceof SecureError)) throw error;
+    return { fault: error.message };
+  }
 }

@@ -1,5 +1,4 @@
-import type { SentSum } from '@murmuration/store';
-import { readStore } from '@murmuration/store';
+import { readStore, type SentSum } from '@murmuration/store';
 import type { SentReport } from './read-sent.ts';
 
 /** The totals of the egress log by message kind, in the order of `leavingKinds`. */

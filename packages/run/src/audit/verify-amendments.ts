@@ -1,8 +1,6 @@
 /** R601, R602: Whether each run of a chain follows from the one before, as far as that one's ledger is at hand. */
-import type { Cid, PeerId, RunConfig } from '@murmuration/base';
-import { genesisHeightOf, originOf } from '@murmuration/base';
+import { type Cid, genesisHeightOf, originOf, type PeerId, type RunConfig } from '@murmuration/base';
 import { type LedgerSource, type LedgerVerdict, verifyLedger } from '@murmuration/peer';
-import type { LedgerFault } from '@murmuration/protocol';
 import {
   createWalk,
   type Fork,
@@ -10,12 +8,13 @@ import {
   hasQuorum,
   isAuthentic,
   isSameSuccession,
+  type LedgerFault,
   signersOf,
   successionIn,
   successionTo,
 } from '@murmuration/protocol';
 import { hashBytes, verifySignature } from '@murmuration/store';
-import { amendmentsOf, type PastAmendment } from './amendments-of.ts';
+import { amendmentsOf, type PastAmendment } from './amendment-plan.ts';
 
 export interface VerifiedAmendment extends PastAmendment {
   /** The founders and spare keys with a valid signature. */

@@ -2,8 +2,8 @@ import type { Cid, RunConfig } from '@murmuration/base';
 import type { LedgerSource, LedgerVerdict } from '@murmuration/peer';
 import { processUsing } from '@murmuration/store';
 import type { RunLink } from '../join/run-link.ts';
+import type { SumsVerdict } from './stored-findings.ts';
 import type { VerifiedAmendment } from './verify-amendments.ts';
-import type { SumsVerdict } from './verify-sums.ts';
 
 /** The source of a ledger: a data directory, whose peer may be running, or the peers of a link. */
 export type LedgerPlace = { readonly directory: string } | { readonly link: RunLink };
@@ -52,7 +52,7 @@ export async function verify(options: VerifyOptions): Promise<Verification> {
     const chain =
       source.chain && (await (await import('./verify-amendments.ts')).verifyAmendments(source, how));
     const verdict = await verifyLedger(source, how);
-    const { verifySums } = await import('./verify-sums.ts');
+    const { verifySums } = await import('./stored-findings.ts');
     const sums = source.run.sites && 'directory' in options && (await verifySums(options.directory));
     return {
       run: source.run,

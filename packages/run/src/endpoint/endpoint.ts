@@ -5,8 +5,7 @@
 import { createWebServer, isLoopback, makeKey, type Routes } from '@murmuration/system/web';
 import { clientNameOf } from './answers/model-name.ts';
 import { portDefault } from './defaults.ts';
-import type { ModelRoutesInit } from './model-routes.ts';
-import { createModelRoutes } from './model-routes.ts';
+import { createModelRoutes, type ModelRoutesInit } from './model-routes.ts';
 import { refusalOf } from './refusal.ts';
 import { createTranscriptionRoutes, type TranscriptionInit } from './transcription-routes.ts';
 

@@ -2,7 +2,7 @@ import { type PeerId, publicKeyOf, type RunConfig, runDigest } from '@murmuratio
 import type { SavedStatus } from '@murmuration/peer';
 import { type Exclusions, type ExclusionTerms, signExclusion } from '@murmuration/protocol';
 import { readStore } from '@murmuration/store';
-import { RunError } from '../errors.ts';
+import { badOption, notFounder, RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
 /** The options of `exclude`. */
@@ -42,11 +42,7 @@ export async function exclude({ directory, peer, readmit = false }: ExcludeOptio
     const founder = identity.peer;
     const wasEvicted = readmit && readmitVolunteer(store, excluded);
     if (!run.founders.includes(founder) && !wasEvicted)
-      throw new RunError(
-        'Only a founder can exclude or readmit peers. ' +
-          `${directory} belongs to ${founder}, which is not a founder. Use a founder's data directory.`,
-        { code: 'bad-option' },
-      );
+      throw notFounder('exclude or readmit peers', directory, founder);
     if (run.founders.includes(excluded))
       throw new RunError(
         `Cannot exclude ${peer}: it is a founder. ` +
@@ -59,12 +55,8 @@ export async function exclude({ directory, peer, readmit = false }: ExcludeOptio
     if (exclusions.foundersAgainst(excluded).includes(founder) === readmit) {
       checkRoom(exclusions, founder, last === undefined);
       const number = Math.max(Date.now(), (last?.number ?? 0) + 1);
-      const terms = {
-        run: runDigest(runId),
-        founder,
-        peer: excluded,
-      };
-      exclusions.take(signExclusion({ ...terms, state, number }, (message) => identity.sign(message)));
+      const terms = { run: runDigest(runId), founder, peer: excluded, state, number };
+      exclusions.take(signExclusion(terms, (message) => identity.sign(message)));
       writeCommand(directory, 'exclusions', (stored = []) => {
         for (const statement of stored) exclusions.take(statement);
         return exclusions.statementsOf(founder);
@@ -92,9 +84,8 @@ function mayStall(run: RunConfig, last: SavedStatus | undefined, excluded: reado
 
 function checkRoom(exclusions: Exclusions, founder: PeerId, isNew: boolean): void {
   if (isNew && exclusions.countOf(founder) >= exclusions.countMax)
-    throw new RunError(
+    throw badOption(
       `Cannot exclude another peer: this founder has reached the limit of ${exclusions.countMax}. ` +
         'Use a closed run or an allowlist to keep untrusted peers out.',
-      { code: 'bad-option' },
     );
 }

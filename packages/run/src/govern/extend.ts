@@ -1,7 +1,6 @@
-import type { PeerId, RunConfig } from '@murmuration/base';
-import { isStatisticsOnly } from '@murmuration/base';
+import { isStatisticsOnly, type PeerId, type RunConfig } from '@murmuration/base';
 import { readStore } from '@murmuration/store';
-import { RunError } from '../errors.ts';
+import { badOption, notFounder, RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
 /** The options of `extend`. */
@@ -60,17 +59,11 @@ export async function extend({ directory, rounds }: ExtendOptions): Promise<Exte
   return readStore(directory, async (store) => {
     const { run } = await runOf(store);
     if (isStatisticsOnly(run))
-      throw new RunError(
+      throw badOption(
         'Cannot extend the run: its analysis plan trains no model. Create a new run with training = true.',
-        { code: 'bad-option' },
       );
     const founder = store.identity.peer;
-    if (!run.founders.includes(founder))
-      throw new RunError(
-        'Only a founder can change the end of a run. ' +
-          `${directory} belongs to ${founder}, which is not a founder. Use a founder's data directory.`,
-        { code: 'bad-option' },
-      );
+    if (!run.founders.includes(founder)) throw notFounder('change the end of a run', directory, founder);
     const { rounds: before, number, wanted } = knownEnd(store, run);
     const round = store.lastHeight() ?? 0;
     const floor = floorOf(run, rounds);

@@ -1,10 +1,11 @@
-import { DigestError, decodeRunConfig, originOf, type PeerId, publicKeyOf } from '@murmuration/base';
+import { DigestError, originOf, type PeerId, publicKeyOf } from '@murmuration/base';
 import { createInvitation, type InvitedRole, parseInvitation, signInvitation } from '@murmuration/protocol';
 import { readStore } from '@murmuration/store';
-import { RunError } from '../errors.ts';
+import { badOption, notFounder, RunError } from '../errors.ts';
 import { linkOf } from '../join/current-link.ts';
 import { formatRunLink } from '../join/link-url.ts';
 import { parseRunLink } from '../join/parse-link.ts';
+import { storedSettings } from '../run-of.ts';
 
 /** The options of `invite`. */
 export interface InviteOptions {
@@ -64,8 +65,7 @@ export async function invite(options: InviteOptions): Promise<InvitedLink> {
         `The link is for run ${runId}, but ${directory} belongs to ${store.runId ?? 'no run'}. Use the link that \`murmur link\` prints.`,
         { code: 'bad-link' },
       );
-    const settings = await store.getBlob(runId);
-    const run = settings && decodeRunConfig(settings);
+    const run = await storedSettings(store, runId);
     const { identity } = store;
     const isFounder = run?.founders.includes(identity.peer);
     const role = invitation
@@ -73,16 +73,11 @@ export async function invite(options: InviteOptions): Promise<InvitedLink> {
       : (options.role ?? (isFounder ? 'member' : 'guest'));
     const isVolunteer = run?.pools !== undefined && role === 'guest';
     if (isVolunteer && !isFounder && !lastStatus(store)?.roster?.includes(identity.peer))
-      throw new RunError(
+      throw badOption(
         `Only a member can invite volunteers, and the peer of ${directory} is not one. Use a host's data directory.`,
-        { code: 'bad-option' },
       );
     if (!run || !(isFounder || isVolunteer))
-      throw new RunError(
-        `Only a founder can invite ${run?.pools ? 'members' : 'peers'}. ${directory} belongs to ${identity.peer}, which is not a founder. ` +
-          "Use a founder's data directory.",
-        { code: 'bad-option' },
-      );
+      throw notFounder(`invite ${run?.pools ? 'members' : 'peers'}`, directory, identity.peer);
     const unsigned =
       invitation ??
       createInvitation({

@@ -22,7 +22,7 @@ import {
 import { hashBytes, openStore, type Store, verifySignature } from '@murmuration/store';
 import { fromString } from 'uint8arrays/from-string';
 import { toString as toText } from 'uint8arrays/to-string';
-import { RunError } from '../errors.ts';
+import { badOption, notFounder, RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { saveOpening } from './signed-opening.ts';
 import { checkOnce, founderIn, signBy } from './signer.ts';
@@ -78,12 +78,7 @@ export async function recover(options: RecoverOptions): Promise<Recovery> {
   using store = openStore({ directory });
   const { run, runId } = await runOf(store);
   const { peer } = store.identity;
-  if (!run.founders.includes(peer))
-    throw new RunError(
-      `Only a founder can recover a run. ${directory} belongs to ${peer}, which is not a founder. ` +
-        "Use a founder's data directory.",
-      { code: 'bad-option' },
-    );
+  if (!run.founders.includes(peer)) throw notFounder('recover a run', directory, peer);
   // A folder that was put back votes by a new key, and a new opening is how the others learn it at once.
   if (options.opening === undefined && store.isRestored) store.renewVoteKey();
   const view = await viewOf(store, run, runId);
@@ -100,8 +95,14 @@ export async function recover(options: RecoverOptions): Promise<Recovery> {
   const overtaken = signers
     .map((signer) => checkOnce(signer, opening, { signing, isOnChain: hasFork(store, runId) })?.height)
     .find((height) => height !== undefined);
-  const plan = {
-    ...planOf(run, view, opening, overtaken),
+  const plan: RecoveryPlan = {
+    round: opening.height,
+    listed: opening.listed,
+    dropped: view.members.filter((member) => !opening.listed.includes(member)),
+    needed: openersNeeded(run),
+    spares: run.spares?.length ?? 0,
+    signed: opening.signatures.map((entry) => entry.peer),
+    overtaken,
     exposed: (options.spares ?? []).filter((_, index) => spares[index]?.isExposed),
   };
   if (!(await options.confirm(plan))) throw new RunError('Nothing was signed.', { code: 'not-confirmed' });
@@ -167,28 +168,10 @@ export function readOpening(text: string): Uint8Array {
   }
 }
 
-const planOf = (
-  run: RunConfig,
-  view: ReplicaView,
-  opening: Opening,
-  overtaken: number | undefined,
-): Omit<RecoveryPlan, 'exposed'> => ({
-  round: opening.height,
-  listed: opening.listed,
-  dropped: view.members.filter((member) => !opening.listed.includes(member)),
-  needed: openersNeeded(run),
-  spares: run.spares?.length ?? 0,
-  signed: opening.signatures.map(({ peer }) => peer),
-  overtaken,
-});
-
 /** A founder signs only what goes on from what it knows to be final. */
 function checkPlace(run: RunConfig, { final, opens, members }: ReplicaView, opening: Opening): void {
   if (opening.authority !== 'founders')
-    throw new RunError(
-      'Cannot sign the recovery statement: it was made by surviving members, not by founders.',
-      { code: 'bad-option' },
-    );
+    throw badOption('Cannot sign the recovery statement: it was made by surviving members, not by founders.');
   if (opening.fork !== final.block || opening.opened !== opens.opened)
     throw new RunError(
       `The recovery statement continues from round ${opening.height} (${opening.fork}), but this peer's latest certified round is ${final.height} (${final.block}). ${
@@ -217,9 +200,7 @@ function checkSigners(run: RunConfig, opening: Opening, signing: readonly PeerId
       { code: 'bad-option', stranger },
     );
   if (!areSignaturesGood(opening, verifySignature))
-    throw new RunError('The recovery statement has an invalid signature. Ask for it again.', {
-      code: 'bad-option',
-    });
+    throw badOption('The recovery statement has an invalid signature. Ask for it again.');
 }
 
 /** R414: Nobody signs what could become a second history. Founders who go on can still sign. */

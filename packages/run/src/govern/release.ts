@@ -11,11 +11,10 @@ import {
   releaseTextBytesMax,
   signRelease,
 } from '@murmuration/protocol';
-import type { Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store';
+import { readStore, type Store } from '@murmuration/store';
 import type { ReleasedRound } from '../audit/evaluations-of.ts';
 import { resultInWords } from '../audit/result-in-words.ts';
-import { RunError } from '../errors.ts';
+import { badOption, notFounder, RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 
 /** The options of `release`. */
@@ -40,8 +39,7 @@ export interface Release {
   readonly isKept: boolean;
 }
 
-const refuse = (message: string, code: 'bad-option' | 'not-evaluated' | 'held' = 'bad-option'): RunError =>
-  new RunError(message, { code });
+const notEvaluated = (message: string): RunError => new RunError(message, { code: 'not-evaluated' });
 
 /**
  * The results of a state: those that members agreed on, or, of the run's last one, what this founder's peer has measured,
@@ -65,14 +63,13 @@ async function resultsFor(
   }
   if (asked === undefined && newest) return newest;
   if (asked !== undefined && asked > final)
-    throw refuse(`Round ${asked} is not final yet. The latest final round is ${final}.`, 'not-evaluated');
-  throw refuse(
+    throw notEvaluated(`Round ${asked} is not final yet. The latest final round is ${final}.`);
+  throw notEvaluated(
     newest
       ? `Round ${asked} has no agreed evaluation results. ` +
           `Members evaluate every ${every} rounds, and the latest results are for round ${newest.height}.`
       : `There are no agreed evaluation results yet. Members evaluate the shared model every ${every} rounds ` +
           'and report the results with their next contribution.',
-    'not-evaluated',
   );
 }
 
@@ -80,10 +77,7 @@ async function resultsFor(
 function stateOf(store: Store, runId: Cid, { height, values }: AgreedResults): EvaluatedState {
   const [entry] = store.entries(height, 1);
   if (entry?.height !== height)
-    throw refuse(
-      `Cannot release round ${height}: the ledger in this data directory starts after it.`,
-      'not-evaluated',
-    );
+    throw notEvaluated(`Cannot release round ${height}: the ledger in this data directory starts after it.`);
   const { id, tensors } = readLedgerEntry(entry.bytes, runId);
   return { height, block: id, tensors, values };
 }
@@ -95,30 +89,26 @@ async function checkHold(store: Store, run: RunConfig, { height, values }: Evalu
   const own = nameResults(run, values).filter(({ isBeyond }) => isBeyond);
   const [round, beyond] = own.length > 0 ? [height, own] : [held?.round, held?.beyond ?? []];
   if (beyond.length > 0)
-    throw refuse(
+    throw new RunError(
       `Evaluation results of round ${round} miss their limits: ${beyond.map(resultInWords).join('; ')}. ` +
         'Review the model, then record your findings with --reviewed "…"',
-      'held',
+      { code: 'held' },
     );
 }
 
 function checkText(option: 'reviewed' | 'note', text: string): void {
   const { length } = new TextEncoder().encode(text);
   if (length > releaseTextBytesMax)
-    throw refuse(`--${option} must be at most ${releaseTextBytesMax} bytes long, got ${length}.`);
+    throw badOption(`--${option} must be at most ${releaseTextBytesMax} bytes long, got ${length}.`);
 }
 
 function checkFounder({ founders, evaluation }: RunConfig, founder: PeerId, directory: string): void {
   if (!evaluation)
-    throw refuse(
+    throw badOption(
       'Cannot release a model: this run has no evaluation sets. ' +
         'They are chosen when a run is created: `murmur init --evaluation`',
     );
-  if (!founders.includes(founder))
-    throw refuse(
-      'Only a founder can sign or withdraw a release. ' +
-        `${directory} belongs to ${founder}, which is not a founder. Use a founder's data directory.`,
-    );
+  if (!founders.includes(founder)) throw notFounder('sign or withdraw a release', directory, founder);
 }
 
 type Said = Pick<ReleaseTerms, 'height' | 'block' | 'tensors' | 'values' | 'state' | 'reviewed' | 'note'>;
@@ -143,7 +133,7 @@ function withdrawalOf(releases: ReleasedStates, founder: PeerId, round: number |
   const isOwn = ({ signers }: ReleasedState): boolean => signers.some((signer) => signer.founder === founder);
   const found = releases.list().find((one) => isOwn(one) && (round ?? one.height) === one.height);
   if (!found)
-    throw refuse(`This founder has not released ${round === undefined ? 'anything' : `round ${round}`}.`);
+    throw badOption(`This founder has not released ${round === undefined ? 'anything' : `round ${round}`}.`);
   const { height, block, tensors, values } = found;
   return { height, block, tensors, values, state: 'withdrawn', reviewed: '', note: '' };
 }

@@ -3,7 +3,7 @@ import type { PeerId } from '@murmuration/base';
 import { areSignaturesGood, parseOpening } from '@murmuration/protocol';
 import { verifySignature } from '@murmuration/store';
 import { toString as toText } from 'uint8arrays/to-string';
-import { RunError } from '../errors.ts';
+import { badOption, RunError } from '../errors.ts';
 import { type RecoveryPlan, readOpening } from './recover.ts';
 import { checkOnce, signBy } from './signer.ts';
 import { openSpare } from './spare-key.ts';
@@ -38,9 +38,8 @@ export async function signWithSpare({ spare, opening: text, confirm }: SpareOpti
   const opening = parseOpening(bytes);
   const { authority, signatures, height, listed } = opening;
   if (authority !== 'founders' || signatures.length === 0 || !areSignaturesGood(opening, verifySignature))
-    throw new RunError(
+    throw badOption(
       'The recovery statement has no valid signature of a founder. Ask a founder to create it with `murmur recover`.',
-      { code: 'bad-option' },
     );
   checkOnce(signer, opening);
   const plan = { round: height, listed, signed: signatures.map(({ peer }) => peer) };

@@ -1,7 +1,6 @@
 import type { Cid } from '@murmuration/base';
 import { type Checkpoint, readLedgerEntry } from '@murmuration/protocol';
-import type { Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store';
+import { readStore, type Store } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { linkOf } from './current-link.ts';

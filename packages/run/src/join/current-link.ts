@@ -1,7 +1,6 @@
 import type { LinkAddresses, LinkAddressOptions } from '@murmuration/peer';
-import type { Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store';
-import { RunError } from '../errors.ts';
+import { readStore, type Store } from '@murmuration/store';
+import { runIdIn } from '../run-of.ts';
 import type { RunLink } from './run-link.ts';
 
 /** A run link with current addresses and their reachability. */
@@ -18,12 +17,8 @@ export interface CurrentLink extends RunLink {
 /** What belongs into every link that an open folder gives. Throws `RunError` `no-store` for one without a run. */
 export async function linkOf(store: Store, options: LinkAddressOptions = {}): Promise<CurrentLink> {
   const { linkAddresses } = await import('@murmuration/peer');
-  const { runId, directory, runSecret: secret } = store;
-  if (!runId)
-    throw new RunError(
-      `${directory} does not belong to a run yet. Join a run with its link, or create one. For a model with parts, use \`murmur part list\`.`,
-      { code: 'no-store', directory },
-    );
+  const { directory, runSecret: secret } = store;
+  const runId = runIdIn(store, directory);
   const { addresses, ...reach } = linkAddresses(store, options);
   const origin = store.lineage()[0]?.runId ?? runId;
   return {

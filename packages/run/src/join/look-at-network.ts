@@ -4,7 +4,6 @@ import {
   excludedPeers,
   lastAddresses,
   type NetworkTrial,
-  type PeerStatus,
   type Surroundings,
   tryNetwork,
   usualPort,
@@ -23,7 +22,7 @@ export async function lookAtNetwork(
   if (runId === undefined) return undefined;
   if (folder?.isRunning) return seenByPeer(runId, folder);
   onTrial?.();
-  const trial = await tryNetwork({
+  const { connected, dialled, surroundings } = await tryNetwork({
     runId,
     directory: folder && directory,
     peers: link?.peers ?? [],
@@ -31,14 +30,25 @@ export async function lookAtNetwork(
     mdns,
     ...(signal && { signal }),
   });
-  return seenByTrial(runId, folder, trial);
+  const peer = folder?.store.runId && folder.store.identity.peer;
+  const areKnown = dialled.length > 0 || surroundings.isolation !== undefined;
+  return {
+    runId,
+    ...(peer && { peer }),
+    by: 'trial',
+    ageMs: 0,
+    ...withProxy(othersOf(folder, { connected: connected.length, dialled, areKnown })),
+    ...placeOf(folder, surroundings),
+  };
 }
 
 function seenByPeer(runId: Cid, folder: Folder): NetworkDiagnosis {
   const { peer } = folder.store.identity;
   const areKnown = lastAddresses(folder.store).some((address) => !address.endsWith(`/p2p/${peer}`));
   const { status, ageMs } = folder.last ?? {};
-  const { dialled = [], isolation } = surroundingsIn(status);
+  // Older releases did not note them.
+  const surroundings = status?.surroundings ?? { tried: [] };
+  const { dialled = [], isolation } = surroundings;
   const others = {
     connected: (status?.connected ?? 0) + (status?.pool?.volunteers ?? 0),
     dialled,
@@ -49,31 +59,6 @@ function seenByPeer(runId: Cid, folder: Folder): NetworkDiagnosis {
     peer,
     by: 'peer',
     ...(ageMs !== undefined && { ageMs }),
-    ...withProxy(othersOf(folder, others)),
-    ...placeOf(folder, surroundingsIn(status)),
-  };
-}
-
-/** Older releases did not note them. */
-const surroundingsIn = (status: Partial<PeerStatus> | undefined): Surroundings =>
-  status?.surroundings ?? { tried: [] };
-
-function seenByTrial(
-  runId: Cid,
-  folder: Folder | undefined,
-  { connected, dialled, surroundings }: NetworkTrial,
-): NetworkDiagnosis {
-  const peer = folder?.store.runId && folder.store.identity.peer;
-  const others = {
-    connected: connected.length,
-    dialled,
-    areKnown: dialled.length > 0 || surroundings.isolation !== undefined,
-  };
-  return {
-    runId,
-    ...(peer && { peer }),
-    by: 'trial',
-    ageMs: 0,
     ...withProxy(othersOf(folder, others)),
     ...placeOf(folder, surroundings),
   };

@@ -1,7 +1,6 @@
 import { type RunConfig, unitOf } from '@murmuration/base';
 import type { MeasuredRound } from '@murmuration/peer';
-import type { BestState } from '@murmuration/store';
-import { readStore } from '@murmuration/store';
+import { type BestState, readStore } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
 import { Participants } from './participants.ts';

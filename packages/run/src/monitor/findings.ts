@@ -1,6 +1,5 @@
 /** Whether all is well with a peer and its run, and what is not: what a page, a terminal or an alarm tells first. */
-import type { PeerId } from '@murmuration/base';
-import { hour, second } from '@murmuration/base';
+import { hour, type PeerId, second } from '@murmuration/base';
 import type { PeerStatus, SavedStatus } from '@murmuration/peer';
 import type { WayOn } from '../govern/way-on.ts';
 
@@ -204,16 +203,11 @@ function lackOfWork(facts: Facts, { status }: SavedStatus): Finding | undefined 
 const heldBy = ({ heldSince }: Facts): readonly Finding[] =>
   heldSince === undefined ? [] : [{ kind: 'held', weight: 'notice', round: heldSince }];
 
-const missingSites = ({ status: { secure, round } }: SavedStatus): readonly Finding[] =>
-  secure?.missing.length
-    ? [
-        {
-          kind: 'sites-missing',
-          weight: secure.sums > 0 || round > 0 ? 'bad' : 'notice',
-          peers: secure.missing,
-        },
-      ]
-    : [];
+function missingSites({ status: { secure, round } }: SavedStatus): readonly Finding[] {
+  if (!secure?.missing.length) return [];
+  const weight = secure.sums > 0 || round > 0 ? 'bad' : 'notice';
+  return [{ kind: 'sites-missing', weight, peers: secure.missing }];
+}
 
 function lackOfPlace({ volunteer, phase }: PeerStatus): Finding | undefined {
   if (phase !== 'running' && phase !== 'syncing') return undefined;
@@ -255,29 +249,17 @@ function findingsOfRunning(facts: Facts, saved: SavedStatus): readonly Finding[]
   const isHidden = status.surroundings?.reachable === false && !status.volunteer;
   const { reason, until } = status.rests ?? {};
   const { copy } = status;
-  return [
-    ...(copy && facts.nowMs - copy.startedMs < copyToldMs
-      ? [{ kind: 'copied', weight: 'notice', address: copy.address, sinceMs: copy.startedMs } as const]
-      : []),
-    ...(reason === undefined
-      ? []
-      : [
-          {
-            kind: 'resting',
-            weight: 'notice',
-            reason,
-            ...(until !== undefined && { untilMs: until }),
-          } as const,
-        ]),
-    ...(alone ? [alone] : []),
-    ...(missing ? [missing] : []),
-    ...(lack ? [lack] : []),
-    ...(sinceMs === undefined ? [] : [{ kind: 'stalled', weight: 'bad', sinceMs } as const]),
-    ...heldBy(facts),
-    ...(isHidden
-      ? [{ kind: 'unreachable', weight: 'notice', ...(facts.port && { port: facts.port }) } as const]
-      : []),
-  ];
+  const found: Finding[] = [];
+  if (copy && facts.nowMs - copy.startedMs < copyToldMs)
+    found.push({ kind: 'copied', weight: 'notice', address: copy.address, sinceMs: copy.startedMs });
+  if (reason !== undefined)
+    found.push({ kind: 'resting', weight: 'notice', reason, ...(until !== undefined && { untilMs: until }) });
+  found.push(...[alone, missing, lack].filter((finding) => finding !== undefined));
+  if (sinceMs !== undefined) found.push({ kind: 'stalled', weight: 'bad', sinceMs });
+  found.push(...heldBy(facts));
+  if (isHidden)
+    found.push({ kind: 'unreachable', weight: 'notice', ...(facts.port && { port: facts.port }) });
+  return found;
 }
 
 /** Causes that the peer knows for certain. Beside them, the remedies of other findings would mislead. */

@@ -1,7 +1,5 @@
-/** Opens a data directory for monitoring. The modules that read it are loaded on first use: most commands need none. */
-import { type Cid, decodeRunConfig } from '@murmuration/base';
-import { openStore, readStore, type Store } from '@murmuration/store';
-import { RunError } from '../errors.ts';
+import { openStore, readStore } from '@murmuration/store';
+import { runIdIn, storedSettings } from '../run-of.ts';
 import { type Stall, stallOf } from './stall.ts';
 import type { RunStatus } from './status.ts';
 import type { RunPicture, RunWatch } from './watch-run.ts';
@@ -16,14 +14,6 @@ export async function watchRun(directory: string): Promise<RunWatch> {
     store.close();
     throw error;
   }
-}
-
-function runIdIn({ runId }: Store, directory: string): Cid {
-  if (runId) return runId;
-  throw new RunError(
-    `${directory} does not belong to a run yet. Join a run with its link, or create one. For a model with parts, use \`murmur part list\`.`,
-    { code: 'no-store', directory },
-  );
 }
 
 /** Returns a run's current status, peers and findings. The peer may be running. Throws as `watchRun`. */
@@ -43,8 +33,7 @@ export async function statusOf(directory: string): Promise<RunStatus> {
   const { readStatus } = await import('./status.ts');
   return readStore(directory, async (store) => {
     const runId = runIdIn(store, directory);
-    const settings = await store.getBlob(runId);
-    return readStatus(store, runId, settings && decodeRunConfig(settings));
+    return readStatus(store, runId, await storedSettings(store, runId));
   });
 }
 
@@ -52,8 +41,7 @@ export async function statusOf(directory: string): Promise<RunStatus> {
 export async function baseModelIn(directory: string): Promise<string | undefined> {
   const { baseModelOf } = await import('@murmuration/peer');
   return readStore(directory, async (store) => {
-    const settings = store.runId && (await store.getBlob(store.runId));
-    const run = settings && decodeRunConfig(settings);
+    const run = await storedSettings(store);
     return run && baseModelOf(run, await store.getBlob(run.model.graph));
   });
 }
@@ -66,9 +54,7 @@ export async function stallIn(directory: string): Promise<Stall | undefined> {
   ]);
   return readStore(directory, async (store) => {
     const { runId } = store;
-    const settings = runId && (await store.getBlob(runId));
-    if (!settings) return undefined;
-    const run = decodeRunConfig(settings);
-    return stallOf(readFindings(store, run, readStatus(store, runId, run)));
+    const run = await storedSettings(store, runId);
+    return runId && run && stallOf(readFindings(store, run, readStatus(store, runId, run)));
   });
 }

@@ -1,6 +1,5 @@
 /** The findings of a data directory. Needs the newest rounds only, not the ledger's history. */
-import type { RunConfig } from '@murmuration/base';
-import { genesisHeightOf } from '@murmuration/base';
+import { genesisHeightOf, type RunConfig } from '@murmuration/base';
 import { lastPort, type PeerStatus, type RoundMetrics, roundMetrics, usualPort } from '@murmuration/peer';
 import { askedInWords, quorumOf } from '@murmuration/protocol';
 import type { Store } from '@murmuration/store';

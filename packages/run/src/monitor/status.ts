@@ -2,8 +2,7 @@ import type { Cid, PeerId, RunConfig } from '@murmuration/base';
 import { excludedPeers, knownNicknames, lastStatus, type SavedStatus, storedChain } from '@murmuration/peer';
 import { readLedgerEntry } from '@murmuration/protocol';
 import { processUsing, type Store } from '@murmuration/store';
-import { toString as textOf } from 'uint8arrays/to-string';
-import { amendmentsOf, type PastAmendment } from '../audit/amendments-of.ts';
+import { amendmentsOf, type PastAmendment } from '../audit/amendment-plan.ts';
 import { evaluationsOf, type RunEvaluations } from '../audit/evaluations-of.ts';
 
 /** A run's aggregation and voting settings. */
@@ -55,7 +54,7 @@ export function readStatus(store: Store, runId: Cid, run: RunConfig | undefined)
     excluded: excludedPeers(store),
     ...(nicknames.size > 0 && { nicknames: Object.fromEntries(nicknames) }),
     round,
-    stateRoot: newest ? textOf(readLedgerEntry(newest.bytes, runId).stateRoot, 'base16') : null,
+    stateRoot: newest ? readLedgerEntry(newest.bytes, runId).stateRoot.toHex() : null,
     rules: run ? rulesOf(run) : null,
     evaluations: (run && evaluationsOf(store, run)) ?? null,
     status: lastStatus(store) ?? null,

@@ -5,8 +5,6 @@ import { openStore } from '@murmuration/store';
 
 /** Returns the peer id of a data directory, and creates its key if missing. The peer may be running. */
 export function peerOf(directory: string): PeerId {
-  const store = openStore({ directory, readOnly: existsSync(join(directory, 'key')) });
-  const { peer } = store.identity;
-  store.close();
-  return peer;
+  using store = openStore({ directory, readOnly: existsSync(join(directory, 'key')) });
+  return store.identity.peer;
 }

@@ -1,7 +1,7 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { FactError } from '@murmuration/base';
 import type { PolicyKey, PolicyValues } from '@murmuration/peer';
-import { openStore } from '@murmuration/store';
+import { readStore } from '@murmuration/store';
 
 /** A data directory's policy, and whether the peer's settings violate it. */
 export interface PolicyReport {
@@ -34,10 +34,7 @@ function isWritable(path: string): boolean {
 async function refusalOf(directory: string): Promise<string | undefined> {
   const { checkPeerIn, parsePeerConfig, savedConfig } = await import('@murmuration/peer');
   try {
-    const store = openStore({ directory, readOnly: true });
-    const { runId } = store;
-    const saved = savedConfig(store);
-    store.close();
+    const [runId, saved] = readStore(directory, (store) => [store.runId, savedConfig(store)] as const);
     if (runId !== undefined)
       checkPeerIn(directory, { runId, config: parsePeerConfig({ directory, ...saved }) });
     return undefined;

@@ -37,10 +37,8 @@ export function removeStore(directory: string): void {
 export function discardUnused(directory: string, hasMadeRun: boolean): void {
   if (processUsing(directory) !== undefined) return;
   if (existsSync(join(directory, 'ledger.sqlite'))) {
-    const store = openStore({ directory, readOnly: true });
-    const isUsed = Boolean(store.lastHeight()) || (store.runId !== undefined && !hasMadeRun);
-    store.close();
-    if (isUsed) return;
+    using store = openStore({ directory, readOnly: true });
+    if (store.lastHeight() || (store.runId !== undefined && !hasMadeRun)) return;
   }
   removeStore(directory);
 }

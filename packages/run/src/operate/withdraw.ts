@@ -1,8 +1,7 @@
-/** An owner's request that the other peers do not replay its text. */
-import { decodeRunConfig } from '@murmuration/base';
 import type { Delivery } from '@murmuration/peer';
 import { openStore, readStore } from '@murmuration/store';
 import { badOption, RunError } from '../errors.ts';
+import { storedSettings } from '../run-of.ts';
 import { leaveWaitMs } from './leave.ts';
 
 /** The options of `withdrawFromReplay` and `withdrawClassSums`. */
@@ -27,8 +26,8 @@ export async function withdrawFromReplay(options: WithdrawOptions): Promise<Deli
     throw badOption(
       `Cannot send the request: ${directory} does not belong to a run. Join the run with its link and --observer first.`,
     );
-  const store = openStore({ directory });
-  const delivery = await deliverWithdrawal(store, runId, { waitMs, signal }).finally(() => store.close());
+  using store = openStore({ directory });
+  const delivery = await deliverWithdrawal(store, runId, { waitMs, signal });
   if (delivery.confirmed.length > 0) return delivery;
   const cause =
     delivery.unconfirmed.length > 0
@@ -44,8 +43,7 @@ export async function withdrawFromReplay(options: WithdrawOptions): Promise<Deli
 export async function replayOf(directory: string): Promise<'none' | 'possible' | 'withdrawn'> {
   const { savedConfig, isStricter, pastChoices } = await import('@murmuration/peer');
   return readStore(directory, async (store) => {
-    const settings = store.runId && (await store.getBlob(store.runId));
-    const run = settings ? decodeRunConfig(settings) : undefined;
+    const run = await storedSettings(store);
     if (run?.data.kind !== 'text' || run.sites || run.partOf) return 'none';
     const past = pastChoices(store);
     if ('withdrawn' in past || isStricter(savedConfig(store), past)) return 'withdrawn';

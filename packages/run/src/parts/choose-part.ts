@@ -8,8 +8,7 @@ import { catalogIn, type PartsPlace, withParts } from './parts-access.ts';
 
 /** Whether the directory's model has parts. */
 export async function hasParts(directory: string): Promise<boolean> {
-  const catalog = await catalogIn(directory);
-  catalog?.close();
+  using catalog = await catalogIn(directory);
   return catalog !== undefined;
 }
 

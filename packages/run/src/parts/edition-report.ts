@@ -74,20 +74,15 @@ export function reportOf(catalog: Catalog, keepers: readonly Omit<KnownKeeper, '
   };
 }
 
-function reading<Result>(directory: string, read: (catalog: Catalog) => Result): Result | undefined {
-  const catalog = Catalog.open(directory);
-  try {
-    return catalog && read(catalog);
-  } finally {
-    catalog?.close();
-  }
+/** The edition as the directory has it, without any connection. Its keepers are known while its peer runs. */
+export function editionIn(directory: string, isRunning: boolean): Omit<EditionReport, 'link'> | undefined {
+  using catalog = Catalog.open(directory);
+  if (!catalog) return undefined;
+  const { link: _, ...report } = reportOf(catalog, isRunning ? savedKeepers(catalog) : []);
+  return report;
 }
 
-/** The edition as the directory has it, without any connection. Its keepers are known while its peer runs. */
-export const editionIn = (directory: string, isRunning: boolean): Omit<EditionReport, 'link'> | undefined =>
-  reading(directory, (catalog) => {
-    const { link: _, ...report } = reportOf(catalog, isRunning ? savedKeepers(catalog) : []);
-    return report;
-  });
-
-export const modelLinkIn = (directory: string): string | undefined => reading(directory, modelLinkOf);
+export function modelLinkIn(directory: string): string | undefined {
+  using catalog = Catalog.open(directory);
+  return catalog && modelLinkOf(catalog);
+}

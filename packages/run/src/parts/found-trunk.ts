@@ -69,24 +69,20 @@ export async function foundTrunk(options: FoundTrunkOptions): Promise<Trunk> {
     streams: true,
     onProgress: (share) => onProgress?.(share / 2),
   });
-  const store = openStore({ directory });
-  try {
-    const draft = draftRun({ name, model, batch: 1, nonce, founders: [store.identity.peer] });
-    await checkRun(draft.run, draft.blobs);
-    checkRunIn(directory, draft.run, draft.blobs.get(draft.run.model.graph) as Uint8Array);
-    const { blobs, ...trunk } = await draft.storeWeights(store, {
-      signal,
-      onProgress: (done, total) => onProgress?.((1 + done / total) / 2),
-    });
-    for (const [cid, bytes] of blobs) {
-      store.pinBlob(cid);
-      await store.putBlob(cid, bytes);
-    }
-    (await Catalog.create(directory, trunk)).close();
-    return trunk;
-  } finally {
-    store.close();
+  using store = openStore({ directory });
+  const draft = draftRun({ name, model, batch: 1, nonce, founders: [store.identity.peer] });
+  await checkRun(draft.run, draft.blobs);
+  checkRunIn(directory, draft.run, draft.blobs.get(draft.run.model.graph) as Uint8Array);
+  const { blobs, ...trunk } = await draft.storeWeights(store, {
+    signal,
+    onProgress: (done, total) => onProgress?.((1 + done / total) / 2),
+  });
+  for (const [cid, bytes] of blobs) {
+    store.pinBlob(cid);
+    await store.putBlob(cid, bytes);
   }
+  (await Catalog.create(directory, trunk)).close();
+  return trunk;
 }
 
 /** What `found` takes as the model of a part, from a directory that has the trunk. */

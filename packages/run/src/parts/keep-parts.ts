@@ -100,7 +100,7 @@ export async function keepParts(options: KeepOptions): Promise<RunningKeeper> {
   );
   const { upBytesPerSecond: upMax } = limitsOfPolicy(readPolicy(directory)?.values ?? {});
   const lock = lockFolder(directory);
-  const catalog = (await catalogIn(directory)) as NonNullable<Awaited<ReturnType<typeof catalogIn>>>;
+  const catalog = (await catalogIn(directory)) as Catalog;
   const release = (): void => {
     catalog.close();
     lock.release();

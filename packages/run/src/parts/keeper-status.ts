@@ -23,8 +23,7 @@ export function noteAlive(catalog: Catalog): void {
 
 /** Nothing where no keeper has run. */
 export function keeperStatusIn(directory: string): KeeperStatus | undefined {
-  const catalog = Catalog.open(directory);
-  catalog?.close();
+  using catalog = Catalog.open(directory);
   const heartbeat = catalog && statSync(heartbeatOf(catalog), { throwIfNoEntry: false });
   if (!heartbeat) return undefined;
   const pid = processUsing(directory) ?? null;

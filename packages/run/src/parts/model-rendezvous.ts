@@ -9,10 +9,9 @@ export function modelRendezvous(
   },
   peer: ReturnType<typeof savedConfig> = {},
 ): readonly string[] {
-  const catalog = Catalog.open(place.directory);
+  using catalog = Catalog.open(place.directory);
   const keeper = catalog ? savedKeeperOptions(catalog) : {};
   const linked = (catalog && savedConfig(catalog.store).bootstrap) ?? [];
-  catalog?.close();
   return consentedNodes({
     ...peer,
     directory: place.directory,

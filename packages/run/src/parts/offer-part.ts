@@ -83,11 +83,7 @@ async function foundedPart(catalog: Catalog, { identity, directory, runId }: Sto
 }
 
 /** A withdrawal would publish a part that nobody knows of, and a full catalog would drop an offer. */
-function checkListing(
-  catalog: Catalog,
-  { run, last, withdraw }: { run: RunConfig; last: ListedPart | undefined; withdraw: boolean | undefined },
-): void {
-  if (last) return;
+function checkFirstOffer(catalog: Catalog, run: RunConfig, withdraw: boolean | undefined): void {
   if (withdraw)
     throw badOption(
       `Nothing to withdraw: neither this directory nor a keeper that is online has an offer of ${run.name}.`,
@@ -169,7 +165,7 @@ export async function offerPart(options: OfferOptions): Promise<Offered> {
       const run = own ?? (await foundedPart(catalog, store));
       const runId = runIdOf(run);
       const last = catalog.parts().find((part) => part.runId === runId);
-      checkListing(catalog, { run, last, withdraw });
+      if (!last) checkFirstOffer(catalog, run, withdraw);
       const number = Math.max(Date.now(), (last?.number ?? 0) + 1);
       const { identity } = store;
       const bytes = signOffer({ run, founder: identity.peer, number, ...said }, (message) =>

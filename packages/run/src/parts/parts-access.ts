@@ -23,7 +23,7 @@ import {
   saveLinkAddresses,
   trunkFilesOf,
 } from '@murmuration/peer';
-import { openStore, readStore, StoreError, verifyBlob } from '@murmuration/store';
+import { existingStore, openStore, readStore, verifyBlob } from '@murmuration/store';
 import { RunError } from '../errors.ts';
 import type { RunLink } from '../join/run-link.ts';
 import { runOf, settingsOf } from '../run-of.ts';
@@ -64,14 +64,8 @@ export async function waitFor(condition: () => boolean, timeoutMs: number): Prom
 
 /** The trunk that the directory's run is a part of: `null` for another run, nothing without a run's settings. */
 async function trunkOfRun(directory: string): Promise<string | null | undefined> {
-  try {
-    return await readStore(directory, async (store) =>
-      store.runId && store.hasBlob(store.runId) ? ((await runOf(store)).run.partOf ?? null) : undefined,
-    );
-  } catch (error) {
-    if (error instanceof StoreError && error.code === 'missing') return undefined;
-    throw error;
-  }
+  using store = existingStore(directory);
+  return store?.runId && store.hasBlob(store.runId) ? ((await runOf(store)).run.partOf ?? null) : undefined;
 }
 
 /** The catalog of the directory's model, if that has parts. */
@@ -293,7 +287,7 @@ export class PartsAccess {
     if (!this.#node) giveUp();
     stalled.signal.throwIfAborted();
     const { network } = this.#node as ModelNode;
-    const store = openStore({ directory });
+    using store = openStore({ directory });
     const timer = setTimeout(giveUp, patienceMs.download);
     const onProgress = ({ bytes, size }: Omit<Extract<PeerEvent, { kind: 'fetching' }>, 'kind'>): void => {
       timer.refresh();
@@ -310,7 +304,6 @@ export class PartsAccess {
       throw stalled.signal.reason ?? error;
     } finally {
       clearTimeout(timer);
-      store.close();
     }
   }
 

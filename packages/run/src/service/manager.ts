@@ -5,7 +5,7 @@ import {
   constants,
   existsSync,
   mkdirSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   readFileSync,
   rmSync,
   writeFileSync,
@@ -196,14 +196,10 @@ export class ServiceManager {
       this.#run(step);
       return;
     }
-    const folder = mkdtempSync(join(tmpdir(), 'murmuration-'));
-    try {
-      const path = join(folder, this.plan.name);
-      writeFileSync(path, file);
-      this.#run({ ...step, command: [...step.command, path] });
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'murmuration-'));
+    const path = join(folder.path, this.plan.name);
+    writeFileSync(path, file);
+    this.#run({ ...step, command: [...step.command, path] });
   }
 
   #run({ command, mayFail }: Step): void {

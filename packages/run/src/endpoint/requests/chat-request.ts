@@ -1,4 +1,4 @@
-import { Refusal } from '@murmuration/system/web';
+import { invalidValue, Refusal } from '@murmuration/system/web';
 import type { Tokenizer, Turn } from '@murmuration/tokenizer';
 import { promptOfTurns } from '@murmuration/training';
 import * as z from 'zod';
@@ -44,11 +44,7 @@ function toolsOf({ tools, tool_choice }: Fields): NonNullable<Fields['tools']> {
 function logprobsOf({ logprobs, top_logprobs }: Fields): Order['logprobs'] {
   if (logprobs) return { top: top_logprobs ?? 0, ofPrompt: false };
   if (!top_logprobs) return undefined;
-  throw new Refusal('top_logprobs: "logprobs" must be true with it. Set both, or neither.', {
-    status: 400,
-    code: 'invalid_value',
-    param: 'top_logprobs',
-  });
+  throw invalidValue('top_logprobs', '"logprobs" must be true with it. Set both, or neither.');
 }
 
 /**

@@ -1,4 +1,4 @@
-import { Refusal } from '@murmuration/system/web';
+import { invalidValue } from '@murmuration/system/web';
 import type { Tokenizer } from '@murmuration/tokenizer';
 import { type Prompt, promptOfText } from '@murmuration/training';
 import * as z from 'zod';
@@ -35,11 +35,8 @@ function promptOf(tokenizer: Tokenizer, text: Text): Prompt {
   const { vocabulary, end } = tokenizer;
   const stranger = text.find((token) => token >= vocabulary);
   if (stranger === undefined) return { tokens: text, ends: end === undefined ? [] : [end] };
-  throw badPrompt(`token ids must be below the vocabulary size ${vocabulary}, got ${stranger}`);
+  throw invalidValue('prompt', `token ids must be below the vocabulary size ${vocabulary}, got ${stranger}`);
 }
-
-const badPrompt = (problem: string): Refusal =>
-  new Refusal(`prompt: ${problem}`, { status: 400, code: 'invalid_value', param: 'prompt' });
 
 const isOne = (prompt: Text | readonly Text[]): prompt is Text =>
   typeof prompt === 'string' || typeof prompt[0] === 'number';
@@ -51,7 +48,8 @@ export function readCompletionRequest(request: unknown, tokenizer: Tokenizer): O
   const texts = isOne(prompt) ? [prompt] : prompt;
   const count = fields.n ?? 1;
   if (texts.length * count > choicesMax)
-    throw badPrompt(
+    throw invalidValue(
+      'prompt',
       `a request can have at most ${choicesMax} completions, got ${texts.length} prompts with n = ${count}`,
     );
   const sources = texts.map((text) => ({

@@ -1,4 +1,4 @@
-import { Refusal } from '@murmuration/system/web';
+import { invalidValue, Refusal } from '@murmuration/system/web';
 import type { z } from 'zod';
 import { quotedCharactersMax } from '../defaults.ts';
 import { checkNesting } from './nesting.ts';
@@ -30,10 +30,5 @@ export function readFields<Schema extends z.ZodObject>(schema: Schema, request: 
   const [{ path, message }] = error.issues as [z.core.$ZodIssue];
   if (path.length === 0)
     throw new Refusal(`The request body must be a JSON object, got ${quote(request)}.`, { status: 400 });
-  const param = nameOf(path);
-  throw new Refusal(`${param}: ${message}, got ${quote(valueAt(request, path))}`, {
-    status: 400,
-    code: 'invalid_value',
-    param,
-  });
+  throw invalidValue(nameOf(path), `${message}, got ${quote(valueAt(request, path))}`);
 }

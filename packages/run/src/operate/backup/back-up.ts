@@ -1,13 +1,14 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
-import { decodeRunConfig, MiB, textSettingsOf } from '@murmuration/base';
+import { MiB, textSettingsOf } from '@murmuration/base';
 import { checkSurvivesUpdate, copyLedger, readStore, type Store } from '@murmuration/store';
 import { diskError, removeFile } from '@murmuration/system';
 import { noteFile } from '../../audit/note-file.ts';
 import { RunError } from '../../errors.ts';
 import { linkOf } from '../../join/current-link.ts';
 import { formatRunWord } from '../../join/link-word.ts';
+import { storedSettings } from '../../run-of.ts';
 import { writeWhole } from '../../use/export/whole-folder.ts';
 import {
   type BackupFacts,
@@ -70,34 +71,27 @@ class BackupFile {
     await this.#write(new Uint8Array(paddingAfter(bytes.length)));
   }
 
-  /** Adds a file as long as it is now; returns whether it is there. */
-  async addFile(name: string, path: string): Promise<boolean> {
-    let source: FileHandle;
-    try {
-      source = await open(path, 'r');
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
-      throw error;
+  /** Adds a file as long as it is now, if it is there. */
+  async addFile(name: string, path: string): Promise<void> {
+    await using source = await open(path, 'r').catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT') throw error;
+      return undefined;
+    });
+    if (!source) return;
+    const { size } = await source.stat();
+    await this.#write(tarHeader({ name, size, seconds: this.#seconds }));
+    const buffer = new Uint8Array(copiedBytes);
+    for (let at = 0; at < size;) {
+      const { bytesRead } = await source.read(buffer, 0, Math.min(buffer.length, size - at), at);
+      if (bytesRead === 0)
+        throw new RunError(
+          `Cannot back up ${path}: the file shrank from ${size} to ${at} bytes while it was read. Try again.`,
+          { code: 'bad-file', path },
+        );
+      await this.#write(buffer.subarray(0, bytesRead));
+      at += bytesRead;
     }
-    try {
-      const { size } = await source.stat();
-      await this.#write(tarHeader({ name, size, seconds: this.#seconds }));
-      const buffer = new Uint8Array(copiedBytes);
-      for (let at = 0; at < size;) {
-        const { bytesRead } = await source.read(buffer, 0, Math.min(buffer.length, size - at), at);
-        if (bytesRead === 0)
-          throw new RunError(
-            `Cannot back up ${path}: the file shrank from ${size} to ${at} bytes while it was read. Try again.`,
-            { code: 'bad-file', path },
-          );
-        await this.#write(buffer.subarray(0, bytesRead));
-        at += bytesRead;
-      }
-      await this.#write(new Uint8Array(paddingAfter(size)));
-      return true;
-    } finally {
-      await source.close();
-    }
+    await this.#write(new Uint8Array(paddingAfter(size)));
   }
 
   /** Durable when it resolves. */
@@ -146,9 +140,8 @@ async function addBudget(archive: BackupFile, directory: string): Promise<void> 
 /** The files of the newest release, and of the round that a converged run has agreed on. */
 async function resultStates(store: Store): Promise<readonly (string | undefined)[]> {
   const { releasesIn, agreedRound } = await import('@murmuration/peer');
-  const settings = store.runId && (await store.getBlob(store.runId));
-  if (!settings) return [];
-  const run = decodeRunConfig(settings);
+  const run = await storedSettings(store);
+  if (!run) return [];
   const rounds = [releasesIn(store, run).find(({ isValid }) => isValid)?.height, agreedRound(store, run)];
   return [...new Set(rounds)].map((round) => (round === undefined ? undefined : store.evaluatedState(round)));
 }
@@ -192,22 +185,18 @@ export async function backUp(options: BackupOptions): Promise<Backup> {
     const next = { ...facts, runs: store.lineage().map(({ runId }) => runId) };
     await checkTarget(file, next, replaces);
     await writeWhole(file, async (path) => {
-      const handle = await open(path, 'wx', 0o600);
-      try {
-        const archive = new BackupFile(handle, facts.madeMs, signal);
-        await archive.addText(
-          factsName,
-          `${JSON.stringify({ format: backupFormat, ...facts }, undefined, 2)}\n`,
-        );
-        await archive.addFile('key', join(directory, 'key'));
-        await archive.addFile(protectedFile, join(directory, protectedFile));
-        // Whoever is this peer again is to keep to it.
-        if (keyOnly) await archive.addFile(policyFile, join(directory, policyFile));
-        else await addFolder(archive, store, dirname(path));
-        await archive.seal();
-      } finally {
-        await handle.close();
-      }
+      await using handle = await open(path, 'wx', 0o600);
+      const archive = new BackupFile(handle, facts.madeMs, signal);
+      await archive.addText(
+        factsName,
+        `${JSON.stringify({ format: backupFormat, ...facts }, undefined, 2)}\n`,
+      );
+      await archive.addFile('key', join(directory, 'key'));
+      await archive.addFile(protectedFile, join(directory, protectedFile));
+      // Whoever is this peer again is to keep to it.
+      if (keyOnly) await archive.addFile(policyFile, join(directory, policyFile));
+      else await addFolder(archive, store, dirname(path));
+      await archive.seal();
       await checkTarget(file, next, replaces);
     }).catch((error: NodeJS.ErrnoException) => {
       // Temporary copies are made beside the backup, so it is that disk, whichever file was being copied.

@@ -1,6 +1,5 @@
 import { MiB } from '@murmuration/base';
 import { hashBytes } from '@murmuration/store';
-import { toString as textOf } from 'uint8arrays/to-string';
 
 const pieceBytes: number = 1 * MiB;
 
@@ -23,7 +22,7 @@ export class Seal {
   /** In hex. Nothing can be added afterwards. */
   close(): string {
     this.#endPiece();
-    return textOf(hashBytes(new Uint8Array(Buffer.concat(this.#hashes))), 'base16');
+    return hashBytes(new Uint8Array(Buffer.concat(this.#hashes))).toHex();
   }
 
   #endPiece(): void {

@@ -3,7 +3,7 @@
 import { imageResizeInWords, pixelRangeInWords } from '@murmuration/base';
 import type { Origin } from '@murmuration/models';
 import type { NamedResult } from '@murmuration/protocol';
-import type { PastAmendment } from '../../audit/amendments-of.ts';
+import type { PastAmendment } from '../../audit/amendment-plan.ts';
 import type { ReleasedRound, StateEvaluation } from '../../audit/evaluations-of.ts';
 import { limitInWords, valueInWords } from '../../audit/result-in-words.ts';
 import { outcomeWarnings } from '../../monitor/outcome-warnings.ts';

@@ -19,7 +19,7 @@ import {
   readLedgerState,
 } from '@murmuration/protocol';
 import { readStore } from '@murmuration/store';
-import { amendmentsOf, type PastAmendment } from '../../audit/amendments-of.ts';
+import { amendmentsOf, type PastAmendment } from '../../audit/amendment-plan.ts';
 import type { StateEvaluation } from '../../audit/evaluations-of.ts';
 import { readLog } from '../../audit/read-log.ts';
 import type { CertifiedModel, CommonModel } from '../common-model.ts';
