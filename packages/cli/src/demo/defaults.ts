@@ -22,18 +22,18 @@ export const model = { context: 128, width: 128, layers: 4, heads: 4 } as const;
 
 /** Chosen by measuring, for a run of a few minutes; see the package's README. */
 export const training = {
-  steps: 800,
-  stepsPerRound: 5,
+  steps: 5,
   /** A round takes a fifth of a second when the engines pause for it, and stale steps cost more than that. */
   overlapSteps: 0,
   batch: 8,
-  learningRate: 4e-3,
   /** Learns faster at first than the defaults of runs, which are for longer ones. */
-  optimizer: { kind: 'adamw', beta1: 0.9, beta2: 0.99, epsilon: 1e-8 },
+  inner: { learningRate: 4e-3, optimizer: { kind: 'adamw', beta1: 0.9, beta2: 0.99, epsilon: 1e-8 } },
   feedback: 0.95,
   ahead: 0.2,
   momentsEvery: 16,
   k: 64,
+  kMin: 64,
+  snapshotEvery: 16,
   /** Short, since everybody is on one machine; a few times what a busy engine needs to answer. */
   graceMs: 2_000,
   viewTimeoutMs: 4_000,

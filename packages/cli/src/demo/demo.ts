@@ -51,11 +51,15 @@ export interface DemoRun {
   textFolder(language: string): string;
 }
 
-const peerOptions = ({ storeOf, textOf }: DemoFolder, language: string): string[] => [
-  ...['--store', storeOf(language), '--data', textOf(language)],
+/** The options of every peer of a demo. */
+export const localOptions = (language: string, store: string, data: string): string[] => [
+  ...['--store', store, '--data', data],
   ...['--nickname', languageName(language)],
   ...['--listen', '/ip4/127.0.0.1/tcp/0', '--no-mdns', '--threads', '1'],
 ];
+
+const peerOptions = ({ storeOf, textOf }: DemoFolder, language: string): string[] =>
+  localOptions(language, storeOf(language), textOf(language));
 
 export class Demo {
   readonly #options: DemoOptions;
@@ -135,11 +139,11 @@ export class Demo {
 
   async #chooseRounds({ textOf }: DemoFolder): Promise<number> {
     const { steps, directory } = this.#options;
-    if (steps !== undefined) return Math.max(4, Math.round(steps / training.stepsPerRound));
+    if (steps !== undefined) return Math.max(4, Math.round(steps / training.steps));
     const stepMs = await measureStepMs(directory, [textOf(languages.founders[0])]);
     const rounds = roundsThatFit(stepMs, availableParallelism());
     this.#watcher.onEvent(
-      `an inner step takes ${Math.round(stepMs)} ms here: ${rounds} rounds of ${training.stepsPerRound} steps`,
+      `an inner step takes ${Math.round(stepMs)} ms here: ${rounds} rounds of ${training.steps} steps`,
     );
     return rounds;
   }
@@ -191,23 +195,18 @@ export class Demo {
     return { language: victim.language, round, backAtRound };
   }
 
+  /** The first founder invites the late peer's key; the invitation travels in the link. */
   async #joinLate(folder: DemoFolder, link: string): Promise<{ language: string; round: number }> {
     const language = languages.late;
     await this.#watch.reach(Math.max(3, Math.floor(script.lateAt * this.#rounds)));
-    const invited = await this.#inviteLate(folder, link);
+    const guest = peerOf(folder.storeOf(language));
+    const invited = await invite({ directory: folder.storeOf(languages.founders[0]), guest, link });
     const round = this.#watch.round;
     this.#watcher.onEvent(
       `a fifth peer (${languageName(language)}) joins with the run link, at round ${round}`,
     );
-    await this.#createPeer(folder, language, 'join', invited).start();
+    await this.#createPeer(folder, language, 'join', invited.link).start();
     return { language, round };
-  }
-
-  /** The first founder invites the late peer's key; the invitation travels in the link. */
-  async #inviteLate(folder: DemoFolder, link: string): Promise<string> {
-    const guest = peerOf(folder.storeOf(languages.late));
-    const invited = await invite({ directory: folder.storeOf(languages.founders[0]), guest, link });
-    return invited.link;
   }
 
   #noteEvent(peer: PeerProcess, event: PeerEvent): void {

@@ -7,19 +7,8 @@ import { model, training } from './defaults.ts';
 export const demoRun = (rounds: number): Omit<FoundOptions, 'directory' | 'coFounders'> => ({
   name: 'demo',
   rounds,
-  steps: training.stepsPerRound,
-  overlapSteps: training.overlapSteps,
-  batch: training.batch,
-  inner: { learningRate: training.learningRate, optimizer: training.optimizer },
   model: textModel(model),
-  k: training.k,
-  kMin: training.k,
-  feedback: training.feedback,
-  ahead: training.ahead,
-  momentsEvery: training.momentsEvery,
-  snapshotEvery: 16,
-  graceMs: training.graceMs,
-  viewTimeoutMs: training.viewTimeoutMs,
+  ...training,
 });
 
 /** Makes one founder's key in each folder, and their run; the first folder holds its settings and its graph. */

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { assert } from '@murmuration/base';
-import { createEngine } from '@murmuration/engine';
+import { createEngine, type Engine } from '@murmuration/engine';
 import { engineInitOf, openOffline } from '@murmuration/peer';
 import { removeTree } from '@murmuration/system';
 import { CliError } from '@murmuration/system/command';
@@ -27,9 +27,27 @@ export interface MeasureOptions {
   onProgress(text: string): void;
 }
 
-function ofText(bitsPerByte: number | undefined): number {
-  assert(bitsPerByte !== undefined, 'the demo trains on text');
-  return bitsPerByte;
+/** `model` names the engine's parameters for the progress line. */
+async function lossesOf(
+  engine: Pick<Engine, 'evaluate'>,
+  { model, ...which }: { readonly model: string; readonly parameters?: 'local' },
+  run: DemoRun,
+  options: MeasureOptions,
+): Promise<Losses> {
+  const losses: Record<string, number> = {};
+  for (const language of options.languages) {
+    options.onProgress(`evaluating the ${model} on ${languageName(language)}`);
+    const data = [run.textFolder(language)];
+    const { bitsPerByte } = await engine.evaluate({
+      ...which,
+      data,
+      part: 'held-out',
+      bytesMax: evaluationBytesMax,
+    });
+    assert(bitsPerByte !== undefined, 'the demo trains on text');
+    losses[language] = bitsPerByte;
+  }
+  return losses;
 }
 
 type Offline = Awaited<ReturnType<typeof openOffline>>;
@@ -47,16 +65,7 @@ export async function measure(run: DemoRun, options: MeasureOptions): Promise<Me
           round: offline.round,
         },
       );
-    const common: Record<string, number> = {};
-    for (const language of options.languages) {
-      options.onProgress(`evaluating the shared model on ${languageName(language)}`);
-      const { bitsPerByte } = await offline.engine.evaluate({
-        data: [run.textFolder(language)],
-        part: 'held-out',
-        bytesMax: evaluationBytesMax,
-      });
-      common[language] = ofText(bitsPerByte);
-    }
+    const common = await lossesOf(offline.engine, { model: 'shared model' }, run, options);
     const exported = join(options.directory, 'model.onnx');
     await offline.engine.exportOnnx(exported);
     const alone: Record<string, Losses> = {};
@@ -93,18 +102,8 @@ async function trainAlone(
       if (round % 10 === 0)
         options.onProgress(`training a ${languageName(language)}-only baseline: step ${done} of ${steps}`);
     }
-    const losses: Record<string, number> = {};
-    for (const other of options.languages) {
-      options.onProgress(`evaluating the ${languageName(language)}-only baseline on ${languageName(other)}`);
-      const { bitsPerByte } = await engine.evaluate({
-        data: [run.textFolder(other)],
-        part: 'held-out',
-        parameters: 'local',
-        bytesMax: evaluationBytesMax,
-      });
-      losses[other] = ofText(bitsPerByte);
-    }
-    return losses;
+    const model = `${languageName(language)}-only baseline`;
+    return await lossesOf(engine, { model, parameters: 'local' }, run, options);
   } finally {
     await engine.close();
     removeTree(directory);

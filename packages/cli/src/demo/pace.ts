@@ -34,7 +34,7 @@ export function roundsThatFit(stepMs: number, cores: number): number {
   const perStepOfAll = (stepMs * Math.max(1, peersInTheMean / cores)) / shareOfSteps;
   const alone = stepMs / Math.min(cores, 2);
   const left = aimMs - fixedMs - evaluations * stepsPerEvaluation * alone;
-  const rounds = Math.floor(left / (training.stepsPerRound * (perStepOfAll + alone)));
+  const rounds = Math.floor(left / (training.steps * (perStepOfAll + alone)));
   return Math.min(roundsMax, Math.max(roundsMin, rounds));
 }
 

@@ -19,7 +19,7 @@ import {
 import { CliError, formatCount } from '@murmuration/system/command';
 import { prepareCorpus } from './corpus.ts';
 import { languageName, partsStory, stallTimeoutMs } from './defaults.ts';
-import type { DemoOptions } from './demo.ts';
+import { type DemoOptions, localOptions } from './demo.ts';
 import { type DemoFolder, prepareFolder } from './demo-folder.ts';
 import type { DemoView } from './demo-view.ts';
 import { PeerProcess } from './peer-process.ts';
@@ -207,17 +207,7 @@ export class PartsDemo {
       directory,
       command: [
         ...command,
-        '--store',
-        directory,
-        '--data',
-        this.#file(language, 'peer'),
-        '--nickname',
-        languageName(language),
-        '--listen',
-        loopback,
-        '--no-mdns',
-        '--threads',
-        '1',
+        ...localOptions(language, directory, this.#file(language, 'peer')),
         '--no-until-end',
       ],
       onEvent: ({ kind }) => kind === 'status' && this.#isTraining && this.#view.onPeers(this.#peers, rounds),

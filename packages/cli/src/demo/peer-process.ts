@@ -48,7 +48,6 @@ export class PeerProcess {
   address: string | undefined;
   /** Set once the run's last round is final here. */
   endRoot: string | undefined;
-  endRound = 0;
   lives = 0;
   readonly #init: PeerProcessInit;
   readonly #stderr: string[] = [];
@@ -102,7 +101,8 @@ export class PeerProcess {
       });
       child.once('error', reject);
       child.once('exit', (code, signal) => {
-        this.#ended();
+        this.#earlier = this.traffic;
+        this.#child = undefined;
         const error = new CliError(
           `The ${this.language} peer exited with ${exitInWords(code, signal)}: ${this.#stderr.join('\n') || '(no message)'}`,
           { code: 'process-failed', language: this.language, exitCode: code, signal },
@@ -121,9 +121,9 @@ export class PeerProcess {
   }
 
   /** Ends its input, since any signal kills at once on Windows; SIGKILL if that has no effect in time. */
-  async stop(graceMs: number = stopGraceMs): Promise<void> {
+  async stop(): Promise<void> {
     const child = this.#child;
-    const timer = setTimeout(() => child?.kill('SIGKILL'), graceMs);
+    const timer = setTimeout(() => child?.kill('SIGKILL'), stopGraceMs);
     await this.#end((child) => child.stdin.end());
     clearTimeout(timer);
   }
@@ -146,15 +146,7 @@ export class PeerProcess {
   #note(event: PeerEvent): void {
     if (event.kind === 'status') this.status = event.status;
     if (event.kind === 'listening') this.address = event.addresses[0];
-    if (event.kind === 'ended') {
-      this.endRoot = event.stateRoot;
-      this.endRound = event.round;
-    }
-  }
-
-  #ended(): void {
-    this.#earlier = this.traffic;
-    this.#child = undefined;
+    if (event.kind === 'ended') this.endRoot = event.stateRoot;
   }
 }
 
