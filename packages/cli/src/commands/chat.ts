@@ -5,10 +5,10 @@ import { createGivenTurns, createPipedTurns } from '../chat/turns.ts';
 import { createTypedTurns } from '../chat/typed-turns.ts';
 import { printError } from '../print-error.ts';
 import { printable } from '../words/text-width.ts';
-import { type NewestModelOptions, openWith, withNewestModel } from './newest-model.ts';
+import { type ModelOptions, openWith, withNewestModel } from './newest-model.ts';
 import { decimalNumber } from './options.ts';
 
-interface ChatOptions extends NewestModelOptions {
+interface ChatOptions extends ModelOptions {
   readonly system?: string;
   readonly temperature: number;
   readonly once?: string;

@@ -110,7 +110,7 @@ function tell(diagnosis: Report): void {
       `The peer in ${directory} is running. ${network.ageMs === undefined ? 'It has not reported its status yet.' : `It reported this ${formatDuration(network.ageMs)} ago.`}`,
       0,
     );
-  for (const { name, verdict, text, details } of [
+  for (const { name, verdict, text, details = [] } of [
     ...progressInWords(diagnosis),
     // The trainer's Python may be another than python3.
     ...diagnosisInWords(diagnosis).filter(

@@ -1,4 +1,4 @@
-import { type FileSettings, type TextSettings, textSettingsOf } from '@murmuration/base';
+import { textSettingsOf } from '@murmuration/base';
 import { baselineWarning } from '@murmuration/base/metrics';
 import {
   bagOfWordsWarnings,
@@ -28,6 +28,7 @@ import { remarksInWords } from '../words/samples-in-words.ts';
 import { speechParagraphs } from '../words/speech-in-words.ts';
 import { printable } from '../words/text-width.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
+import type { ModelOptions } from './newest-model.ts';
 import {
   collect,
   type DataOptions,
@@ -45,12 +46,7 @@ import {
 import { havePersonal, personalOption } from './personal-option.ts';
 import { warnOfStatistics } from './warn-of-statistics.ts';
 
-interface EvalOptions extends StoreOptions, TextSettings, FileSettings, Pick<DataOptions, 'mapClass'> {
-  readonly model?: string;
-  readonly best: boolean;
-  readonly round?: number;
-  readonly personal?: boolean;
-  readonly part?: string;
+interface EvalOptions extends StoreOptions, ModelOptions, DataOptions {
   readonly data?: string[];
   readonly evaluation?: string[];
   readonly report?: string;

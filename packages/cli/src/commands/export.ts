@@ -17,18 +17,15 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { withDownloads } from '../terminal/preparation-view.ts';
 import { whileSaying } from '../terminal/timed-line.ts';
 import { sayWrapped } from '../terminal/wrap-line.ts';
-import { partOption, withBest, withJson, withStore } from './options.ts';
-import { havePersonal, type PersonalChoice, personalOption, withConsent } from './personal-option.ts';
+import type { ModelOptions } from './newest-model.ts';
+import { partOption, type StoreOptions, withBest, withJson, withStore } from './options.ts';
+import { havePersonal, personalOption, withConsent } from './personal-option.ts';
 import { warnOfStatistics } from './warn-of-statistics.ts';
 
 const storages = ['float32', 'bfloat16', 'float16', 'q8_0'] as const;
 
-interface ExportCommandOptions extends PersonalChoice {
-  readonly json: boolean;
-  readonly best: boolean;
-  readonly round?: number;
+interface ExportCommandOptions extends StoreOptions, ModelOptions {
   readonly release: boolean;
-  readonly part?: string;
   readonly merge: boolean;
   readonly adapter: boolean;
   readonly onnx: boolean;

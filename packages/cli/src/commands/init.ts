@@ -71,47 +71,37 @@ The settings determine the run id. \`murmur amend\` changes some of them later.`
     .action(init);
 }
 
+const row = (name: string, text: string | undefined): readonly string[] =>
+  text === undefined ? [] : [`${name.padEnd(13)}${printable(text)}`];
+
 /** What the run's own vocabulary makes of a language. */
-const costText = ({ name, tokensPerByte }: GroupCost, index: number): string =>
-  `${(index === 0 ? 'tokens' : '').padEnd(12)} ${tokensPerByte.toFixed(3)} per byte of ${printable(name)}\n`;
+const costRow = ({ name, tokensPerByte }: GroupCost, index: number): readonly string[] =>
+  row(index === 0 ? 'tokens' : '', `${tokensPerByte.toFixed(3)} per byte of ${name}`);
+
+type Run = FoundedRun['run'];
 
 /** What the weights that do not train take on every peer's disk, and in its memory. */
-function frozenText({ model: { frozen } }: FoundedRun['run']): string {
-  if (!frozen) return '';
+function frozenText(frozen: NonNullable<Run['model']['frozen']>): string {
   const bytes = frozenBytes(frozen);
   const bits = Number(((8 * bytes) / frozen.values).toFixed(1));
-  return `frozen       ${frozen.values.toLocaleString('en')} weights in ${formatBytes(bytes)}, ${bits} bits each (--frozen-bits)\n`;
-}
-
-function classesText({ data }: FoundedRun['run']): string {
-  const classes = classNamesOf(data);
-  return classes ? `classes      ${printable(classesInWords(classes))}\n` : '';
+  return `${frozen.values.toLocaleString('en')} weights in ${formatBytes(bytes)}, ${bits} bits each (--frozen-bits)`;
 }
 
 /** What everybody's work must promise. */
-function privacyText({ privacy }: FoundedRun['run']): string {
-  if (!privacy) return '';
-  const { asked } = privacy;
-  return `privacy      ${asked ? `peers must train with ${printable(askedInWords(asked))} or stronger (--privacy)` : 'optional: each peer declares its guarantee, if any (--privacy)'}\n`;
-}
-
-/** What defends it against strangers. */
-function rulesText({ run }: Pick<FoundedRun, 'run'>): string {
-  const text = rulesInWords(run);
-  return text === undefined ? '' : `rules        ${text}\n`;
-}
+const privacyText = ({ asked }: NonNullable<Run['privacy']>): string =>
+  `${asked ? `peers must train with ${askedInWords(asked)} or stronger` : 'optional: each peer declares its guarantee, if any'} (--privacy)`;
 
 /** On what members measure the model. */
-function evaluationText({ evaluation }: FoundedRun['run']): string {
-  const sets = (evaluation?.sets ?? []).map((set) => {
+function evaluationText({ sets, every }: NonNullable<Run['evaluation']>): string {
+  const named = sets.map((set) => {
     const limit = limitInWords(set);
-    return `${printable(set.name)}${limit && ` (${limit})`}`;
+    return `${set.name}${limit && ` (${limit})`}`;
   });
-  return evaluation ? `evaluation   ${sets.join(', ')}, every ${evaluation.every} rounds\n` : '';
+  return `${named.join(', ')}, every ${every} rounds`;
 }
 
 /** The founder's own peer must keep to it, too. */
-const privacyWords = ({ privacy }: FoundedRun['run']): readonly string[] =>
+const privacyWords = ({ privacy }: Run): readonly string[] =>
   privacy?.asked ? ['--privacy', askedInWords(privacy.asked)] : [];
 
 /** Says what was founded, and what comes next. */
@@ -141,25 +131,29 @@ function print(
     );
     return;
   }
-  console.log(
-    `run          ${printable(name)} (${parameters.toLocaleString('en')} parameters, ${run.rounds} rounds)\n` +
-      frozenText(run) +
-      classesText(run) +
-      privacyText(run) +
-      rulesText({ run }) +
-      evaluationText(run) +
-      tied.map((tie) => `${printable(tieText(tie))}\n`).join('') +
-      costs.map(costText).join('') +
-      `id           ${runId}\n${(run.spares ?? []).map((spare) => `spare key    ${spare}: keep its file offline, not on a machine that runs a peer\n`).join('')}this peer    ${peer}\nlink         ${formatRunWord(parseRunLink(link))}\n` +
-      (parseRunLink(link).secret
-        ? 'closed       the link contains the secret of the run: share it only with those who may join\n'
-        : '') +
-      `\n` +
-      `Next: ${commandLine(['start', '--store', store, ...privacyWords(run)])} ${run.data.kind === 'own' ? '--trainer attach:' : '--data '}<${sampleKindOf(run.data).files}>` +
-      (address.length === 0
-        ? '\nShare the link that `murmur start` prints: the link above has no address.'
-        : ''),
-  );
+  const parsed = parseRunLink(link);
+  const lines = [
+    row('run', `${name} (${parameters.toLocaleString('en')} parameters, ${run.rounds} rounds)`),
+    row('frozen', run.model.frozen && frozenText(run.model.frozen)),
+    row('classes', classes && classesInWords(classes)),
+    row('privacy', run.privacy && privacyText(run.privacy)),
+    row('rules', rulesInWords(run)),
+    row('evaluation', run.evaluation && evaluationText(run.evaluation)),
+    tied.map((tie) => printable(tieText(tie))),
+    costs.flatMap(costRow),
+    row('id', runId),
+    (run.spares ?? []).flatMap((spare) =>
+      row('spare key', `${spare}: keep its file offline, not on a machine that runs a peer`),
+    ),
+    row('this peer', peer),
+    row('link', formatRunWord(parsed)),
+    parsed.secret
+      ? row('closed', 'the link contains the secret of the run: share it only with those who may join')
+      : [],
+    `\nNext: ${commandLine(['start', '--store', store, ...privacyWords(run)])} ${run.data.kind === 'own' ? '--trainer attach:' : '--data '}<${sampleKindOf(run.data).files}>`,
+    address.length === 0 ? 'Share the link that `murmur start` prints: the link above has no address.' : [],
+  ];
+  console.log(lines.flat().join('\n'));
 }
 
 /** What was typed, for another folder. */
@@ -171,7 +165,7 @@ function typedFor(store: string): readonly string[] {
 }
 
 /** Of two founders each is needed for every round. */
-function warnOfTwo({ founders, spares, quorum }: FoundedRun['run'], store: string): void {
+function warnOfTwo({ founders, spares, quorum }: Run, store: string): void {
   if (founders.length !== 2 || spares) return;
   const files = quorum === 'crash' ? ['spare.key'] : ['spare-1.key', 'spare-2.key'];
   const again = [...typedFor(`${store}-2`), ...files.flatMap((file) => ['--spare', file])];
@@ -180,7 +174,7 @@ function warnOfTwo({ founders, spares, quorum }: FoundedRun['run'], store: strin
   );
 }
 
-function warnOfUnnamedClasses({ data }: FoundedRun['run'], classCount: number | undefined): void {
+function warnOfUnnamedClasses({ data }: Run, classCount: number | undefined): void {
   if (classCount === undefined || classNamesOf(data)) return;
   printError(
     `\nWarning: the run has no names for its ${classCount} classes, so each peer numbers its own labels, and peers with different names can train opposite labels. To prevent that, create the run with --classes NAME,NAME,… in the order of the model's output.`,

@@ -1,6 +1,5 @@
 /** What the sender of a link should know, and pass on with it. */
 
-/** What the sender of a link should pass on with it. */
 import { baseModelIn, type CurrentLink, settingsOf, statusOf } from '@murmuration/run';
 import { printError } from '../print-error.ts';
 import { endedWarning, invitationLines } from '../words/absence-in-words.ts';

@@ -191,7 +191,6 @@ function printSummary(peers: readonly PeerSummary[], unit: string): void {
 }
 
 /** `murmur log --volunteers`. It prints whole ids, which a founder needs to exclude another host's volunteer. */
-
 async function printVolunteers(directory: string, json: boolean, name = ''): Promise<void> {
   const { unit, volunteers: all } = await readVolunteers(directory);
   const volunteers = all.filter(({ peer }) => peer.endsWith(name.replace(/^\W+/, '')));

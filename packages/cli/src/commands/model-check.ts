@@ -73,7 +73,7 @@ async function inspect(file: string, options: CheckOptions) {
 
 /** Tries a file's training step: gradients, memory, time. */
 export async function checkModel(name: string, typed: CheckOptions): Promise<void> {
-  const { model: file, ...given } = await downloadModels({ ...typed, model: name }, { kind: 'evaluation' });
+  const { model: file, ...given } = await downloadModels({ ...typed, model: name });
   const options = await knownOf(file, given);
   const { readModelFile } = await import('@murmuration/training');
   const found = await inspect(file, options);

@@ -107,7 +107,7 @@ const operatorTable = (operators: ReturnType<typeof operatorRows>): string =>
 
 /** Inputs, outputs and operators of a file, and what would train. */
 export async function showModel(name: string, typed: ShowOptions): Promise<void> {
-  const { model: file, ...given } = await downloadModels({ ...typed, model: name }, { kind: 'evaluation' });
+  const { model: file, ...given } = await downloadModels({ ...typed, model: name });
   const options = await knownOf(file, given);
   const { model, prepared, reason } = await prepare(file, options);
   const operators = operatorRows(model);

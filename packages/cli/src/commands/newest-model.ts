@@ -36,13 +36,9 @@ export interface ModelOptions extends PersonalChoice {
   readonly part?: string;
 }
 
-export interface NewestModelOptions extends ModelOptions {
-  readonly threads?: number;
-}
-
 /** Large models take a while, in which a terminal shows what is going on. */
 export async function openWith<Opened>(
-  options: NewestModelOptions,
+  options: ModelOptions,
   open: (choice: ChatOptions) => Promise<Opened>,
 ): Promise<Opened> {
   await havePersonal(options);
@@ -53,5 +49,4 @@ export async function openWith<Opened>(
   );
 }
 
-export const openModel = (options: NewestModelOptions): Promise<NewestModel> =>
-  openWith(options, openChosenModel);
+export const openModel = (options: ModelOptions): Promise<NewestModel> => openWith(options, openChosenModel);

@@ -111,15 +111,22 @@ function spentEpsilon(text: string): number {
   throw new InvalidArgumentError('Expected a number such as 0 or 3.25.');
 }
 
+export const diskOption = (): Option =>
+  new Option('--disk <size>', 'size limit of the data directory, such as 20GB, or none').argParser(
+    argument(limitReaders.disk),
+  );
+
+export const announceOption = (): Option =>
+  new Option(
+    '--announce <multiaddr>',
+    'public address to advertise, such as a port forwarded through NAT; repeatable',
+  ).argParser(collectAddresses);
+
 /** What the owner allows a peer; `join`, `start` and `limits` have these. All of it is remembered. */
 export const withLimitOptions = (command: Command): Command =>
   command
     .option('--memory <size>', 'memory limit, such as 2GB, or none', argument(limitReaders.memory))
-    .option(
-      '--disk <size>',
-      'size limit of the data directory, such as 20GB, or none',
-      argument(limitReaders.disk),
-    )
+    .addOption(diskOption())
     .option(
       '--up <rate>',
       'upload bandwidth limit, such as 1MB/s or 8Mbit/s, or none',
@@ -368,13 +375,10 @@ const withDataAndPrivacyOptions = (command: Command): Command =>
       spentEpsilon,
     );
 
-export function addOverride(text: string, before?: Overrides): Overrides {
-  try {
-    return { ...before, ...parseOverride(text) };
-  } catch (error) {
-    throw new InvalidArgumentError((error as Error).message);
-  }
-}
+export const addOverride = (text: string, before?: Overrides): Overrides => ({
+  ...before,
+  ...argument(parseOverride)(text),
+});
 
 const withEngineOptions = (command: Command): Command =>
   command
@@ -429,11 +433,7 @@ const withNetworkOptions = (command: Command): Command =>
       nicknameOf,
     )
     .option('--no-nickname', 'remove the nickname (default: none)')
-    .option(
-      '--announce <multiaddr>',
-      'public address to advertise, such as a port forwarded through NAT; repeatable',
-      collectAddresses,
-    )
+    .addOption(announceOption())
     .option(
       '--tls-cert <file>',
       'PEM certificate and chain for --listen /ip4/0.0.0.0/tcp/443/tls/ws; reloaded when it changes',
@@ -458,7 +458,7 @@ const withNetworkOptions = (command: Command): Command =>
     .option(
       '--rendezvous-node <host:port>',
       'bootstrap node in place of the public ones; links carry it; repeatable',
-      (node: string, before: string[] = []) => [...before, node],
+      collect,
     )
     .option(
       '--rendezvous-serve <host:port>',

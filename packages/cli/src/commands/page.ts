@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from '@murmuration/page';
 import { acceptAmendment, formatRunWord, settingsOf } from '@murmuration/run';
-import { CliError, exitCodes, stopOnSignals } from '@murmuration/system/command';
+import { badOption, exitCodes, stopOnSignals } from '@murmuration/system/command';
 import { type Command, Option } from 'commander';
 import { printError } from '../print-error.ts';
 import { openInBrowser } from '../terminal/open-in-browser.ts';
@@ -42,16 +42,12 @@ async function untilStopped(close: () => Promise<void>): Promise<void> {
 
 function refusePublicOptions({ peerListen, mdns, about, publishLink }: PageOptions): void {
   if (peerListen || mdns !== undefined)
-    throw new CliError(
+    throw badOption(
       `${peerListen ? '--peer-listen' : mdns ? '--mdns' : '--no-mdns'} requires a run link. To configure your own peer, use \`murmur start\`.`,
-      { code: 'bad-option' },
     );
   if (about !== undefined || publishLink)
-    throw new CliError(
+    throw badOption(
       `${publishLink ? '--publish-link needs' : '--about describes'} a public dashboard. Pass a run link, without --home.`,
-      {
-        code: 'bad-option',
-      },
     );
 }
 
@@ -79,7 +75,7 @@ async function showRun(
 ): Promise<void> {
   const { peers, ...link } = readLinkArguments(words);
   const { createPeer } = await import('@murmuration/peer');
-  const { createPage } = await import('@murmuration/page');
+  const { createPage, takesStrangers } = await import('@murmuration/page');
   const { removeTree } = await import('@murmuration/system');
   const directory = mkdtempSync(join(tmpdir(), 'murmur-page-'));
   const peer = await createPeer({
@@ -120,7 +116,6 @@ async function showRun(
       Promise.race([opened.promise, peer.finished.then(() => false)]),
     );
     if (isOpen) {
-      const { takesStrangers } = await import('@murmuration/page');
       const isPublishable = !link.secret && takesStrangers(await settingsOf(directory));
       if (isPublishable !== publishLink) console.error(publishLink ? cannotPublish : howToPublish);
       const published = publishLink ? { ...link, peers } : undefined;

@@ -1,8 +1,7 @@
 import { resolve } from 'node:path';
 import { computeSettingsOf, type TextSettings } from '@murmuration/base';
 import { type PeerConfigInput, readSites } from '@murmuration/peer';
-import type { PeerRequest } from '@murmuration/run';
-import { limitsChangeOf, orNone } from '@murmuration/run';
+import { limitsChangeOf, orNone, type PeerRequest } from '@murmuration/run';
 import { badOption } from '@murmuration/system/command';
 import { dataSettingsIn, type PeerOptions } from './options.ts';
 

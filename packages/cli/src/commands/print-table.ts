@@ -20,7 +20,6 @@ const summaryTable = (summaries: NonNullable<DescribedTable['summaries']>): stri
       percent(missingShare),
       numbers ? percent(numbers.clippedShare) : '',
     ]),
-    ['left', 'right', 'right', 'right', 'right'],
   );
 
 /** Prints a schema file: all else is a comment, so that the output can be saved, edited and passed as `--schema`. */

@@ -66,17 +66,12 @@ async function prove(options: ProveOptions): Promise<void> {
   const file = out ?? `share-${peer.slice(-8)}.proof`;
   if (peer === self && (await writeReceipts(file, options))) return;
   const view = createAuditView(json);
-  try {
-    const proof = await proveShare({ directory: store, peer, onProgress: view.show });
-    writeProofFile(file, proof);
-    const { run, tokens, tokensOfAll, height } = await checkProofFile(file);
-    view.close();
-    console.log(
-      json
-        ? JSON.stringify({ file, bytes: proof.length, peer, tokens, tokensOfAll, height })
-        : `wrote ${file} (${formatBytes(proof.length)}): ${tokens} of ${tokensOfAll} certified ${unitOf(run)} up to block ${height}`,
-    );
-  } finally {
-    view.close();
-  }
+  const proof = await proveShare({ directory: store, peer, onProgress: view.show }).finally(view.close);
+  writeProofFile(file, proof);
+  const { run, tokens, tokensOfAll, height } = await checkProofFile(file);
+  console.log(
+    json
+      ? JSON.stringify({ file, bytes: proof.length, peer, tokens, tokensOfAll, height })
+      : `wrote ${file} (${formatBytes(proof.length)}): ${tokens} of ${tokensOfAll} certified ${unitOf(run)} up to block ${height}`,
+  );
 }

@@ -6,12 +6,12 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { createLogLines } from '../terminal/log-lines.ts';
 import { printable } from '../words/text-width.ts';
 import { type Listening, parseListening } from './listening.ts';
-import { type NewestModelOptions, withNewestModel } from './newest-model.ts';
+import { type ModelOptions, withNewestModel } from './newest-model.ts';
 import { collect, withJson } from './options.ts';
 import { withConsent } from './personal-option.ts';
 import { openServed } from './served-model.ts';
 
-interface ServeOptions extends NewestModelOptions {
+interface ServeOptions extends ModelOptions {
   readonly listen: Listening;
   readonly key?: string;
   readonly origin?: string[];
@@ -48,8 +48,7 @@ const answerInWords = ({ model, prompt_tokens, completion_tokens }: Answered): s
 /** Without a terminal a busy server would fill the log of its service. */
 function answerTeller(): (line: string) => void {
   if (process.stdout.isTTY) return (line) => console.log(printable(line));
-  const now = (): number => performance.now();
-  const log = createLogLines({ output: process.stdout, now, date: () => new Date() });
+  const log = createLogLines({ output: process.stdout });
   return (line) => log.write('info', line);
 }
 

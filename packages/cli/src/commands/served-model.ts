@@ -2,7 +2,7 @@
 
 import { settingsOf, speechOperations } from '@murmuration/run';
 import type { Endpoint, EndpointInit, TranscriptionInit } from '@murmuration/run/endpoint';
-import { type NewestModelOptions, openModel, openWith } from './newest-model.ts';
+import { type ModelOptions, openModel, openWith } from './newest-model.ts';
 
 interface ServedModel {
   listen(init: Omit<EndpointInit & TranscriptionInit, 'model'>): Promise<Endpoint>;
@@ -11,7 +11,7 @@ interface ServedModel {
   close(): Promise<void>;
 }
 
-async function openText(options: NewestModelOptions): Promise<ServedModel> {
+async function openText(options: ModelOptions): Promise<ServedModel> {
   const { createEndpoint } = await import('@murmuration/run/endpoint');
   const model = await openModel(options);
   return {
@@ -21,7 +21,7 @@ async function openText(options: NewestModelOptions): Promise<ServedModel> {
   };
 }
 
-async function openSpeech(options: NewestModelOptions): Promise<ServedModel> {
+async function openSpeech(options: ModelOptions): Promise<ServedModel> {
   const { createSpeechEndpoint } = await import('@murmuration/run/endpoint');
   const { openSpeechModel } = await speechOperations();
   const model = await openWith(options, () => openSpeechModel(options.store, options));
@@ -33,7 +33,7 @@ async function openSpeech(options: NewestModelOptions): Promise<ServedModel> {
   };
 }
 
-export async function openServed(options: NewestModelOptions): Promise<ServedModel> {
+export async function openServed(options: ModelOptions): Promise<ServedModel> {
   const run =
     options.model === undefined ? await settingsOf(options.store).catch(() => undefined) : undefined;
   return (run?.data.kind === 'speech' ? openSpeech : openText)(options);

@@ -1,8 +1,8 @@
-import type { ServiceOptions } from '@murmuration/run';
 import {
   environmentFileOf,
   proxyVariables,
   ServiceManager,
+  type ServiceOptions,
   savedData,
   statusOf,
   supervise,

@@ -9,8 +9,7 @@ import {
   preparations,
   type RunConfigInput,
 } from '@murmuration/base';
-import type { ChosenSet } from '@murmuration/run';
-import { classWeightRange, type NamedWeights, type SettingName } from '@murmuration/run';
+import { type ChosenSet, classWeightRange, type NamedWeights, type SettingName } from '@murmuration/run';
 import { InvalidArgumentError } from 'commander';
 import { mayHaveLostCommas, quoteLists, restoringCommas } from '../words/comma-lists.ts';
 import { collect, collectAddresses, guaranteeOf, shortText } from './options.ts';

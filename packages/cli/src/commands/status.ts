@@ -44,13 +44,7 @@ import { printable } from '../words/text-width.ts';
 import { warningsInWords } from '../words/warnings-in-words.ts';
 import { type StoreOptions, withJson, withStore } from './options.ts';
 
-const blobsInWords = ({
-  bytes,
-  bytesMax,
-}: {
-  readonly bytes: number;
-  readonly bytesMax: number | null;
-}): string =>
+const blobsInWords = ({ bytes, bytesMax }: NonNullable<PeerStatus['blobs']>): string =>
   bytesMax === null
     ? `${formatBytes(bytes)}, all kept (--archive)`
     : `${formatBytes(bytes)}, old ones are pruned above ${formatBytes(bytesMax)}`;
@@ -134,6 +128,12 @@ const tagInWords = ({ allowsTag }: PeerStatus): string =>
     ? 'allowed: the model learns to write prompts like yours, for generative replay after you leave'
     : 'none: pass --memorize or --no-memorize, without tags.share=0 or MURMUR_GENERATIVE_REPLAY=off, to be replayed after you leave; a tag that was learned earlier stays';
 
+function protectionInWords({ privacy, secure }: PeerStatus, allowsPrivacy: boolean): string {
+  if (privacy) return privacyInWords(privacy);
+  if (secure) return 'none: the sums over all sites can reveal records';
+  return `none: deltas can reveal the training data${allowsPrivacy ? ' (see murmur start --privacy)' : ''}`;
+}
+
 function workLines(
   status: PeerStatus,
   timeMs: number,
@@ -160,17 +160,9 @@ function workLines(
       ? [['head', [...probeParts(status.probe), ...probeWarnings(status.probe)].join('; ')]]
       : []),
     ...(status.secure ? [['sites', secureParts(status).join(', ')]] : []),
-    ...(status.privacy ? [['privacy', privacyInWords(status.privacy)]] : []),
-    ...(status.privacy || status.trains === false
-      ? []
-      : [
-          [
-            'privacy',
-            status.secure
-              ? 'none: the sums over all sites can reveal records'
-              : `none: deltas can reveal the training data${allowsPrivacy ? ' (see murmur start --privacy)' : ''}`,
-          ],
-        ]),
+    ...(status.privacy || status.trains !== false
+      ? [['privacy', protectionInWords(status, allowsPrivacy)]]
+      : []),
     ...(status.memorizing && !status.privacy
       ? [
           ['memorize', memorizingInWords(status.memorizing)],

@@ -64,18 +64,11 @@ async function verifyChain(options: VerifyOptions): Promise<void> {
   const { store: directory, from, mdns, parameters, json } = options;
   if (from !== undefined) await tellRendezvous(parseRunLink(from), mdns);
   const view = createAuditView(json);
-  try {
-    const verification = await verify({
-      ...(from === undefined ? { directory } : { link: parseRunLink(from) }),
-      parameters,
-      mdns,
-      onProgress: view.show,
-    });
-    view.close();
-    tell(verification, options);
-  } finally {
-    view.close();
-  }
+  const source = from === undefined ? { directory } : { link: parseRunLink(from) };
+  const verification = await verify({ ...source, parameters, mdns, onProgress: view.show }).finally(
+    view.close,
+  );
+  tell(verification, options);
 }
 
 /** Which blocks' parameters were computed, in words. */

@@ -1,8 +1,14 @@
 /** Runs one task of the home screen. It stops cleanly when its input closes, also after a crash of its parent. */
 import { once } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
-import type { Activity, JobNews, Task } from '@murmuration/page';
-import { activityEveryMs, inHomeWords, problemOf } from '@murmuration/page';
+import {
+  type Activity,
+  activityEveryMs,
+  inHomeWords,
+  type JobNews,
+  problemOf,
+  type Task,
+} from '@murmuration/page';
 import type { PeerEvent } from '@murmuration/peer';
 import {
   leave,
@@ -104,7 +110,7 @@ async function train({ form, store, privacy }: Task & { kind: 'peer' }, signal: 
       if (progress.kind === 'notice') note(progress);
     },
     onEvent(event) {
-      log.show(event.kind === 'documents' ? { ...event, beginning: '' } : event);
+      log.show(event);
       onEvent(event);
       note(event);
       noteSaving(event);

@@ -1,6 +1,5 @@
 import type { PeerStatus } from '@murmuration/peer';
-import type { RunGlance } from '@murmuration/run/read-run';
-import { noteMs, statusNow } from '@murmuration/run/read-run';
+import { noteMs, type RunGlance, statusNow } from '@murmuration/run/read-run';
 import { formatDuration } from '@murmuration/system/command';
 import { defaultStore } from '../default-store.ts';
 import { absenceParts, lacksQuorum } from '../words/absence-in-words.ts';

@@ -1,14 +1,8 @@
 import { second } from '@murmuration/base';
-import {
-  type EditionReport,
-  type LimitOptions,
-  limitReaders,
-  limitsChangeOf,
-  partOperations,
-} from '@murmuration/run';
+import { type EditionReport, type LimitOptions, limitsChangeOf, partOperations } from '@murmuration/run';
 import { exitCodes, stopOnSignals } from '@murmuration/system/command';
 import { type Command, Option } from 'commander';
-import { argument, collect, collectAddresses, collectListening, nicknameOf } from '../commands/options.ts';
+import { announceOption, collect, collectListening, diskOption, nicknameOf } from '../commands/options.ts';
 import { printError } from '../print-error.ts';
 import { withDownloads } from '../terminal/preparation-view.ts';
 import { printable } from '../words/text-width.ts';
@@ -45,8 +39,7 @@ const onFull = (): void =>
 const onWithdrawn = (name: string): void => printError(`Warning: skipping ${name}, which was withdrawn.`);
 
 async function keep(words: readonly string[], options: KeepOptions): Promise<void> {
-  const { listen, announce, nickname, json } = options;
-  const { part: parts, all } = options;
+  const { part: parts, all, listen, announce, nickname, json } = options;
   const { diskBytesMax } = limitsChangeOf(options);
   const place = placeOf(words, options);
   const { keepParts } = await partOperations();
@@ -99,21 +92,13 @@ export function addKeep(part: Command): void {
     )
     .option('--part <name>', 'keep only this part; repeatable (default: all, also future ones)', collect)
     .addOption(new Option('--all', 'keep all parts again, after an earlier --part').conflicts('part'))
-    .option(
-      '--disk <size>',
-      'size limit of the data directory, such as 20GB, or none',
-      argument(limitReaders.disk),
-    )
+    .addOption(diskOption())
     .option(
       '--listen <address>',
       'TCP port or multiaddr to listen on; repeatable (default: any free port, and later the same one)',
       collectListening,
     )
-    .option(
-      '--announce <multiaddr>',
-      'public address to advertise, such as a port forwarded through NAT; repeatable',
-      collectAddresses,
-    )
+    .addOption(announceOption())
     .option('--nickname <name>', "name that others see beside this keeper's id", nicknameOf)
     .addHelpText('after', '\nExample:\n  murmur part keep murmur1… --store library --listen 4151 --disk 20GB')
     .action(keep);

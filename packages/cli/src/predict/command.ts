@@ -34,8 +34,6 @@ interface Options extends StoreOptions, Omit<PredictOptions, 'directory'> {
 const print = (text: string): Promise<unknown> =>
   new Promise((resolve) => process.stdout.write(process.stdout.isTTY ? printableLines(text) : text, resolve));
 
-/** Transcripts as subtitles or plain text. */
-
 /** The format that `out` asks of a speech model. */
 async function subtitleFormatOf(
   store: string,

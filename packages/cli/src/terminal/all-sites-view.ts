@@ -1,5 +1,4 @@
-import type { AllSitesResults } from '@murmuration/run';
-import { resultSections } from '@murmuration/run';
+import { type AllSitesResults, resultSections } from '@murmuration/run';
 import { fitWidth, printable, textWidth } from '../words/text-width.ts';
 import { summaryLines } from './metrics-view.ts';
 import { formatTable } from './table.ts';

@@ -18,13 +18,17 @@ export interface LogLines {
 export interface LogLinesInit {
   readonly output: LiveOutput;
   /** Milliseconds, rising. */
-  now(): number;
+  now?(): number;
   /** What the clock says, which may be set. */
-  date(): Date;
+  date?(): Date;
 }
 
 /** While there are too many, some are left out and counted. */
-export function createLogLines({ output, now, date }: LogLinesInit): LogLines {
+export function createLogLines({
+  output,
+  now = () => performance.now(),
+  date = () => new Date(),
+}: LogLinesInit): LogLines {
   let allowance = burstBytesMax;
   let earlierMs = now();
   let leftOut = 0;

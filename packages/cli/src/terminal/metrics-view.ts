@@ -1,7 +1,6 @@
 import { describeMetrics } from '@murmuration/base/metrics';
 import type { MetricsReport } from '@murmuration/peer';
-import type { EvaluatedData } from '@murmuration/run';
-import { metricRows } from '@murmuration/run';
+import { type EvaluatedData, metricRows } from '@murmuration/run';
 import { fitWidth, printable, textWidth } from '../words/text-width.ts';
 import { formatTable } from './table.ts';
 

@@ -7,17 +7,8 @@ import { EventWords } from '../words/event-words.ts';
 import { isQueued } from '../words/pool-in-words.ts';
 import { downloadLine, readingLine, savingInWords } from '../words/progress-in-words.ts';
 import { lacksMembers, statusLine } from '../words/status-rows.ts';
-import type { LiveOutput } from './live-view.ts';
-import { createLogLines } from './log-lines.ts';
+import { createLogLines, type LogLinesInit } from './log-lines.ts';
 import type { PeerView } from './peer-view.ts';
-
-export interface PeerLogInit {
-  readonly output?: LiveOutput;
-  /** Milliseconds, rising. */
-  now?(): number;
-  /** What the clock says, which may be set. */
-  date?(): Date;
-}
 
 const savingEveryMs = 5 * second;
 
@@ -30,12 +21,9 @@ const expectsRound = (status: PeerStatus): boolean =>
   !isQueued(status) &&
   (status.pools?.roundMs ?? 0) < minute;
 
-export function createPeerLog({
-  output = process.stdout,
-  now = () => performance.now(),
-  date = () => new Date(),
-}: PeerLogInit = {}): PeerView {
-  const lines = createLogLines({ output, now, date });
+export function createPeerLog(init: Partial<LogLinesInit> = {}): PeerView {
+  const { output = process.stdout, now = () => performance.now() } = init;
+  const lines = createLogLines({ ...init, output });
   const words = new EventWords({ now });
   let status: PeerStatus | undefined;
   let reading: string | undefined;

@@ -7,12 +7,9 @@ const redrawMs = 0.5 * second;
 const logMs = 10 * second;
 const barWidth = 24;
 
-/** The progress of long work on the error output. It needs no timer, so the work may block the event loop. */
-export interface ProgressBar {
-  show(share: number): void;
-  close(): void;
-}
+export type ProgressBar = ProgressLine<[share: number]>;
 
+/** The progress of long work on the error output. It needs no timer, so the work may block the event loop. */
 export function createProgressBar(title: string): ProgressBar {
   const output = process.stderr;
   const isLive = canRedraw(output);

@@ -113,7 +113,7 @@ function messageInWords({ message, classCounts = {} }: OpenedDelta): string[] {
   );
   return [
     ...(message ? [messages[message]] : []),
-    ...(rows.length > 0 ? ['', formatTable(['class', 'noisy count'], rows, ['left', 'right']), ''] : []),
+    ...(rows.length > 0 ? ['', formatTable(['class', 'noisy count'], rows), ''] : []),
   ];
 }
 
@@ -137,9 +137,7 @@ function deltaInWords(delta: OpenedDelta): string[] {
     ...(statistics ? [`${statistics} running means and variances of batch normalization`] : []),
     ...announcedInWords(delta),
     '',
-    formatTable(['tensor', 'shape', 'values', 'share', 'largest'], rows, [
-      ...(['left', 'left', 'right', 'right', 'right'] as const),
-    ]),
+    formatTable(['tensor', 'shape', 'values', 'share', 'largest'], rows, ['left', 'left']),
   ];
 }
 

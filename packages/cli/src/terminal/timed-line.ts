@@ -24,7 +24,7 @@ export function createTimedLine(
   { quiet = false, output = process.stderr }: TimedLineInit = {},
 ): TimedLine {
   const startedMs = performance.now();
-  const log = createLogLines({ output, now: () => performance.now(), date: () => new Date() });
+  const log = createLogLines({ output });
   let words = first;
   let view = output.isTTY && !quiet ? createLiveView({ output }) : undefined;
 

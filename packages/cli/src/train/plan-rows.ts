@@ -14,8 +14,7 @@ import {
   tokenizerFileOf,
 } from '@murmuration/base';
 import { sumsLength } from '@murmuration/delta';
-import type { TrainingPlan } from '@murmuration/run';
-import { roundsMax } from '@murmuration/run';
+import { roundsMax, type TrainingPlan } from '@murmuration/run';
 import { summedDataOf } from '@murmuration/secure';
 import { counted, formatBytes, formatCount, formatDuration } from '@murmuration/system/command';
 import { anonymousInWords } from '../words/pool-in-words.ts';

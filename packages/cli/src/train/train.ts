@@ -33,7 +33,7 @@ export async function runTraining(
     const asking = canAsk(options) && { onReview };
     const plan = await withPreparation(({ signal, onProgress: show }) => {
       const onProgress = (progress: Progress): void => {
-        if (!isInReview(progress, review)) show?.(progress);
+        if (!isInReview(progress, review)) show(progress);
       };
       return planTraining({ ...request, signal, onProgress, ...asking });
     });

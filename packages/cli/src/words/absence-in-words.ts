@@ -1,7 +1,6 @@
 /** Peers that are online at different times: who must be online, and whom a run waits for. */
 
-import type { RunConfig } from '@murmuration/base';
-import { attendanceOf, isStatisticsOnly } from '@murmuration/base';
+import { attendanceOf, isStatisticsOnly, type RunConfig } from '@murmuration/base';
 import type { PeerStatus } from '@murmuration/peer';
 import { shortName, withNickname } from './peer-names.ts';
 import { printable } from './text-width.ts';

@@ -2,6 +2,7 @@
 import type { Diagnosis, MachineDiagnosis, NetworkDiagnosis, Verdict } from '@murmuration/run';
 import { commandLine, formatBytes, formatCount, formatDuration } from '@murmuration/system/command';
 import { type outcomeInWords, reachableInWords, reportInWords, withoutPeer } from './dial-in-words.ts';
+import { peersInWords } from './peer-names.ts';
 import { isolationInWords } from './rendezvous-in-words.ts';
 import { syncedInWords } from './synced-in-words.ts';
 
@@ -10,7 +11,7 @@ export interface Finding {
   readonly verdict: Verdict;
   readonly text: string;
   /** Facts or remedies, each a line of its own. */
-  readonly details: readonly string[];
+  readonly details?: readonly string[];
 }
 
 /** Where a port is a free choice; the manual has the same. */
@@ -38,21 +39,17 @@ function reachInWords(network: NetworkDiagnosis, directory: string): Words {
   const { verdict, reachable, tried } = reach;
   if (reachable === undefined) {
     if (reach.rendezvous)
-      return { verdict, text: 'not tested: with rendezvous, peers need no open TCP port', details: [] };
+      return { verdict, text: 'not tested: with rendezvous, peers need no open TCP port' };
     if (network.proxy?.verdict === 'good')
-      return {
-        verdict,
-        text: 'not tested: behind a proxy, this peer takes part through reachable peers',
-        details: [],
-      };
+      return { verdict, text: 'not tested: behind a proxy, this peer takes part through reachable peers' };
     const text =
       others.connected === 0
         ? 'unknown: no peer of the run is connected to test it'
         : 'unknown: no peer outside your network has tried to connect';
-    return { verdict, text, details: [] };
+    return { verdict, text };
   }
   const reached = tried.find(({ outcome }) => outcome === 'connected');
-  if (reachable) return { verdict, text: reachableInWords(reached?.address), details: [] };
+  if (reachable) return { verdict, text: reachableInWords(reached?.address) };
   const [first] = tried;
   const where = first ? `: ${outcomeInBrief(first.outcome)} at ${first.address}` : '';
   const router =
@@ -98,17 +95,20 @@ function proxyInWords({ verdict, url = 'in HTTPS_PROXY' }: NonNullable<NetworkDi
     bad: `no peer can be reached through the proxy ${url}: see below`,
     unknown: `the proxy ${url} is in use, but no peer is connected through it`,
   };
-  return { verdict, text: texts[verdict], details: [] };
+  return { verdict, text: texts[verdict] };
 }
 
 function othersInWords({ others, reach: { isolation, rendezvous } }: NetworkDiagnosis): Words {
   const { verdict, connected, dialled, isExcluded, isOnlyMember } = others;
   const details = dialled.map((report) => `${withoutPeer(report.address)}: ${reportInWords(report)}`);
-  const peers = `${connected} ${connected === 1 ? 'peer' : 'peers'}`;
   if (isExcluded)
     return { verdict, text: 'the founders have excluded this peer: ask them to readmit it', details };
   if (connected > 0)
-    return { verdict, text: `connected to ${peers} of the run`, details: rendezvous ? [] : details };
+    return {
+      verdict,
+      text: `connected to ${peersInWords(connected)} of the run`,
+      details: rendezvous ? [] : details,
+    };
   if (isolation && isolation !== 'no-answer' && !(isOnlyMember && isolation === 'nobody-online'))
     return { verdict, ...isolationInWords(isolation) };
   if (isOnlyMember) {
@@ -128,13 +128,11 @@ function othersInWords({ others, reach: { isolation, rendezvous } }: NetworkDiag
 }
 
 function clockInWords({ verdict, aheadMs }: NetworkDiagnosis['clock']): Words {
-  if (aheadMs === undefined)
-    return { verdict, text: 'not compared: no peer has reported its time', details: [] };
+  if (aheadMs === undefined) return { verdict, text: 'not compared: no peer has reported its time' };
   const offMs = Math.abs(aheadMs);
   const off = `${formatDuration(offMs)} ${aheadMs > 0 ? 'ahead of' : 'behind'} another peer's`;
-  if (verdict === 'good')
-    return { verdict, text: offMs < clockExactMs ? "agrees with another peer's" : off, details: [] };
-  return { verdict, text: `${off}: turn on time synchronization (NTP) on both machines`, details: [] };
+  if (verdict === 'good') return { verdict, text: offMs < clockExactMs ? "agrees with another peer's" : off };
+  return { verdict, text: `${off}: turn on time synchronization (NTP) on both machines` };
 }
 
 function machineInWords(
@@ -142,8 +140,8 @@ function machineInWords(
   directory: string,
 ): Finding[] {
   return [
-    { name: 'disk', verdict: disk.verdict, text: diskInWords(disk, directory), details: [] },
-    { name: 'memory', verdict: memory.verdict, text: memoryInWords(memory), details: [] },
+    { name: 'disk', verdict: disk.verdict, text: diskInWords(disk, directory) },
+    { name: 'memory', verdict: memory.verdict, text: memoryInWords(memory) },
     {
       name: 'device',
       verdict: device.verdict,
@@ -155,27 +153,14 @@ function machineInWords(
           ]
         : [],
     },
-    ...(pytorch
-      ? [{ name: 'pytorch', verdict: pytorch.verdict, text: pytorchInWords(pytorch), details: [] }]
-      : []),
-    ...(speed
-      ? [
-          {
-            name: 'speed',
-            verdict: 'good' as const,
-            text: `${formatCount(speed.perSecond)} ${speed.unit}/s when this peer last trained`,
-            details: [],
-          },
-        ]
-      : []),
-    {
-      name: 'version',
-      verdict: version.verdict,
-      text: `murmur ${version.murmur}, Node ${version.node}`,
-      details: [],
-    },
+    ...(pytorch ? [{ name: 'pytorch', verdict: pytorch.verdict, text: pytorchInWords(pytorch) }] : []),
+    ...(speed ? [{ name: 'speed', verdict: 'good' as const, text: speedInWords(speed) }] : []),
+    { name: 'version', verdict: version.verdict, text: `murmur ${version.murmur}, Node ${version.node}` },
   ];
 }
+
+const speedInWords = ({ perSecond, unit }: NonNullable<MachineDiagnosis['speed']>): string =>
+  `${formatCount(perSecond)} ${unit}/s when this peer last trained`;
 
 /** Without the errors that the lines below it have. */
 function unrepeated({ reason, measured = [] }: MachineDiagnosis['device']): string {

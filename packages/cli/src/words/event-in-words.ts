@@ -38,8 +38,6 @@ function recoveryInWords({ state, round, listed }: EventOf<'recovery'>): string 
       return `the founders reopened the run after round ${round}, with ${listed.length} ${listed.length === 1 ? 'member' : 'members'}`;
     case 'overtaken':
       return `the founders' recovery statement after round ${round} had no effect: the run had already continued`;
-    default:
-      return state satisfies never;
   }
 }
 
@@ -221,8 +219,6 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `members evaluated round ${event.round}: ${resultsInWords(event)}${holdInWords(event)}`;
     case 'not-evaluated':
       return `this peer could not evaluate round ${event.round} and leaves it to the other members: ${event.reason}`;
-    case 'keeping':
-      return undefined;
     case 'released':
       return `the founders have released the model after round ${event.round}: export it with \`murmur export --release\``;
     case 'amended':
@@ -251,6 +247,7 @@ export function eventInWords(event: PeerEvent): string | undefined {
       return `training is over after round ${event.round}, before the last one: peers have too little privacy budget left, or have stopped at recitation`;
     case 'resumed':
       return 'training resumes: a peer has joined, has new data, or is improving again';
+    case 'keeping':
     case 'fetching':
     case 'certified':
     case 'skipped':

@@ -145,8 +145,6 @@ function costInWords(cost: LimitCost): string {
       return cost.rounds >= cost.runRounds
         ? 'The deltas of all rounds are kept.'
         : `The deltas of ${cost.rounds} rounds are kept; peers that were offline for longer download a snapshot.`;
-    default:
-      return cost satisfies never;
   }
 }
 

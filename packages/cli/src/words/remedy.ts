@@ -1,8 +1,7 @@
 /** Which option would mend an error. */
 
 import { resolve, sep } from 'node:path';
-import type { FactError } from '@murmuration/base';
-import { withSentence } from '@murmuration/base';
+import { type FactError, withSentence } from '@murmuration/base';
 import type { Command, Option } from 'commander';
 import { blamesJoinedNames, quoteLists } from './comma-lists.ts';
 

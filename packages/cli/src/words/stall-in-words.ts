@@ -16,8 +16,6 @@ const sinceInWords = (sinceMs: number | undefined): string =>
 const privacyLines = (privacy: string | undefined): readonly string[] =>
   privacy === undefined ? [] : [`this run requires --privacy ${privacy}: peers without it cannot train`];
 
-/** Of members whom the run waits for: since when, and what to do if they never come back. */
-
 export type MissingMembers = Extract<Finding, { kind: 'members-missing' }>;
 
 /** Among all findings: the members without whom no round is certified. */

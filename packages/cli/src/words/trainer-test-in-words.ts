@@ -31,7 +31,7 @@ function ranksInWords({
   const found: Finding = { name: 'ranks', verdict, text: `${name}, ${precision}`, details };
   if (!allReduceBytesPerSecond) return [found];
   const text = `an all-reduce over all ranks is exact, at ${formatBytes(allReduceBytesPerSecond)}/s`;
-  return [found, { name: 'link', verdict: 'good', text, details: [] }];
+  return [found, { name: 'link', verdict: 'good', text }];
 }
 
 function lossInWords({ verdict, found, reference, gradientError }: Part<'loss'>, isBf16: boolean): Finding {
