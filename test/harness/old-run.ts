@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { assert, cidOf, encodeCbor, nameVector, type PeerId, vectorBytes } from '@murmuration/base';
 import { initializeParameters, parametersOf, readModel } from '@murmuration/graph';
 import { createRun, freshNonce, storeRun, textModel } from '@murmuration/peer';
+import type { NamedRun } from '@murmuration/session';
 import { hashBytes, openStore, type Store } from '@murmuration/store';
-import type { NamedRun } from '../../packages/peer/src/ledger/ledger-base.ts';
 import { LedgerIndex } from '../../packages/peer/src/ledger/ledger-index.ts';
 import { auditRules } from '../../packages/protocol/src/ledger/audit.ts';
 import {
