@@ -3,16 +3,12 @@
 import { type PixelRange, pixelRangeKey, pixelRangeSchema } from '@murmuration/base';
 import { frozenOf, parametersOf } from '@murmuration/graph';
 import type { RunModel } from '@murmuration/peer';
+import { answerOf } from '@murmuration/system';
 import { badOption } from '../errors.ts';
 
 /** Metadata that another program has damaged do not count. */
-function exportedRange({ graph }: RunModel): PixelRange | undefined {
-  try {
-    return pixelRangeSchema.parse(JSON.parse(graph.metadata[pixelRangeKey] ?? ''));
-  } catch {
-    return undefined;
-  }
-}
+const exportedRange = ({ graph }: RunModel): PixelRange | undefined =>
+  answerOf(() => pixelRangeSchema.parse(JSON.parse(graph.metadata[pixelRangeKey] ?? '')));
 
 /** Throws `RunError` `bad-option` for a range without a model of images. */
 export async function withPixelRange(model: RunModel, given: PixelRange | undefined): Promise<RunModel> {

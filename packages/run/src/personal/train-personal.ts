@@ -9,8 +9,7 @@ import {
   readRound,
   recordedRound,
 } from '@murmuration/peer';
-import type { Store } from '@murmuration/store';
-import { readStore } from '@murmuration/store';
+import { readStore, type Store } from '@murmuration/store';
 import { type LocalModel, saveVector } from '@murmuration/system';
 import { runOf } from '../run-of.ts';
 import type { PersonalModel, PersonalOptions } from './personal.ts';

@@ -180,6 +180,6 @@ export class Workshop {
     });
     const { data, privacy, set } = config;
     const all = [method, from, runId, revision, data, dataSettingsOf(config), privacy, set, this.#rule];
-    return Buffer.from(sha256(encodeCbor(JSON.stringify(all)))).toString('hex');
+    return sha256(encodeCbor(JSON.stringify(all))).toHex();
   }
 }

@@ -1,4 +1,4 @@
-import type { Model } from '@murmuration/graph';
+import { fixDimensions, inferShapes, intOf, type Model, OnnxError, simplifyModel } from '@murmuration/graph';
 import { RunError } from '../errors.ts';
 
 /** Samples of a step, and tokens of each. */
@@ -11,8 +11,7 @@ const badSize = (option: keyof TextSizes, expected: string, got: string | number
   new RunError(`${option}: must be ${expected}, got ${got}`, { code: 'bad-option', option });
 
 /** Rows of the smallest table that fixed indices reach beyond, as those of positions do; absent if there is none. */
-async function exceededRows(model: Model): Promise<number | undefined> {
-  const { inferShapes, intOf, simplifyModel } = await import('@murmuration/graph');
+function exceededRows(model: Model): number | undefined {
   const simple = simplifyModel(model);
   const { nodes, initializers } = simple.graph;
   const shapes = inferShapes(simple);
@@ -30,8 +29,7 @@ async function exceededRows(model: Model): Promise<number | undefined> {
  * Throws `RunError` `bad-option` for tokens that a step of a model does not take: a file may have fixed its sizes, or
  * know the position of so many tokens only.
  */
-export async function checkTextSizes(model: Model, { batch, context }: TextSizes): Promise<void> {
-  const { fixDimensions, inferShapes, OnnxError } = await import('@murmuration/graph');
+export function checkTextSizes(model: Model, { batch, context }: TextSizes): void {
   const [rows, columns] = model.graph.inputs.find(({ name }) => name === 'tokens')?.shape ?? [];
   if (typeof rows === 'number' && rows !== batch)
     throw badSize('batch', `${rows} (fixed by the model's "tokens" input)`, batch);
@@ -44,7 +42,7 @@ export async function checkTextSizes(model: Model, { batch, context }: TextSizes
     if (!(error instanceof OnnxError)) throw error;
     throw badSize('context', 'a length that the model accepts', `${context}: ${error.message}`);
   }
-  const known = await exceededRows(fixed);
+  const known = exceededRows(fixed);
   if (known !== undefined && known < context)
     throw badSize('context', `at most ${known} (the model's maximum sequence length)`, context);
 }

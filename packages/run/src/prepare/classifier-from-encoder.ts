@@ -1,8 +1,17 @@
 /** A run that fine-tunes a text encoder as a classifier. */
 
 import { createLayout, type SettingsOf, weightsSeedOf } from '@murmuration/base';
-import type { FrozenBits, Trainable, TrainingRequest } from '@murmuration/graph';
-import { initializeParameters, type Model, parametersOf } from '@murmuration/graph';
+import {
+  type FrozenBits,
+  frozenOf,
+  initializeParameters,
+  type Model,
+  parametersOf,
+  prepareTraining,
+  storeWeights,
+  type Trainable,
+  type TrainingRequest,
+} from '@murmuration/graph';
 import {
   type Classifier,
   classifierGraphOf,
@@ -11,8 +20,9 @@ import {
   withMeanPooling,
 } from '@murmuration/models';
 import type { RunModel } from '@murmuration/peer';
-import { RunError } from '../errors.ts';
-import { fitsProbe, withProbe } from './with-probe.ts';
+import { specialTokensMetadata } from '@murmuration/tokenizer';
+import { badOption, RunError } from '../errors.ts';
+import { fitsProbe, type Weights, withProbe } from './with-probe.ts';
 
 /** The options of `classifierFromEncoder`. */
 export interface EncoderOptions {
@@ -55,12 +65,7 @@ function withHead(trains: Trainable, head: readonly string[]): Trainable {
 }
 
 /** The training graph of a pretrained model, and its weights. Adapters are drawn from `seed`. */
-export async function trainableModel(
-  forward: Model,
-  seed: string,
-  request: TrainingRequest,
-): Promise<Omit<RunModel, 'data'>> {
-  const { frozenOf, prepareTraining, storeWeights } = await import('@murmuration/graph');
+export function trainableModel(forward: Model, seed: string, request: TrainingRequest): Weights {
   const prepared = prepareTraining(forward, { ...request, tying: false });
   const declarations = parametersOf(prepared.model);
   const adapters = declarations.filter(({ initial }) => initial.kind !== 'given');
@@ -77,34 +82,27 @@ export async function trainableModel(
   };
 }
 
+interface ClassifierTraining extends Pick<EncoderOptions, 'trains' | 'frozenBits' | 'multiLabel'> {
+  readonly head: readonly string[];
+  readonly seed: string;
+}
+
 /** The same of a classifier. The weights of `head` train in full. */
 export const trainableClassifier = (
   forward: Model,
-  {
-    head,
-    trains,
-    frozenBits,
-    seed,
-    multiLabel,
-  }: Pick<EncoderOptions, 'trains' | 'frozenBits' | 'multiLabel'> & {
-    readonly head: readonly string[];
-    readonly seed: string;
-  },
-): Promise<Omit<RunModel, 'data'>> =>
+  { head, trains, frozenBits, seed, multiLabel }: ClassifierTraining,
+): Weights =>
   trainableModel(forward, seed, {
     loss: { kind: multiLabel ? 'bce' : 'cross-entropy' },
     trains: withHead(trains, head),
     frozenBits,
   });
 
-async function pooledClassifier(
-  classifier: Classifier,
-  options: Omit<EncoderOptions, 'seed'> & { readonly seed: string },
-): Promise<Omit<RunModel, 'data'>> {
+function pooledClassifier(classifier: Classifier, options: Omit<ClassifierTraining, 'head'>): Weights {
   const pooled = withMeanPooling(classifier);
   const { head, layers: targets, features } = pooled;
   const trains = { targets, ...options.trains };
-  const weights = await trainableClassifier(classifierGraphOf(pooled), { ...options, trains, head });
+  const weights = trainableClassifier(classifierGraphOf(pooled), { ...options, trains, head });
   return withProbe(weights, head, { ...features, ...(options.multiLabel && { multiple: true }) });
 }
 
@@ -114,7 +112,6 @@ async function pooledClassifier(
  */
 export async function classifierFromEncoder(options: EncoderOptions): Promise<EncoderModel> {
   const { freshNonce, nameTokenizer } = await import('@murmuration/peer');
-  const { specialTokensMetadata } = await import('@murmuration/tokenizer');
   const { path, classes, multiLabel } = options;
   const seed = weightsSeedOf(options, freshNonce());
   const classifier = classifierOf(openCheckpoint(path), classes, seed, {
@@ -129,12 +126,11 @@ export async function classifierFromEncoder(options: EncoderOptions): Promise<En
     );
   const context = Math.min(options.context, classifier.contextMax);
   if (context < contextMin)
-    throw new RunError(`The context of an encoder must be at least ${contextMin} tokens, got ${context}.`, {
-      code: 'bad-option',
-    });
-  const weights = await (options.fromClassSums && !keepsOutput && fitsProbe(classifier)
-    ? pooledClassifier(classifier, { ...options, seed })
-    : trainableClassifier(classifierGraphOf(classifier), { ...options, head, seed }));
+    throw badOption(`The context of an encoder must be at least ${contextMin} tokens, got ${context}.`);
+  const weights =
+    options.fromClassSums && !keepsOutput && fitsProbe(classifier)
+      ? pooledClassifier(classifier, { ...options, seed })
+      : trainableClassifier(classifierGraphOf(classifier), { ...options, head, seed });
   const model: RunModel = {
     ...weights,
     graph: { ...weights.graph, metadata: { ...weights.graph.metadata, ...specialTokensMetadata(tokenizer) } },

@@ -5,7 +5,9 @@ import {
   isMultiLabel,
   samplesSchema,
 } from '@murmuration/base';
+import { classesOf, frozenOf, parametersOf } from '@murmuration/graph';
 import type { RunModel } from '@murmuration/peer';
+import { byteTokenizer } from '@murmuration/tokenizer';
 
 /** Samples that are read at once. */
 const batch = 64;
@@ -16,10 +18,7 @@ export async function countClasses(
   paths: readonly string[],
   settings: DataSettings,
 ): Promise<readonly number[]> {
-  const { classesOf, frozenOf } = await import('@murmuration/graph');
   const { readerOf, valueRulesOf } = await import('@murmuration/datasets');
-  const { parametersOf } = await import('@murmuration/graph');
-  const { byteTokenizer } = await import('@murmuration/tokenizer');
   const [layout, frozen] = [createLayout(parametersOf(model)), createLayout(frozenOf(model))];
   const weights = new Set([...layout.slots, ...frozen.slots].map(({ name }) => name));
   const parsed = samplesSchema.parse(data);

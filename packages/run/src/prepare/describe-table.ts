@@ -3,6 +3,7 @@ import {
   dataSettingsOf,
   EngineError,
   problemOfPatterns,
+  type RunConfig,
   type SettingsOf,
 } from '@murmuration/base';
 import type { TableReport, TableSchema } from '@murmuration/datasets';
@@ -35,7 +36,7 @@ export interface DescribedTable extends Partial<TableReport> {
   readonly refusal?: string;
 }
 
-type Saved = DataSettings & { readonly data: SettingsOf<'table'>; readonly unit: string | undefined };
+type SavedReading = DataSettings & Pick<RunConfig, 'data'> & { readonly unit: string | undefined };
 
 const patientOf = ({ patient }: Pick<TableSchema, 'patient'>): Pick<TableSchema, 'patient'> =>
   patient === undefined ? {} : { patient };
@@ -51,14 +52,13 @@ function schemaOfRun(data: SettingsOf<'table'>): TableSchema {
   };
 }
 
-async function savedIn(directory: string): Promise<Saved | undefined> {
+/** A run's data, and the settings with which the directory's peer reads them. */
+export async function savedReading(directory: string): Promise<SavedReading> {
   const { savedConfig } = await import('@murmuration/peer');
   return readStore(directory, async (store) => {
     const { data } = (await runOf(store)).run;
     const config = savedConfig(store);
-    return data.kind === 'table'
-      ? { data, ...dataSettingsOf(config), unit: config.privacy?.unit }
-      : undefined;
+    return { data, ...dataSettingsOf(config), unit: config.privacy?.unit };
   });
 }
 
@@ -69,7 +69,8 @@ async function savedIn(directory: string): Promise<Saved | undefined> {
  */
 export async function describeTable(options: DescribeTableOptions): Promise<DescribedTable | undefined> {
   const { paths, directory, label, duration, classes, schema: file } = options;
-  const saved = directory === undefined ? undefined : await savedIn(directory);
+  const peer = directory === undefined ? undefined : await savedReading(directory);
+  const saved = peer?.data.kind === 'table' ? { ...peer, data: peer.data } : undefined;
   if (!saved && label === undefined && file === undefined) {
     if ((duration ?? classes) === undefined) return undefined;
     throw badOption(

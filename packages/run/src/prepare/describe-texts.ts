@@ -12,11 +12,9 @@ import type { CheckedRun, ReadingProgress, TextsReport } from '@murmuration/data
 import type { TextTaker } from '@murmuration/documents';
 import { type Owner, type Recipe, recipeOf } from '@murmuration/recipe';
 import { readStore } from '@murmuration/store';
-import type { Tokenizer, Turn } from '@murmuration/tokenizer';
-import { withThinking } from '@murmuration/tokenizer';
+import { type Tokenizer, type Turn, withThinking } from '@murmuration/tokenizer';
 import { RunError } from '../errors.ts';
 import { runOf } from '../run-of.ts';
-import { FirstConversation } from './first-conversation.ts';
 import { type ListedPassages, listPassages } from './list-passages.ts';
 import { measureTexts } from './measure-texts.ts';
 import { sourceAt, tokenizerOf } from './tokenizer-at.ts';
@@ -59,6 +57,9 @@ export interface DescribedTexts extends TextsReport, Partial<ListedPassages> {
 const checkedBytesMax: number = 16 * MiB;
 
 const studySamples = 3;
+
+/** How much of a conversation is shown. */
+const shownCharacters = 400;
 
 interface Reader {
   /** The patterns and columns with which the peer would read the paths. */
@@ -167,6 +168,12 @@ async function check(
   }
 }
 
+/** How a conversation is learned: answers stand between » and «, and the rest is only read. */
+const markedText = (tokenizer: Tokenizer, turns: readonly Turn[]): string =>
+  (tokenizer.arrange?.(turns) ?? [])
+    .map(({ tokens, isLearned }) => (isLearned ? `»${tokenizer.decode(tokens)}«` : tokenizer.decode(tokens)))
+    .join('');
+
 async function read(
   options: TextsOptions,
   { tokenizer, unit, run }: Reader,
@@ -177,13 +184,13 @@ async function read(
   const { readTexts } = await import('@murmuration/documents');
   const secondsLeft = createPace();
   const tokens = countTokens(tokenizer);
-  const first = new FirstConversation(tokenizer);
+  let beginning = '';
   const units = unit === undefined ? undefined : new UnitCounter(unit);
   const kept: string[] = [];
   const taker: TextTaker = {
     recall: tokens.recall,
     take(piece) {
-      first.note(piece);
+      if (piece.turns) beginning ||= markedText(tokenizer, piece.turns).slice(0, shownCharacters);
       units?.take(piece);
       return tokens.take(piece);
     },
@@ -206,7 +213,7 @@ async function read(
   return {
     ...report,
     read: kept,
-    ...(first.text !== '' && { beginning: first.text }),
+    ...(beginning !== '' && { beginning }),
     ...(unit !== undefined && units && { unitCount: { unit, ...units.count } }),
   };
 }

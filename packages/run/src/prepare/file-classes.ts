@@ -1,19 +1,15 @@
 /** The class names of a run around an ONNX file. */
 import { classesSchema, classNamesKey } from '@murmuration/base';
 import type { Model } from '@murmuration/graph';
+import { answerOf } from '@murmuration/system';
 import { RunError } from '../errors.ts';
 
 const badClasses = (problem: string): RunError =>
   new RunError(`classes: ${problem}`, { code: 'bad-option', option: 'classes' });
 
 /** Metadata that another program has damaged names nothing. */
-function exportedNames({ metadata }: Model): string[] | undefined {
-  try {
-    return classesSchema.safeParse(JSON.parse(metadata[classNamesKey] ?? 'null')).data;
-  } catch {
-    return undefined;
-  }
-}
+const exportedNames = ({ metadata }: Model): string[] | undefined =>
+  answerOf(() => classesSchema.parse(JSON.parse(metadata[classNamesKey] ?? '')));
 
 /**
  * The given names, or else those that an export has left in the file. `count` is absent unless the model is a classifier

@@ -2,7 +2,7 @@ import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { basename, join, normalize, sep } from 'node:path';
 import { type FileSettings, MiB } from '@murmuration/base';
 import type { FoundTexts } from '@murmuration/documents';
-import type { GroupCost, TokenizerSource } from '@murmuration/tokenizer';
+import { type GroupCost, type TokenizerSource, trainVocabulary } from '@murmuration/tokenizer';
 import { RunError } from '../errors.ts';
 import { SampledTexts } from './sampled-texts.ts';
 
@@ -60,7 +60,6 @@ export async function makeVocabulary({
   ...patterns
 }: VocabularyOptions): Promise<MadeVocabulary> {
   const { findTexts, pathOfFound, readFound } = await import('@murmuration/documents');
-  const { trainVocabulary } = await import('@murmuration/tokenizer');
   const all = findTexts(texts, patterns);
   // The ignore files of a folder also apply to the languages in it.
   const filesOf = (path: string): FoundTexts =>

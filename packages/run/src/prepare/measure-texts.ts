@@ -1,8 +1,7 @@
 /** How much there is to train on, before a run exists: quick for data of any size, since it is estimated from a sample. */
 import { type DataSettings, dataSettingsOf, KiB, MiB } from '@murmuration/base';
 import type { TextPiece, TextTaker } from '@murmuration/documents';
-import type { Tokenizer } from '@murmuration/tokenizer';
-import { withThinking } from '@murmuration/tokenizer';
+import { type Tokenizer, withThinking } from '@murmuration/tokenizer';
 import { SampledTexts } from './sampled-texts.ts';
 import { sourceAt, tokenizerOf } from './tokenizer-at.ts';
 

@@ -1,9 +1,26 @@
 /** A run around an ONNX file: its graph made ready to train, and the sizes of a step that go with it. */
 
 import { createLayout, runDefaults, type SampleKind, sampleKinds } from '@murmuration/base';
-import type { LossSettings, Tie, TrainingRequest } from '@murmuration/graph';
-import { isCheckpoint, openCheckpoint, readModelHeader, withTrainedStop } from '@murmuration/models';
+import {
+  classesOf,
+  frozenOf,
+  type LossSettings,
+  parametersOf,
+  prepareTraining,
+  replaceHead,
+  storeWeights,
+  type Tie,
+  type TrainingRequest,
+} from '@murmuration/graph';
+import {
+  contextIn,
+  isCheckpoint,
+  openCheckpoint,
+  readModelHeader,
+  withTrainedStop,
+} from '@murmuration/models';
 import type { RunModel } from '@murmuration/peer';
+import { specialTokensMetadata } from '@murmuration/tokenizer';
 import { checkTextSizes } from './check-text-sizes.ts';
 import { classNamesFor } from './file-classes.ts';
 import { checkModelSize } from './model-size.ts';
@@ -76,9 +93,7 @@ export async function modelFromFile({
   onProgress,
   ...request
 }: FileModelOptions): Promise<FileModel> {
-  const { classesOf, frozenOf, prepareTraining, storeWeights } = await import('@murmuration/graph');
   const { checkTokenizer, readModelWithTokenizer } = await import('@murmuration/training');
-  const { contextIn } = await import('@murmuration/models');
   const { nameTokenizer } = await import('@murmuration/peer');
   if (isCheckpoint(file) && !streams)
     await checkModelSize(file, readModelHeader(file), {
@@ -86,7 +101,6 @@ export async function modelFromFile({
       trains,
       frozenBits: request.frozenBits ?? 32,
     });
-  const { specialTokensMetadata } = await import('@murmuration/tokenizer');
   const { model: forward, tokenizer: own } = readModelWithTokenizer(
     file,
     request.text ? tokenizer : undefined,
@@ -94,7 +108,6 @@ export async function modelFromFile({
     partNeurons,
   );
   const source = switchThinking(own, thinking);
-  const { parametersOf, replaceHead } = await import('@murmuration/graph');
   const resized = classes && replacesHead && trains.kind !== 'lora' && replaceHead(forward, classes.length);
   const prepared = prepareTraining(resized || forward, {
     ...request,
@@ -110,7 +123,7 @@ export async function modelFromFile({
     batch: batch ?? fixed(rows) ?? runDefaults.batch,
     context: context ?? fixed(columns) ?? contextDefault,
   };
-  if (request.text) await checkTextSizes(prepared.model, sizes);
+  if (request.text) checkTextSizes(prepared.model, sizes);
   const weights = frozenOf(prepared.model);
   const stopping =
     source?.chat && trains.kind !== 'all' && isCheckpoint(file)

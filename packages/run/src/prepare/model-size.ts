@@ -1,10 +1,10 @@
 /** Refuses a model that is too large, from its header. Every figure is a lower bound: what could work is never refused. */
 
 import { type Role, type RunSizes, roleNeeds } from '@murmuration/base';
-import type { FrozenBits, Trainable } from '@murmuration/graph';
-import { countOf } from '@murmuration/graph';
+import { countOf, type FrozenBits, frozenBytesOf, type Trainable } from '@murmuration/graph';
 import { checkArchitecture, type ModelHeader, weightShapes } from '@murmuration/models';
-import type { Alternative, MachineRoom } from '@murmuration/peer';
+import type { Alternative } from '@murmuration/peer';
+import { machineMemory } from '@murmuration/system';
 import { RunError } from '../errors.ts';
 
 /** What a model is needed for. */
@@ -39,8 +39,7 @@ function leastBits({ tensors }: ModelHeader, bits: FrozenBits): Bits {
 }
 
 /** Adapters count on the shorter side of each matrix, and what patterns choose counts as frozen. */
-async function sizesOf(shapes: Shapes, trains: Trainable, bits: Bits): Promise<RunSizes> {
-  const { frozenBytesOf } = await import('@murmuration/graph');
+function sizesOf(shapes: Shapes, trains: Trainable, bits: Bits): RunSizes {
   const count = shapes.reduce((sum, shape) => sum + countOf(shape), 0);
   if (trains.kind === 'all')
     return { parameters: count, hasInitialBlob: true, frozenValues: 0, frozenBytes: 0, deltaBytes: 0 };
@@ -56,7 +55,7 @@ async function sizesOf(shapes: Shapes, trains: Trainable, bits: Bits): Promise<R
 }
 
 /** Lighter ways to train the model, the most exact one first. */
-function alternativesOf(shapes: Shapes, trains: Trainable, bits: Bits): Promise<readonly Alternative[]> {
+function alternativesOf(shapes: Shapes, trains: Trainable, bits: Bits): readonly Alternative[] {
   const lora = { kind: 'lora', rank: usualRank } as const;
   const choices: readonly (readonly [string, Trainable, Bits])[] =
     trains.kind === 'all'
@@ -67,9 +66,7 @@ function alternativesOf(shapes: Shapes, trains: Trainable, bits: Bits): Promise<
       : ([8, 4] as const)
           .filter((each) => each < bits)
           .map((each) => [`--frozen-bits ${each}`, trains, each]);
-  return Promise.all(
-    choices.map(async ([flags, ...choice]) => ({ flags, sizes: await sizesOf(shapes, ...choice) })),
-  );
+  return choices.map(([flags, ...choice]) => ({ flags, sizes: sizesOf(shapes, ...choice) }));
 }
 
 /** Creates the `model-too-large` error for a model with `count` parameters. */
@@ -92,7 +89,6 @@ export async function checkModelSize(
   use: ModelUse,
   memoryBytes?: number,
 ): Promise<void> {
-  const { machineMemory } = await import('@murmuration/system');
   checkArchitecture(header.config, use.kind === 'training' ? use : {});
   const shapes = weightShapes(header);
   const count = shapes.reduce((sum, shape) => sum + countOf(shape), 0);
@@ -101,14 +97,11 @@ export async function checkModelSize(
   if (use.kind === 'training') {
     const { trains, directory, role } = use;
     const bits = leastBits(header, use.frozenBits);
-    const sizes = await sizesOf(shapes, trains, bits);
+    const sizes = sizesOf(shapes, trains, bits);
     loadedBytes = roleNeeds(sizes, 'observer').downloadBytes;
     if (directory !== undefined) {
-      const room: MachineRoom = {
-        ...machineRoom(directory),
-        ...(memoryBytes !== undefined && { memoryBytes }),
-      };
-      const misfit = misfitInWords(sizes, role, room, await alternativesOf(shapes, trains, bits));
+      const room = { ...machineRoom(directory), ...(memoryBytes !== undefined && { memoryBytes }) };
+      const misfit = misfitInWords(sizes, role, room, alternativesOf(shapes, trains, bits));
       if (misfit) throw tooLargeError(name, count, misfit);
       return;
     }

@@ -4,7 +4,7 @@ import { adaptersOf, type ParameterDeclaration, parametersKey, parametersOf } fr
 import type { Classifier } from '@murmuration/models';
 import type { RunModel } from '@murmuration/peer';
 
-type Weights = Omit<RunModel, 'data'>;
+export type Weights = Omit<RunModel, 'data'>;
 
 const stateName = 'murmuration.probe';
 

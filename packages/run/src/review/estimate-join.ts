@@ -2,7 +2,6 @@ import { minute, second, tokenizerFileOf } from '@murmuration/base';
 import type { JoinPlan } from '@murmuration/peer';
 import { recipeOf } from '@murmuration/recipe';
 import { passages, unknownData, usualLength } from '@murmuration/recipe/presets';
-import { machineCores } from '@murmuration/system';
 import { planRun } from '../train/recipes/fine-tuning-plan.ts';
 import type { PlanFacts } from '../train/recipes/plan-facts.ts';
 import { bytesPerToken, studiedTokens } from './defaults.ts';
@@ -27,7 +26,6 @@ export function estimateJoin(
     data: study
       ? { conversations: 1, lengths: [studiedTokens], conversationTokens: studiedTokens, textTokens: 0 }
       : { ...unknownData, textTokens },
-    threads: Math.max(1, Math.floor(machineCores() / 2)),
     given: {
       context,
       batch: study ? batch : Math.min(batch, Math.ceil(textTokens / context)),

@@ -1,7 +1,6 @@
 /** All that an owner chooses on the home screen, and the request that it stands for. */
 import type { RunConfig, TextSettings } from '@murmuration/base';
-import type { Peer } from '@murmuration/peer';
-import { keepColumns, saveConfig, settledPatterns, upgrade } from '@murmuration/peer';
+import { keepColumns, type Peer, saveConfig, settledPatterns, upgrade } from '@murmuration/peer';
 import { openStore } from '@murmuration/store';
 import type { PeerRequest } from '../create/request.ts';
 import { settingsOf } from '../run-of.ts';
@@ -57,20 +56,16 @@ export function saveWithdrawals(form: StartForm, { directory, privacy }: PeerReq
   const saved = savedIn(directory);
   if (!saved.data?.length) return;
   const { exclude } = settledPatterns(form, saved);
-  const store = openStore({ directory });
-  try {
-    upgrade(store);
-    keepColumns(store, { data: [...form.data] });
-    saveConfig(store, {
-      data: privacy && !saved.privacy ? [] : saved.data.filter((path) => form.data.includes(path)),
-      ...(exclude && { exclude }),
-      ...form.reading,
-      ...(form.choice === 'style' && { memorize: false }),
-      ...(form.rendezvous === false && { rendezvous: false }),
-    });
-  } finally {
-    store.close();
-  }
+  using store = openStore({ directory });
+  upgrade(store);
+  keepColumns(store, { data: [...form.data] });
+  saveConfig(store, {
+    data: privacy && !saved.privacy ? [] : saved.data.filter((path) => form.data.includes(path)),
+    ...(exclude && { exclude }),
+    ...form.reading,
+    ...(form.choice === 'style' && { memorize: false }),
+    ...(form.rendezvous === false && { rendezvous: false }),
+  });
 }
 
 /** Absent until the directory has a run's settings. */

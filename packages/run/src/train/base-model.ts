@@ -45,15 +45,8 @@ function fingerprintOf(path: string): string {
 
 /** `model` is what the user named, and `path` where it was found. */
 export function rememberBaseModel(directory: string, model: string, path: string): void {
-  const store = openStore({ directory });
-  try {
-    putJson(store, setting, {
-      source: sourceOf(model),
-      fingerprint: fingerprintOf(path),
-    } satisfies BaseModel);
-  } finally {
-    store.close();
-  }
+  using store = openStore({ directory });
+  putJson(store, setting, { source: sourceOf(model), fingerprint: fingerprintOf(path) } satisfies BaseModel);
 }
 
 /** `undefined` if the directory has no record: its peer joined the run, or an earlier release created it. */

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { type Cid, EngineError, genesisHeightOf, type RunConfig } from '@murmuration/base';
-import type { CommonState, StoredModel } from '@murmuration/engine';
-import { checkpointPosition } from '@murmuration/engine';
+import { type CommonState, checkpointPosition, type StoredModel } from '@murmuration/engine';
 import {
   applyStored,
   bestOf,

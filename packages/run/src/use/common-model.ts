@@ -28,7 +28,6 @@ import {
 import { readLedgerEntry } from '@murmuration/protocol';
 import { hashBytes, openStore, type Store } from '@murmuration/store';
 import type { Tokenizer, TokenizerSource } from '@murmuration/tokenizer';
-import { toString as textOf } from 'uint8arrays/to-string';
 import { RunError } from '../errors.ts';
 import { checkHasGraph, runOf } from '../run-of.ts';
 import { CertifiedStates } from './certified-states.ts';
@@ -85,7 +84,7 @@ function rootOf({ height, parameters }: CommonState, store: Store): string | nul
   if (!entry || !runId) return null;
   const { tensors, stateRoot } = readLedgerEntry(entry.bytes, runId);
   const { cid } = nameVector(parameters, hashBytes);
-  if (cid === tensors) return textOf(stateRoot, 'base16');
+  if (cid === tensors) return stateRoot.toHex();
   throw new RunError(
     `The parameters of round ${height} in ${store.directory} do not match the ledger: they are ${cid}, ` +
       `not ${tensors}. Start the peer once to repair them.`,

@@ -10,7 +10,7 @@ import {
 } from '@murmuration/datasets';
 import type { OfflineRun } from '@murmuration/peer';
 import { RunError } from '../errors.ts';
-import { measurePrompts, type PromptedModel, withPromptedModel } from './measure-prompts.ts';
+import { measurePrompts, type PromptedModel, resultOf, withPromptedModel } from './measure-prompts.ts';
 import { type NamedSet, openNamedSets, type SetLimit } from './named-sets.ts';
 import type { ModelPlace } from './newest-model.ts';
 import { type EvaluateOptions, withOffline } from './use-model.ts';
@@ -107,16 +107,8 @@ export async function measureNamedSets(
   if ('file' in options) {
     const { promptedModelIn, withFile } = await import('./evaluate-file.ts');
     return withFile(options.file, (model) =>
-      measureEach(
-        named ?? [],
-        named?.some(hasPrompts) ? promptedModelIn(options.file) : undefined,
-        async (set) => {
-          const passes = measureSet(model, set);
-          for (;;) {
-            const pass = await passes.next();
-            if (pass.done) return pass.value;
-          }
-        },
+      measureEach(named ?? [], named?.some(hasPrompts) ? promptedModelIn(options.file) : undefined, (set) =>
+        resultOf(measureSet(model, set)),
       ),
     );
   }

@@ -43,6 +43,14 @@ export async function withPromptedModel<Result>(
   }
 }
 
+/** Runs all passes of a measurement without a pause. */
+export async function resultOf<Result>(passes: AsyncIterator<unknown, Result>): Promise<Result> {
+  for (;;) {
+    const pass = await passes.next();
+    if (pass.done) return pass.value;
+  }
+}
+
 /** Once a prompt's window slides, each token needs a new KV cache. */
 async function isKept(
   model: LanguageModel,
@@ -61,11 +69,7 @@ async function isKept(
     return logits as Float32Array;
   }
   try {
-    const passes = keepsTo({ context, tokenizer }, nextLogits, item);
-    for (;;) {
-      const pass = await passes.next();
-      if (pass.done) return pass.value;
-    }
+    return await resultOf(keepsTo({ context, tokenizer }, nextLogits, item));
   } finally {
     reading.end?.();
   }

@@ -61,7 +61,7 @@ async function openCopy(
 ): Promise<RememberingModel | undefined> {
   const parent = join(snapshot, '../../.murmuration');
   const stamps = readdirSync(snapshot).map((file) => stampOf(join(snapshot, file)));
-  const name = Buffer.from(sha256(Buffer.from(JSON.stringify([installation, stamps])))).toString('hex');
+  const name = sha256(Buffer.from(JSON.stringify([installation, stamps]))).toHex();
   const folder = join(parent, name);
   const { bavail, bsize } = statfsSync(snapshot);
   if (!existsSync(folder) && bavail * bsize < freeBytesMin) return undefined;

@@ -1,8 +1,6 @@
 /** An engine that trains on a peer's data outside its run: for the local-only baseline, and for the personal model. */
-import type { Cid, RunConfig } from '@murmuration/base';
-import { originOf, patternsOf, skippedRoundsOf } from '@murmuration/base';
-import type { EngineInit, EngineState } from '@murmuration/engine';
-import { createEngine, type FullEngine } from '@murmuration/engine';
+import { type Cid, originOf, patternsOf, type RunConfig, skippedRoundsOf } from '@murmuration/base';
+import { createEngine, type EngineInit, type EngineState, type FullEngine } from '@murmuration/engine';
 import {
   checkDoubts,
   checkLeftOut,

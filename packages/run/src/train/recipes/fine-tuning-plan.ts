@@ -5,7 +5,7 @@ import { type FrozenBits, frozenBytesOf } from '@murmuration/graph';
 import { shortestRoundSeconds } from '@murmuration/peer';
 import { presets } from '@murmuration/recipe';
 import * as defaults from '@murmuration/recipe/presets';
-import { machineMemory, memoryShareMax } from '@murmuration/system';
+import { machineCores, machineMemory, memoryShareMax } from '@murmuration/system';
 import { estimateTraining, type TrainingEstimate } from '@murmuration/training';
 import type { RunSettings } from '../../create/settings.ts';
 import type { TextMeasure } from '../../prepare/measure-texts.ts';
@@ -47,8 +47,8 @@ export interface Pace {
 export interface PlanInit {
   readonly model: ModelSize;
   readonly data: DataSize;
-  /** Of this machine. */
-  readonly threads: number;
+  /** Of this machine; half of its cores unless given. */
+  readonly threads?: number | undefined;
   readonly machineBytes?: number;
   /** Of the founder's peer; `training` unless given. */
   readonly role?: Role | undefined;
@@ -132,7 +132,8 @@ function rateFor({ width, part }: ModelSize, train: Plan['settings']['train'], e
 
 /** What is given counts, and the other settings follow from it. */
 export function planRun(init: PlanInit): Plan {
-  const { model, data, threads, given, role = 'training', machineBytes = machineMemory().bytes } = init;
+  const { model, data, given, role = 'training', machineBytes = machineMemory().bytes } = init;
+  const threads = init.threads ?? Math.max(1, Math.floor(machineCores() / 2));
   const { rank, step, round, delta, grace, overhead } = defaults;
   const tokens = data.conversationTokens + data.textTokens;
   const loraRank = tokens < rank.largeFromTokens ? rank.usual : rank.large;

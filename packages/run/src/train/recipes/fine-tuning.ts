@@ -28,7 +28,6 @@ import {
   warmupRounds,
   whitenedAdapters,
 } from '@murmuration/recipe/presets';
-import { machineCores } from '@murmuration/system';
 import { type Tokenizer, withThinking } from '@murmuration/tokenizer';
 import { readTokenizer } from '@murmuration/training';
 import { nameFlag } from '../../create/choose-model.ts';
@@ -127,7 +126,7 @@ export async function fineTuningRecipe(
     model,
     role: roleIn(request),
     data: { ...planned, expectsChats },
-    threads: request.threads ?? Math.max(1, Math.floor(machineCores() / 2)),
+    threads: request.threads,
     ...(hasLongRounds && { roundsPerEpochMin: round.perEpochMin }),
     ...(pace && { roundsPerEpochMin: generalizing.roundsPerEpochMin, generalizes: pace }),
     awaitsPrivate: trusted?.earlyStopping && !request.sites,

@@ -75,8 +75,6 @@ export function checkSitesModel(
     );
 }
 
-/** What secure aggregation changes in a recipe. Sites add their gradients at every step, so no client drift needs correcting. */
-
 const merged = (rounds: number): number => Math.ceil(rounds / mergedRounds);
 
 /** The same steps and schedule in fewer rounds. */

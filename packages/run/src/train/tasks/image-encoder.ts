@@ -56,7 +56,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
   if (wantsProbe(request) && !classifier.keepsOutput && fitsProbe(classifier)) {
     const { head } = classifier;
     const train = { kind: 'pattern', patterns: head } as const;
-    const layer = await trainableClassifier(classifierGraphOf(classifier), {
+    const layer = trainableClassifier(classifierGraphOf(classifier), {
       head,
       trains: train,
       frozenBits,
@@ -82,7 +82,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
       `Cannot train ${name} with LoRA: it has convolutions instead of matrices. Omit --train to train its last stage, or pass --train all.`,
     );
   const graph = classifierGraphOf(classifier);
-  const weights = await trainableClassifier(graph, {
+  const weights = trainableClassifier(graph, {
     head: classifier.head,
     trains,
     frozenBits,

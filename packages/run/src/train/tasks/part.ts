@@ -1,8 +1,7 @@
 import { sizesOfRun, tokenizerFileOf } from '@murmuration/base';
 import { frozenOf, parametersOf } from '@murmuration/graph';
 import { contextIn } from '@murmuration/models';
-import type { RunModel } from '@murmuration/peer';
-import { inheritStepsWithoutNoise, whyLocalPartIsUncovered } from '@murmuration/peer';
+import { inheritStepsWithoutNoise, type RunModel, whyLocalPartIsUncovered } from '@murmuration/peer';
 import type { Trunk } from '@murmuration/protocol';
 import { byteTokenizer, openTokenizer, type Tokenizer } from '@murmuration/tokenizer';
 import { foundWith } from '../../create/found-options.ts';

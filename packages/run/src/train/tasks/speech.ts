@@ -68,7 +68,7 @@ async function prepare(request: Request & { readonly model: string }): Promise<P
   const { file, vocabulary } = checkpoint.tokenizer as TokenizerSource;
   // Without clips it is the first one, English.
   const language = await detectLanguage(checkpoint, sounds, generationThreads());
-  const weights = await trainableModel(speechGraphOf(checkpoint), weightsSeedOf(request, freshNonce()), {
+  const weights = trainableModel(speechGraphOf(checkpoint), weightsSeedOf(request, freshNonce()), {
     loss: { kind: 'cross-entropy', ignoreIndex: unpredicted },
     trains: withAdapterOverrides(train, request.set),
     frozenBits: request.frozenBits ?? (weightsIn(checkpoint) <= speechDefaults.exactWeightsMax ? 32 : 'auto'),

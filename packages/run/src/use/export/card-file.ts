@@ -2,12 +2,10 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { sha256 } from '@murmuration/base';
 import { writeWholeFile } from '@murmuration/system';
-import { fromString as bytesOf } from 'uint8arrays/from-string';
-import { toString as textOf } from 'uint8arrays/to-string';
 
 const mark = '\n<!-- murmuration ';
 
-const sealed = (card: string): string => `${card}${mark}${textOf(sha256(bytesOf(card)), 'base16')} -->\n`;
+const sealed = (card: string): string => `${card}${mark}${sha256(Buffer.from(card)).toHex()} -->\n`;
 
 function isUnedited(path: string): boolean {
   if (!statSync(path).isFile()) return false;
@@ -18,6 +16,6 @@ function isUnedited(path: string): boolean {
 /** Returns whether it wrote the card: it replaces nothing but an unedited earlier one. */
 export function writeCardFile(path: string, card: string): boolean {
   if (existsSync(path) && !isUnedited(path)) return false;
-  writeWholeFile(path, bytesOf(sealed(card)), { temporary: `${path}.${process.pid}.partial` });
+  writeWholeFile(path, sealed(card), { temporary: `${path}.${process.pid}.partial` });
   return true;
 }

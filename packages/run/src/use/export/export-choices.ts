@@ -6,6 +6,7 @@ import { taskTraitsOf } from '@murmuration/base';
 import { adaptersOf, readModel } from '@murmuration/graph';
 import { ggufDescriptionOf, hasGgufForm, modelTypeOf } from '@murmuration/models';
 import { readStore } from '@murmuration/store';
+import { answerOf } from '@murmuration/system';
 import { runOf } from '../../run-of.ts';
 import type { SaveModelOptions } from './save-model.ts';
 
@@ -42,12 +43,10 @@ export async function exportKindsOf(
 
 /** The round of the model that `saveModel` wrote to a folder or GGUF file; `undefined` for anything else. */
 export async function exportedRound(path: string): Promise<number | undefined> {
-  try {
-    const round = statSync(path).isFile()
+  const round = answerOf(() =>
+    statSync(path).isFile()
       ? Number(/^Round (\d+) of the Murmuration run /.exec(ggufDescriptionOf(path) ?? '')?.[1])
-      : JSON.parse(readFileSync(join(path, 'murmuration.json'), 'utf8')).round;
-    return Number.isInteger(round) ? round : undefined;
-  } catch {
-    return undefined;
-  }
+      : JSON.parse(readFileSync(join(path, 'murmuration.json'), 'utf8')).round,
+  );
+  return Number.isInteger(round) ? round : undefined;
 }

@@ -17,7 +17,6 @@ import { cardMetrics } from './card-metrics.ts';
 import { checkMayExport, type ExportedState } from './exported-state.ts';
 import { onnxCard } from './model-card.ts';
 import { checkOwnFiles, noteOwnFiles } from './own-files.ts';
-import { personalFacts, runFactsOf } from './run-facts.ts';
 
 /** The options of `exportModel`. */
 export interface ExportModelOptions extends ExportOptions, ExportedState {
@@ -67,6 +66,7 @@ async function exportCard(
   const { run, store, round } = offline;
   const { runId } = store;
   if (taskTraitsOf(run.data).metrics === 'none' || !runId) return {};
+  const { personalFacts, runFactsOf } = await import('./run-facts.ts');
   const facts = await runFactsOf(store.directory, { run, runId }, { height: round, stateRoot: null });
   const card = onnxCard(isPersonal ? personalFacts(facts) : { ...facts, ...(await cardMetrics(offline)) });
   return writeCardFile(path, card) ? { card: path } : { keptCard: path };

@@ -10,7 +10,18 @@ import {
   type RunConfig,
   unitOf,
 } from '@murmuration/base';
-import type { MeasuredRound, Outcome, PastChoices } from '@murmuration/peer';
+import {
+  hasHadPrivacy,
+  knownEnd,
+  type MeasuredRound,
+  measuredRounds,
+  type Outcome,
+  outcomeOf,
+  type PastChoices,
+  pastChoices,
+  recordedRound,
+  storedChain,
+} from '@murmuration/peer';
 import {
   type AskedPrivacy,
   editionIdOf,
@@ -18,9 +29,9 @@ import {
   readLedgerEntry,
   readLedgerState,
 } from '@murmuration/protocol';
-import { readStore } from '@murmuration/store';
+import { openStore, type Store } from '@murmuration/store';
 import { amendmentsOf, type PastAmendment } from '../../audit/amendment-plan.ts';
-import type { StateEvaluation } from '../../audit/evaluations-of.ts';
+import { type StateEvaluation, stateEvaluation } from '../../audit/evaluations-of.ts';
 import { readLog } from '../../audit/read-log.ts';
 import type { CertifiedModel, CommonModel } from '../common-model.ts';
 import type { MeasuredMetrics } from './card-metrics.ts';
@@ -87,74 +98,55 @@ function hasMemorized(past: PastChoices, round: number): boolean | undefined {
 }
 
 /** What the folder's peer has measured and heard: founders may have moved the end of the run. */
-async function notesOf(
-  directory: string,
+function notesOf(
+  store: Store,
   run: RunConfig,
   height: number,
-): Promise<Pick<RunFacts, 'heldOut' | 'memorized' | 'outcome' | 'rounds' | 'evaluation'>> {
-  const { hasHadPrivacy, knownEnd, measuredRounds, outcomeOf, pastChoices } = await import(
-    '@murmuration/peer'
-  );
-  return readStore(directory, async (store) => {
-    const heldOut =
-      hasHadPrivacy(store) || run.sites
-        ? undefined
-        : measuredRounds(store).findLast(({ round }) => round <= height);
-    const { stateEvaluation } = await import('../../audit/evaluations-of.ts');
-    const evaluation = stateEvaluation(store, run, height);
-    const outcome =
-      hasHadPrivacy(store) || run.privacy?.asked || run.sites ? undefined : outcomeOf(store, height);
-    const memorized = run.data.kind === 'text' ? hasMemorized(pastChoices(store), height) : undefined;
-    return {
-      heldOut,
-      ...(memorized !== undefined && { memorized }),
-      ...(outcome && { outcome }),
-      rounds: run.trusted?.earlyStopping
-        ? Math.max(height, store.lastHeight() ?? 0)
-        : knownEnd(store, run).rounds,
-      evaluation,
-    };
-  });
+): Pick<RunFacts, 'heldOut' | 'memorized' | 'outcome' | 'rounds' | 'evaluation'> {
+  const heldOut =
+    hasHadPrivacy(store) || run.sites
+      ? undefined
+      : measuredRounds(store).findLast(({ round }) => round <= height);
+  const evaluation = stateEvaluation(store, run, height);
+  const outcome =
+    hasHadPrivacy(store) || run.privacy?.asked || run.sites ? undefined : outcomeOf(store, height);
+  const memorized = run.data.kind === 'text' ? hasMemorized(pastChoices(store), height) : undefined;
+  return {
+    heldOut,
+    ...(memorized !== undefined && { memorized }),
+    ...(outcome && { outcome }),
+    rounds: run.trusted?.earlyStopping
+      ? Math.max(height, store.lastHeight() ?? 0)
+      : knownEnd(store, run).rounds,
+    evaluation,
+  };
 }
 
 /** What outlives the pruning of the ledger and amendments: the round's own run and root, and a snapshot's totals. */
-async function keptFacts(
-  directory: string,
-  height: number,
-  needsTotals: boolean,
-): Promise<Partial<RunFacts>> {
-  const { recordedRound } = await import('@murmuration/peer');
-  return readStore(directory, (store) => {
-    const recorded = recordedRound(store, height);
-    if (!recorded) return {};
-    const { runId, stateRoot } = recorded;
-    const past = needsTotals ? store.pastRounds().find(({ round }) => round === height) : undefined;
-    if (!past?.state) return { runId, stateRoot };
-    const { members, guests, tokens } = readLedgerState(past.state);
-    const peers = [...members, ...guests].filter((peer) => peer.tokens > 0).length;
-    return {
-      runId,
-      stateRoot,
-      from: 1,
-      peers,
-      tokens,
-      loss: meanLoss(readLedgerEntry(past.entry, runId).contributions),
-    };
-  });
+function keptFacts(store: Store, height: number, needsTotals: boolean): Partial<RunFacts> {
+  const recorded = recordedRound(store, height);
+  if (!recorded) return {};
+  const { runId, stateRoot } = recorded;
+  const past = needsTotals ? store.pastRounds().find(({ round }) => round === height) : undefined;
+  if (!past?.state) return { runId, stateRoot };
+  const { members, guests, tokens } = readLedgerState(past.state);
+  const peers = [...members, ...guests].filter((peer) => peer.tokens > 0).length;
+  return {
+    runId,
+    stateRoot,
+    from: 1,
+    peers,
+    tokens,
+    loss: meanLoss(readLedgerEntry(past.entry, runId).contributions),
+  };
 }
 
 /** A guarantee holds for the model only if each run that has led to it required the same. */
-async function chainFacts(
-  directory: string,
-  height: number,
-): Promise<Pick<RunFacts, 'amendments' | 'privacy'>> {
-  const { storedChain } = await import('@murmuration/peer');
-  return readStore(directory, (store) => {
-    const runs = storedChain(store).filter(({ first }) => first <= height);
-    const [asked, ...later] = runs.map(({ run }) => run.privacy?.asked ?? undefined);
-    const holds = runs[0]?.first === 0 && later.every((other) => isDeepStrictEqual(other, asked));
-    return { amendments: amendmentsOf(runs), privacy: holds ? asked : undefined };
-  });
+function chainFacts(store: Store, height: number): Pick<RunFacts, 'amendments' | 'privacy'> {
+  const runs = storedChain(store).filter(({ first }) => first <= height);
+  const [asked, ...later] = runs.map(({ run }) => run.privacy?.asked ?? undefined);
+  const holds = runs[0]?.first === 0 && later.every((other) => isDeepStrictEqual(other, asked));
+  return { amendments: amendmentsOf(runs), privacy: holds ? asked : undefined };
 }
 
 /** Of the last stretch of stored rounds up to a height. */
@@ -239,6 +231,7 @@ export async function runFactsOf(
 ): Promise<RunFacts> {
   if (offered) return offeredFacts({ run, runId }, offered);
   const totals = await totalsOf(directory, height);
+  using store = openStore({ directory, readOnly: true });
   return {
     name: run.name,
     runId,
@@ -246,7 +239,7 @@ export async function runFactsOf(
     round: height,
     stateRoot,
     ...totals,
-    unit: unitOf(run satisfies RunConfig),
+    unit: unitOf(run),
     classes: classNamesOf(run.data),
     ...(isMultiLabel(run.data) && { multiLabel: true as const }),
     pixelRange: pixelRangeOf(run.data),
@@ -256,10 +249,10 @@ export async function runFactsOf(
       label: run.data.label.name,
     }),
     privacy: run.privacy?.asked ?? undefined,
-    ...(run.follows && (await chainFacts(directory, height))),
+    ...(run.follows && chainFacts(store, height)),
     ...(run.probe && { hasClassSums: true }),
     ...(run.sites && { sites: run.sites.length }),
-    ...(await keptFacts(directory, height, totals.from !== 1)),
-    ...(await notesOf(directory, run, height)),
+    ...keptFacts(store, height, totals.from !== 1),
+    ...notesOf(store, run, height),
   };
 }

@@ -30,7 +30,7 @@ import { type CardMetrics, cardMetrics } from './card-metrics.ts';
 import { checkMayExport, type ExportedState } from './exported-state.ts';
 import { type FolderKind, modelCard } from './model-card.ts';
 import { checkOwnFiles, noteOwnFiles } from './own-files.ts';
-import { personalFacts, type RunFacts, runFactsOf } from './run-facts.ts';
+import type { RunFacts } from './run-facts.ts';
 import { checkPlace, writeWhole, writeWholeFolder } from './whole-folder.ts';
 
 type FileKind = 'gguf' | 'gguf-adapter';
@@ -159,21 +159,16 @@ async function saveToFolder(kind: FolderKind, saving: Saving): Promise<void> {
     else if (classifies) await saveClassifier(folder, checkpoint, { ...options, context });
     else await saveFolder(folder, checkpoint, options);
     if (language && kind === 'peft') await saveWhisperSettings(folder, checkpoint, language);
-    await writeFile(
-      join(folder, 'README.md'),
-      modelCard({
-        kind: files?.['adapter_config.json'] ? 'peft' : kind,
-        facts,
-        origin,
-        storage,
-        classifies,
-        language,
-        isOpaque: files !== undefined,
-      }),
-      {
-        flush: true,
-      },
-    );
+    const card = modelCard({
+      kind: files?.['adapter_config.json'] ? 'peft' : kind,
+      facts,
+      origin,
+      storage,
+      classifies,
+      language,
+      isOpaque: files !== undefined,
+    });
+    await writeFile(join(folder, 'README.md'), card, { flush: true });
   });
 }
 
@@ -212,6 +207,7 @@ export async function saveModel(options: SaveModelOptions): Promise<SavedModel> 
   await checkMayExport(directory, path, options);
   await checkLocalPartMayLeave(directory);
   const { checkStateFits, checkWeightsFit } = await import('./export-room.ts');
+  const { personalFacts, runFactsOf } = await import('./run-facts.ts');
   const common = await openCommonModel(directory, options);
   try {
     checkStateFits(path, common.run);

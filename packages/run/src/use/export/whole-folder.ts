@@ -14,8 +14,15 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { MiB, sha256 } from '@murmuration/base';
-import { diskError, flushFolder, isRunning, makeFolder, removeTree, whenFree } from '@murmuration/system';
-import { toString as textOf } from 'uint8arrays/to-string';
+import {
+  answerOf,
+  diskError,
+  flushFolder,
+  isRunning,
+  makeFolder,
+  removeTree,
+  whenFree,
+} from '@murmuration/system';
 import { RunError } from '../../errors.ts';
 
 /** The file with the facts of an export, and what files it has. */
@@ -38,19 +45,15 @@ function listFiles(folder: string): FileList {
       if (entry.isDirectory() || ofSystems.includes(entry.name) || name === listName) return [];
       const { size } = lstatSync(path);
       const isHashed = entry.isFile() && size <= hashedBytesMax;
-      return [[name, isHashed ? textOf(sha256(readFileSync(path)), 'base16') : `${size} bytes`]];
+      return [[name, isHashed ? sha256(readFileSync(path)).toHex() : `${size} bytes`]];
     },
   );
   return Object.fromEntries(files.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 function readList(folder: string): FileList | undefined {
-  try {
-    const { files } = JSON.parse(readFileSync(join(folder, listName), 'utf8'));
-    return typeof files === 'object' && files !== null ? files : undefined;
-  } catch {
-    return undefined;
-  }
+  const files = answerOf(() => JSON.parse(readFileSync(join(folder, listName), 'utf8')).files);
+  return typeof files === 'object' && files !== null ? files : undefined;
 }
 
 function lookAt(path: string): Stats | undefined {
