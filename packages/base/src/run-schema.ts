@@ -33,7 +33,6 @@ export type Preparation = (typeof preparations)[number];
 
 /** What a set of questions asks: the text that is given, the right one of several answers, or what a model writes. */
 export const evaluationKinds = ['text', 'choices', 'prompts'] as const;
-export type EvaluationKind = (typeof evaluationKinds)[number];
 
 /** So many sets a run may name: each contribution has room for their results. */
 export const evaluationSetsMax = 8;

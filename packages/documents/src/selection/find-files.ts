@@ -41,8 +41,6 @@ export interface FoundFiles {
 export const isFilePath = (file: FoundFile): file is FilePath =>
   typeof file === 'string' || Buffer.isBuffer(file);
 
-export const isMember = (file: FoundFile): file is FoundMember => !isFilePath(file) && 'archive' in file;
-
 export const pathOfFound = (file: FoundFile): string => (isFilePath(file) ? file.toString() : file.path);
 
 export interface Entry {
