@@ -213,7 +213,7 @@ class FollowedModel implements NewestModel {
 
 /**
  * Opens the model of a peer's folder, whose peer may be running, or of a file. Throws as `readCommonModel`,
- * `openCheckpoint` and `openTextModel`.
+ * `openCheckpoint` and `readExportedModel`.
  */
 export async function followModel(
   place: ModelPlace,
