@@ -32,7 +32,14 @@ export const ownerMutants: readonly OwnerMutant[] = [
     caughtBy:
       'amend+study+always-on 708: start founder; start friend; wait 7; edit friend unusable; wait 7; edit founder unusable; wait 4; amend founder weights; wait 4; edit friend more; wait 0.003; edit friend original; wait 7; edit founder original; wait 0.6; accept friend',
     needs: 'amend',
-    edits: [forgetsDataInSuccessor, ['run/src/operate/remove-folder.ts', 'if (isUsed) return;', '']],
+    edits: [
+      forgetsDataInSuccessor,
+      [
+        'run/src/operate/remove-folder.ts',
+        'if (store.lastHeight() || (store.runId !== undefined && !hasMadeRun)) return;',
+        '',
+      ],
+    ],
   },
   {
     name: 'erased rounds',

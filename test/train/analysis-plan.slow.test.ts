@@ -205,8 +205,9 @@ test("a policy's cell count raises that of a new run, and a run of 0.7.0 is refu
   assert.deepEqual(study, { cellMin: 11, ordered: [{ column: 'stage', levels: ['1', '2', '3'] }] });
   const run = parseRunConfig({ ...others, protocol: 7 });
   assert.throws(() => checkRunIn(hub.directory, run, new Uint8Array()), /no minimum cell count/);
-  const checking = siteWarnings(20, undefined, { run, runId: runIdOf(run) }, { getSetting: () => undefined });
-  await assert.rejects(checking, /This run.*one by one/);
+  const check = () =>
+    siteWarnings(20, undefined, { run, runId: runIdOf(run) }, { getSetting: () => undefined });
+  assert.throws(check, /This run.*one by one/);
 });
 
 test('numeric levels are ordered unless the plan differs, and a site approves the order', async (t) => {
