@@ -10,7 +10,7 @@ const { overrides } = JSON.parse(readFileSync(join(root, 'biome.json'), 'utf8'))
 
 test('the lint rule on replicated arithmetic lists only code that exists', () => {
   const { includes } = overrides.find(({ plugins }) => plugins?.includes('./test/exact-arithmetic.grit'));
-  for (const pattern of includes) assert.ok(existsSync(join(root, pattern.replaceAll('**', ''))), pattern);
+  for (const pattern of includes) assert.ok(existsSync(join(root, pattern.replace(/^!|\*\*/g, ''))), pattern);
 });
 
 test('lint rejects approximated operations in replicated code, and no exact ones', (t) => {
