@@ -89,8 +89,9 @@ const unlikeInit: Readonly<Record<string, object>> = {
 
 function addAmendedKey(text: string, before?: Overrides): Overrides {
   const keys = Object.values<Setting>(settingTable).flatMap(({ key, amendable }) => (amendable && key) ?? []);
-  const given = addOverride(text);
-  if (keys.some((key) => (given[key] ?? 'default') !== 'default')) return { ...before, ...given };
+  const key = keys.find((each) => each === text.split('=')[0]?.trim());
+  const given = key && addOverride(text);
+  if (given && given[key] !== 'default') return { ...before, ...given };
   throw new InvalidArgumentError(`An amendment can give a value only to ${keys.join(', ')}.`);
 }
 

@@ -9,7 +9,7 @@ test('murmur amend --set takes the keys that its flags repeat, and names them ot
   using folder = mkdtempDisposableSync(join(tmpdir(), 'murmur-amend-'));
   const store = ['--store', join(folder.path, 'peer')];
   await runMurmur('init', ...store, '--width', '8', '--layers', '1', '--heads', '1');
-  for (const override of ['optimizer.batch=2', 'merge.k=default']) {
+  for (const override of ['optimizer.batch=2', 'merge.k=default', 'nope=1']) {
     const { code, stderr } = await runMurmur('amend', ...store, '--set', override, '--yes');
     assert.equal(code, 2);
     assert.match(stderr, /only to .*merge\.k/);
