@@ -6,12 +6,23 @@ import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import { codecFile, wasmCodecs } from '../packages/datasets/src/images/dicom/codec-files.ts';
 import { cmapFolder } from '../packages/documents/src/pdf/cmaps.ts';
+import { libraries, publicIndexOf, sourceFolderOf } from './libraries.ts';
 import { nativePackages, replaceablePackages } from './locked-versions.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Packages of ours that programs may import, as `murmuration-peer/<name>`. */
-export const libraries: readonly string[] = ['run', 'peer', 'network'];
+const publicIndexes: Plugin = {
+  name: 'public-indexes',
+  setup({ onResolve, onLoad }) {
+    const namespace = 'library';
+    onResolve({ filter: /^library:/ }, ({ path }) => ({ path: path.replace('library:', ''), namespace }));
+    onLoad({ filter: /./, namespace }, ({ path }) => ({
+      contents: publicIndexOf(path),
+      resolveDir: sourceFolderOf(path),
+      loader: 'ts',
+    }));
+  },
+};
 
 /** Importing `node:http` reads all its getters, and so loads undici: 0.1 s at each start. Requiring it does not. */
 const requiredHttp: Plugin = {
@@ -85,7 +96,7 @@ export async function bundleCode(dist: string): Promise<string[]> {
       'pdf-worker': 'packages/documents/src/pdf/pdf-worker.ts',
       'shard-worker': 'packages/engine/src/shards/shard-worker.ts',
       'trial-child': 'packages/training/src/trials/trial-child.ts',
-      ...Object.fromEntries(libraries.map((name) => [name, `packages/${name}/src/index.ts`])),
+      ...Object.fromEntries(libraries.map((name) => [name, `library:${name}`])),
     },
     outdir: dist,
     bundle: true,
@@ -99,7 +110,7 @@ export async function bundleCode(dist: string): Promise<string[]> {
     banner: {
       js: "import { createRequire as createBundleRequire } from 'node:module'; const require = createBundleRequire(import.meta.url);",
     },
-    plugins: [requiredHttp, emscripten],
+    plugins: [publicIndexes, requiredHttp, emscripten],
     sourcemap: true,
     sourcesContent: false,
     metafile: true,

@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { packageFolderOf } from './bundle-notices.ts';
+import { publicIndexOf } from './libraries.ts';
 
 interface TypesInit {
   readonly root: string;
@@ -24,7 +25,11 @@ export function writeTypes({ root, into, libraries }: TypesInit): void {
     const [name = '', , ...rest] = relative(join(root, 'packages'), file).split(sep);
     return join(into, name, ...rest);
   };
-  const waiting = libraries.map((name) => compiled(name));
+  const waiting = libraries.map((name) => {
+    const entry = join(dirname(compiled(name)), 'library.d.ts');
+    writeFileSync(entry, publicIndexOf(name));
+    return entry;
+  });
   const seen = new Set(waiting);
   for (const file of waiting) {
     const text = readFileSync(file, 'utf8').replace(

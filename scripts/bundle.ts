@@ -9,9 +9,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
-import { bundleCode, libraries, runScript } from './bundle-code.ts';
+import { bundleCode, runScript } from './bundle-code.ts';
 import { noticesOf } from './bundle-notices.ts';
 import { copyForeignTypes, writeTypes } from './bundle-types.ts';
+import { libraries } from './libraries.ts';
 import { expectedDependencies } from './locked-versions.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -34,7 +35,7 @@ function bundleTypes(): string[] {
   const into = join(dist, 'types');
   runScript(compiler, '-b');
   writeTypes({ root, into, libraries });
-  const entries = libraries.map((name) => join(into, name, 'index.d.ts'));
+  const entries = libraries.map((name) => join(into, name, 'library.d.ts'));
   const listing = [
     '--ignoreConfig',
     '--listFilesOnly',

@@ -246,6 +246,14 @@ async function useLibraries(): Promise<void> {
   const printed = JSON.parse(await node(program, link));
   assert.deepEqual([printed.round, printed.reach], [rounds, 'loopback']);
   assert.match(printed.link, /^murmur/);
+  const reference = readFileSync(join(root, 'docs/reference/exports.md'), 'utf8');
+  for (const library of ['run', 'peer', 'network']) {
+    const names = await node(
+      '-e',
+      `import('murmuration-peer/${library}').then((all) => console.log(...Object.keys(all)))`,
+    );
+    for (const name of names.trim().split(' ')) assert.ok(reference.includes(`### \`${name}\``), name);
+  }
 }
 
 async function openDashboard(): Promise<void> {

@@ -12,6 +12,7 @@ import {
 } from 'typescript/ast';
 import { type Checker, type Symbol as Declared, SymbolFlags, type Type } from 'typescript/sync';
 import { type Setting, settingTable } from '../../packages/run/src/create/setting-table.ts';
+import { publicIndexOf } from '../libraries.ts';
 import { code, linkTo, list, plain } from './markdown.ts';
 import type { Sources } from './sources.ts';
 
@@ -121,7 +122,7 @@ function signatureOf(checker: Checker, name: string, symbol: Declared, names: Re
 
 function exportsOf({ checker, file }: Sources, module: string): [string, Declared][] {
   const index = file(join(import.meta.dirname, '../../packages', basename(module), 'src/index.ts'));
-  const publicEnd = index.text.indexOf('// For our other packages.');
+  const publicEnd = publicIndexOf(basename(module)).length;
   const all = new Map(
     checker
       .getExportsOfModule(checker.getSymbolAtLocation(index) as Declared)

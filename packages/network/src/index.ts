@@ -36,7 +36,7 @@ export type { Surroundings } from './surroundings.ts';
 export { proxiedGet } from './websocket/proxied-get.ts';
 export { checkCertificate } from './websocket/transport.ts';
 
-// For our other packages. The manual leaves these out, and any release may change them.
+// For our other packages. The npm package and the manual leave these out.
 
 export { blobProtocol } from './defaults.ts';
 export type { FeedNetwork } from './feeds/feeds.ts';

@@ -126,7 +126,7 @@ export {
 export { type RoundMetrics, roundMetrics, untimedRounds } from './session/round-metrics.ts';
 export { type KnownEnd, knownEnd, type WantedEnd } from './session/run-end.ts';
 
-// For our other packages. The manual leaves these out, and any release may change them.
+// For our other packages. The npm package and the manual leave these out.
 
 export { lastSurvey } from './amendment/head-survey.ts';
 export {

@@ -201,7 +201,7 @@ export {
 } from './use/use-model.ts';
 export { evaluateSets, setsToFoundWith } from './use/use-sets.ts';
 
-// For our other packages. The manual leaves these out, and any release may change them.
+// For our other packages. The npm package and the manual leave these out.
 
 export { checkReceiptFile } from './audit/proof-file.ts';
 export { proveReceipts } from './audit/prove-receipts.ts';
