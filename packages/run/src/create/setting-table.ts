@@ -244,19 +244,23 @@ const localTraining = {
     help: 'inner optimizer; sgd has Nesterov momentum, muon applies to matrices',
   },
   learningRate: {
-    ...withDefault('optimizer.learningRate', runDefaults.inner.learningRate),
+    ...ofRecipe('optimizer.learningRate'),
+    // For these three, a program may exceed the flag's range.
+    schema: z.number().positive().default(runDefaults.inner.learningRate),
     argument: ['<value>', 1e-9, 10],
     help: 'peak learning rate',
     amendable: true,
   },
   weightDecay: {
-    ...withDefault('optimizer.weightDecay', runDefaults.inner.weightDecay),
-    argument: ['<value>'],
+    ...ofRecipe('optimizer.weightDecay'),
+    schema: z.number().default(runDefaults.inner.weightDecay),
+    argument: ['<value>', 0, 10],
     help: 'decoupled weight decay',
     amendable: true,
   },
   clip: {
-    ...withDefault('optimizer.clipNorm', runDefaults.inner.clipNorm),
+    ...ofRecipe('optimizer.clipNorm'),
+    schema: z.number().default(runDefaults.inner.clipNorm),
     argument: ['<norm>', 1e-9, 1e9],
     help: 'gradient clipping: maximum norm per step',
   },
