@@ -16,7 +16,7 @@ const texts = `--about<text> --answer-field<name> --confirm-scale<column>
   --duration<column> --field<name> --founder<peer> --from<link> --id<column>
   --keep<peer> --key<text> --label<column> --link<link> --name<text> --nickname<name> --note<text> --once<text>
   --part<name> --peer<id> --prompt-field<name> --prompt<text> --rendezvous-node<host> --rendezvous-serve<host>
-  --reviewed<text> --seed<seed> --seed<text> --speaker<name> --system<text> --targets<input> --to<peer>
+  --reviewed<text> --seed<text> --speaker<name> --system<text> --targets<input> --to<peer>
   --tokens<input> --without<peer> <hash> <link> <peer> <statement>`.split(/\s+/);
 
 const inputsOf = (command) => [
