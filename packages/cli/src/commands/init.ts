@@ -151,7 +151,9 @@ function print(
       ? row('closed', 'the link contains the secret of the run: share it only with those who may join')
       : [],
     `\nNext: ${commandLine(['start', '--store', store, ...privacyWords(run)])} ${run.data.kind === 'own' ? '--trainer attach:' : '--data '}<${sampleKindOf(run.data).files}>`,
-    address.length === 0 ? 'The link above has no address. Once the peer runs, share that of `murmur link`.' : [],
+    address.length === 0
+      ? 'The link above has no address. Once the peer runs, share that of `murmur link`.'
+      : [],
   ];
   console.log(lines.flat().join('\n'));
 }
